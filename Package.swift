@@ -128,7 +128,7 @@ let package = Package(
         ),
         .testTarget(
             name: "KVStoreTests",
-            dependencies: ["KVStore", "KVStoreSamples", "Raft", "CChecksum"],
+            dependencies: ["KVStore", "KVStoreSamples", "Raft", "CChecksum", "CRocksDB"],
             swiftSettings: strict
         ),
         // Looks behind access control: a release build of these needs `-Xswiftc -enable-testing`, as tests do.

@@ -68,13 +68,16 @@ struct RecentWritesTests {
         }
         check(table, keys, model)
         if let kept { check(kept.rows, keys, kept.model) }
-        expectOneRun(table.complete())
-        check(table, keys, model)
+        checkMerged(table.rows, keys, model)
     }
 
-    private func expectOneRun(_ rows: RecentRows) {
-        #expect(rows.runs.count == 1)
-        let inOrder = rows.runs[0].map { Array(RecentRow.key(at: $0.begin, in: rows.memory.all)) }
+    /// What goes into a file has each key once, in order, with its latest operation.
+    private func checkMerged(_ rows: RecentRows, _ keys: [[UInt8]], _ model: [Known]) {
+        let pieces = Array(MergedRuns(rows))
+        #expect(pieces.allSatisfy { $0.count <= rows.runs.count * MergedRuns.rowsOfRun })
+        let run = Array(pieces.joined())
+        check(RecentRows(memory: rows.memory, runs: [run], deletions: rows.deletions, prefix: rows.prefix), keys, model)
+        let inOrder = run.map { Array(RecentRow.key(at: $0.begin, in: rows.memory.all)) }
         #expect(zip(inOrder, inOrder.dropFirst()).allSatisfy { KeyOrder.compare($0, $1) < 0 })
     }
 
@@ -97,9 +100,12 @@ struct RecentWritesTests {
             batch.put(withUnsafeBytes(of: random.next()) { Array($0) }, [])
             table.add(batch)
             guard Int.random(in: 0..<writesPerReader, using: &random) == 0 else { continue }
-            if table.rows.runs.count > 12 { Issue.record("\(table.rows.runs.map(\.count))") }
+            let lengths = table.rows.runs.map(\.count)
+            // Four long runs are not merged, so each of them may stay.
+            if lengths.count(where: { $0 <= RowOrder.longestRun / 4 }) > 8 { Issue.record("\(lengths)") }
         }
         #expect(table.rows.runs.reduce(0) { $0 + $1.count } == 100_000)
+        #expect(table.rows.runs.allSatisfy { $0.count <= RowOrder.longestRun })
     }
 
     @Test("Rows of one key are in many runs, and the latest is found")
@@ -121,8 +127,7 @@ struct RecentWritesTests {
         }
         #expect(table.rows.runs.count > 1)
         check(table, keys, model)
-        expectOneRun(table.complete())
-        check(table, keys, model)
+        checkMerged(table.rows, keys, model)
     }
 
     @Test("A table takes the memory of an earlier one that nobody reads, unless the system has got it back")

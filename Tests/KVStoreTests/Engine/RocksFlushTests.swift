@@ -19,7 +19,7 @@ struct RocksFlushTests {
 
     @Test("Readers see everything, whatever has been done for a table", arguments: FlushThread.Step.allCases, 1...2)
     func heldAt(step: FlushThread.Step, seed: Int) throws {
-        let gate = Gate(step)
+        let gate = FlushGate(step)
         let engine = try Self.engine { gate.pass($0) }
         defer {
             gate.open()
@@ -126,42 +126,5 @@ struct RocksFlushTests {
         isFull.store(false, ordering: .relaxed)
         try engine.flush()
         #expect(try engine.persistedText("a") == "1")
-    }
-}
-
-/// Holds the thread that makes files each time it has done a certain step.
-private final class Gate: @unchecked Sendable {
-    private let lock = ConditionLock()
-    private var step: FlushThread.Step?
-    private var isHolding = false
-
-    init(_ step: FlushThread.Step) { self.step = step }
-
-    func pass(_ step: FlushThread.Step) {
-        lock.withLock {
-            guard step == self.step else { return }
-            isHolding = true
-            lock.wakeAll()
-            while isHolding { lock.wait() }
-        }
-    }
-
-    /// Waits until it holds the thread.
-    func awaitOne() { lock.withLock { while !isHolding { lock.wait() } } }
-
-    func letOneThrough() {
-        lock.withLock {
-            isHolding = false
-            lock.wakeAll()
-        }
-    }
-
-    /// Holds nobody any more.
-    func open() {
-        lock.withLock {
-            step = nil
-            isHolding = false
-            lock.wakeAll()
-        }
     }
 }

@@ -5,7 +5,8 @@ import Synchronization
 /// What fails is tried again every second, and whenever somebody wants a flush. Until it succeeds, whoever writes is told why.
 /// The table stays in memory, so nothing is lost; and as none gets ahead of it, RocksDB may get it twice without harm.
 ///
-/// Nobody waits for a file as a rule, so the thread gives way to those that answer people.
+/// As a rule nobody waits for a file, so the thread has a low priority and makes pauses. It makes none while somebody does wait,
+/// or while another table is full.
 final class FlushThread: @unchecked Sendable {
     /// What has been done for a table.
     enum Step: CaseIterable {
@@ -23,6 +24,7 @@ final class FlushThread: @unchecked Sendable {
     private let tables: RecentTables
     private let mostWaiting: Int
     private let watcher: Watcher
+    private let pacer: Pacer
     private var thread: NamedThread?
     /// Tells writers without a lock that there is a failure.
     private let isFailing = Atomic(false)
@@ -32,6 +34,8 @@ final class FlushThread: @unchecked Sendable {
     /// The oldest first.
     private var waiting: [RecentWrites] = []
     private var sealedCount = 0
+    /// Somebody has waited for the first so many tables.
+    private var awaitedCount = 0
     private var failure: EngineError?
     /// How often a table was begun.
     private var attemptCount = 0
@@ -41,9 +45,10 @@ final class FlushThread: @unchecked Sendable {
     private var isEnding = false
 
     /// - Parameter mostWaiting: So many sealed tables wait before writers do.
-    init(_ tables: RecentTables, mostWaiting: Int, watcher: @escaping Watcher) {
+    init(_ tables: RecentTables, mostWaiting: Int, pacer: Pacer, watcher: @escaping Watcher) {
         self.tables = tables
         self.mostWaiting = mostWaiting
+        self.pacer = pacer
         self.watcher = watcher
     }
 
@@ -60,6 +65,7 @@ final class FlushThread: @unchecked Sendable {
         guard let thread else { return }
         lock.withLock {
             isEnding = true
+            hurry()
             lock.wakeAll()
         }
         thread.join()
@@ -77,6 +83,7 @@ final class FlushThread: @unchecked Sendable {
         lock.withLock {
             waiting.append(table)
             sealedCount += 1
+            updatePace()
             lock.wakeAll()
         }
     }
@@ -86,6 +93,7 @@ final class FlushThread: @unchecked Sendable {
         try lock.withLock { () throws(EngineError) in
             while waiting.count >= mostWaiting {
                 if let failure { throw failure }
+                hurry()
                 lock.wait()
             }
         }
@@ -97,6 +105,7 @@ final class FlushThread: @unchecked Sendable {
             let last = sealedCount
             let attemptsBefore = attemptCount
             mustRetry = true
+            hurry()
             lock.wakeAll()
             while sealedCount - waiting.count < last {
                 // What failed before counts only if it fails again.
@@ -105,6 +114,15 @@ final class FlushThread: @unchecked Sendable {
             }
         }
     }
+
+    /// Has the tables that are sealed now written without pauses. The caller holds `lock`.
+    private func hurry() {
+        awaitedCount = sealedCount
+        updatePace()
+    }
+
+    /// The caller holds `lock`.
+    private func updatePace() { pacer.isUrgent = waiting.count > 1 || sealedCount - waiting.count < awaitedCount }
 
     // MARK: On the thread
 
@@ -146,6 +164,7 @@ final class FlushThread: @unchecked Sendable {
         tables.removeLast()
         lock.withLock {
             waiting.removeFirst()
+            updatePace()
             failure = nil
             isFailing.store(false, ordering: .relaxed)
             lock.wakeAll()
@@ -155,8 +174,8 @@ final class FlushThread: @unchecked Sendable {
     private func write(_ table: RecentWrites, to database: RocksDatabase) throws(EngineError) {
         try watcher(.begun)
         try database.awaitCompactions()
-        let file = try RocksSortedFile(database, path: "\(database.sortedFiles)/writes.sst")
-        try file.add(table.complete())
+        let file = try RocksSortedFile(database, path: "\(database.sortedFiles)/writes.sst", .whole)
+        try file.add(table.rows, pacedBy: pacer)
         try file.finish()
         file.readBack()
         try watcher(.written)

@@ -110,19 +110,6 @@ final class RecentWrites: @unchecked Sendable {
 
     // MARK: Order
 
-    /// Puts the rows of a table to which nothing is added any more in one run, which makes reading them cheaper, and returns them.
-    func complete() -> RecentRows {
-        let ordered = ordering.withExclusive {
-            putInOrder()
-            return order
-        }
-        let complete = ordered.complete(in: memory.all)
-        return ordering.withExclusive {
-            order = complete
-            return orderedRows()
-        }
-    }
-
     /// The caller holds `ordering`.
     private func orderedRows() -> RecentRows {
         putInOrder()

@@ -9,17 +9,25 @@ import Glibc
 /// that can be read is durable.
 final class RocksDatabase: @unchecked Sendable {
     let pointer: OpaquePointer
-    let options: RocksHandle
+    private let options: RocksHandle
+    private let wholeFileOptions: RocksHandle
     let reads: RocksHandle
     private let writes: RocksHandle
+    private let compactions: Pacer
+    /// RocksDB uses it until it is closed.
+    private let compactionFilter: RocksHandle
     let directory: String
 
     /// Where sorted files are built: in the database's file system, so that ingesting links them.
     var sortedFiles: String { "\(directory)/sorted-files" }
 
-    init(_ settings: RocksOptions) throws(EngineError) {
+    init(_ settings: RocksOptions, compactions: Pacer) throws(EngineError) {
         try settings.validate()
-        options = settings.makeHandle()
+        options = settings.makeHandle(.partitioned)
+        wholeFileOptions = settings.makeHandle(.whole)
+        self.compactions = compactions
+        compactionFilter = compactions.makeCompactionFilter()
+        rocksdb_options_set_compaction_filter(options.pointer, compactionFilter.pointer)
         directory = settings.directory
         reads = RocksHandle(rocksdb_readoptions_create(), destroy: rocksdb_readoptions_destroy)
         writes = RocksHandle(rocksdb_writeoptions_create(), destroy: rocksdb_writeoptions_destroy)
@@ -59,6 +67,14 @@ final class RocksDatabase: @unchecked Sendable {
         try rocks { rocksdb_flush(pointer, flushes.pointer, $0) }
     }
 
+    /// The options for writing a file. They are valid as long as this object.
+    func options(for layout: RocksOptions.FileLayout) -> OpaquePointer {
+        switch layout {
+        case .whole: wholeFileOptions.pointer
+        case .partitioned: options.pointer
+        }
+    }
+
     /// A thread that does not say otherwise counts each comparison, for nobody.
     static func countNothing() { rocksdb_set_perf_level(Int32(rocksdb_disable)) }
 
@@ -81,8 +97,23 @@ final class RocksDatabase: @unchecked Sendable {
     /// Waits while RocksDB is behind with compactions, and throws what keeps it from them. It takes any number of files
     /// without that, but it makes writers wait; so a write of nothing is tried.
     func awaitCompactions() throws(EngineError) {
+        compactions.isUrgent = areCompactionsBehind
         let nothing = RocksHandle(rocksdb_writebatch_create(), destroy: rocksdb_writebatch_destroy)
         try rocks { rocksdb_write(pointer, writes.pointer, nothing.pointer, $0) }
+    }
+
+    /// True well before RocksDB would make writers wait, and if it does not tell.
+    private var areCompactionsBehind: Bool {
+        guard let files = number("rocksdb.num-files-at-level0"),
+            let bytes = number("rocksdb.estimate-pending-compaction-bytes")
+        else { return true }
+        return files >= RocksOptions.urgentFiles || bytes >= RocksOptions.urgentCompactionBytes
+    }
+
+    private func number(_ property: String) -> Int? {
+        guard let text = rocksdb_property_value(pointer, property) else { return nil }
+        defer { rocksdb_free(text) }
+        return Int(String(cString: text))
     }
 
     /// Links a finished table file into the database; the file's own name goes. At return the file is synced, and named in

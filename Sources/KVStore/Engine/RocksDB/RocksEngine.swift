@@ -24,12 +24,20 @@ public final class RocksEngine: Engine, @unchecked Sendable {
         try self.init(options) { _ in }
     }
 
-    /// - Parameter watcher: Is called by the thread that makes files of tables.
-    init(_ options: RocksOptions, watcher: @escaping FlushThread.Watcher) throws(EngineError) {
-        let opened = try RocksDatabase(options)
+    /// - Parameters:
+    ///   - flushes: Paces the thread that makes files of tables.
+    ///   - compactions: Paces RocksDB's compactions.
+    ///   - watcher: Is called by the thread that makes files of tables.
+    init(
+        _ options: RocksOptions,
+        flushes: Pacer = Pacer(),
+        compactions: Pacer = Pacer(),
+        watcher: @escaping FlushThread.Watcher
+    ) throws(EngineError) {
+        let opened = try RocksDatabase(options, compactions: compactions)
         let tables = RecentTables(tableBytes: options.writeBufferBytes, firstPercent: options.firstBufferPercent)
         recent = tables
-        flushThread = FlushThread(tables, mostWaiting: options.writeBufferCount - 1, watcher: watcher)
+        flushThread = FlushThread(tables, mostWaiting: options.writeBufferCount - 1, pacer: flushes, watcher: watcher)
         database = opened
         flushThread.start(opened)
     }
@@ -121,7 +129,7 @@ public final class RocksEngine: Engine, @unchecked Sendable {
                 sortedFileCount += 1
                 return sortedFileCount
             }
-            return try RocksSortedFile(database, path: "\(database.sortedFiles)/\(number).sst")
+            return try RocksSortedFile(database, path: "\(database.sortedFiles)/\(number).sst", .partitioned)
         }
     }
 

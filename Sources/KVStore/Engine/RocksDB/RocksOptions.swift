@@ -5,7 +5,7 @@ public struct RocksOptions: Hashable, Sendable {
     /// Where the data lies. Created if it is missing; its parent exists.
     public var directory: String
     /// How many bytes of writes are collected in memory before they become a table file.
-    public var writeBufferBytes = 16 << 20
+    public var writeBufferBytes = 32 << 20
     /// How full the first buffer gets, in percent. Nodes that write the same make files at different times if they differ
     /// in this, so that most of them are always quick.
     public var firstBufferPercent = 100
@@ -15,8 +15,8 @@ public struct RocksOptions: Hashable, Sendable {
     public var blockCacheBytes = 128 << 20
     /// The size of the smallest piece that is read, cached and compressed.
     public var blockBytes = 8 << 10
-    /// Filter bits spent on a key, to avoid looking for keys that are not there: 10 leave about 1 % of false hope.
-    public var bloomBitsPerKey = 10
+    /// Filter bits for each key. With 16, about one look-up in a thousand reads a block of a file that lacks the key.
+    public var bloomBitsPerKey = 16
     /// The size at which a table file ends.
     public var tableFileBytes = 64 << 20
     /// How many descriptors the engine may keep open.

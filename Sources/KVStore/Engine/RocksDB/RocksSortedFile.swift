@@ -24,12 +24,12 @@ final class RocksSortedFile: SortedFile {
     /// processor fetches them at the same time.
     private static let rowsAtOnce = 32
 
-    init(_ database: RocksDatabase, path: String) throws(EngineError) {
+    init(_ database: RocksDatabase, path: String, _ layout: RocksOptions.FileLayout) throws(EngineError) {
         self.database = database
         self.path = path
         environment = RocksHandle(rocksdb_envoptions_create(), destroy: rocksdb_envoptions_destroy)
         writer = RocksHandle(
-            rocksdb_sstfilewriter_create(environment.pointer, database.options.pointer),
+            rocksdb_sstfilewriter_create(environment.pointer, database.options(for: layout)),
             destroy: rocksdb_sstfilewriter_destroy
         )
         let handle = writer.pointer
@@ -68,25 +68,31 @@ final class RocksSortedFile: SortedFile {
         isEmpty = false
     }
 
-    /// Adds all rows of a table, which are in one run.
-    func add(_ table: RecentRows) throws(EngineError) {
-        precondition(state == .building && table.runs.count == 1, "a table's rows are added in one order")
+    /// Adds all rows of a table.
+    func add(_ table: RecentRows, pacedBy pacer: Pacer) throws(EngineError) {
+        precondition(state == .building, "a finished sorted file was added to")
         for deletion in table.deletions { try delete(deletion.range) }
-        let bytes = table.memory.all
-        let rows = table.runs[0]
-        var parts: [RecentRow] = []
-        for start in stride(from: 0, to: rows.count, by: Self.rowsAtOnce) {
-            let group = rows[start..<min(start + Self.rowsAtOnce, rows.count)]
-            parts.removeAll(keepingCapacity: true)
-            for row in group { parts.append(RecentRow(at: Int(row.begin), in: bytes)) }
-            for (row, parts) in zip(group, parts) {
-                let key = UnsafeRawBufferPointer(rebasing: bytes[parts.key])
-                // The file's deletions go before its entries, whatever came later.
-                if table.deletions.removal(of: key, writtenAt: row.begin) != nil { continue }
-                try add(key, parts.value.map { UnsafeRawBufferPointer(rebasing: bytes[$0]) })
+        for piece in MergedRuns(table) {
+            for start in stride(from: piece.startIndex, to: piece.endIndex, by: Self.rowsAtOnce) {
+                let group = piece[start...].prefix(Self.rowsAtOnce)
+                pacer.count(rows: group.count, bytes: try add(group, of: table))
             }
         }
         isEmpty = false
+    }
+
+    /// Adds some rows, and returns how many bytes they have.
+    private func add(_ group: ArraySlice<OrderedRow>, of table: RecentRows) throws(EngineError) -> Int {
+        let bytes = table.memory.all
+        var added = 0
+        for (row, parts) in zip(group, group.map { RecentRow(at: Int($0.begin), in: bytes) }) {
+            let key = UnsafeRawBufferPointer(rebasing: bytes[parts.key])
+            // The file's deletions go before its entries, whatever came later.
+            if table.deletions.removal(of: key, writtenAt: row.begin) != nil { continue }
+            try add(key, parts.value.map { UnsafeRawBufferPointer(rebasing: bytes[$0]) })
+            added += parts.end - Int(row.begin)
+        }
+        return added
     }
 
     /// Adds an entry, or where there is no value the deletion of a key. RocksDB refuses keys that are out of order.

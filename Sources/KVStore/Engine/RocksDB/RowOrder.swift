@@ -87,7 +87,8 @@ struct OrderedRow {
 /// The order of a table's keys, kept as in an LSM tree: in a few runs, the oldest and longest first.
 ///
 /// Rows come many at a time, as a run of their own. When there are four runs of about one length they become one. So a row is
-/// moved a few times in all, and a reader has few runs to look into. Of two rows with one key the one in the later run counts.
+/// moved a few times in all, and a reader has few runs to look into. Long runs stay as they are, because the writer would wait
+/// for milliseconds. Of two rows with one key the one in the later run counts.
 struct RowOrder {
     private(set) var runs: [[OrderedRow]] = []
     /// How one of the first keys begins. See ``KeyMark``.
@@ -95,6 +96,8 @@ struct RowOrder {
 
     /// A run that is shorter takes in the next one.
     private static let shortRun = 512
+    /// The most rows that are merged at once.
+    static let longestRun = 32 << 10
 
     /// Adds operations on different keys, which are newer than all that are there.
     mutating func add(_ operations: [RowIndex.Entry], in bytes: UnsafeRawBufferPointer) {
@@ -109,35 +112,37 @@ struct RowOrder {
         }
         if let last = runs.last, last.count < Self.shortRun {
             runs.removeLast()
-            run = Self.merged(last, run, in: bytes)
+            run = Self.merged(last[...], run[...], in: bytes)
         }
         runs.append(run)
-        while runs.count >= 4, runs[runs.count - 4].count < 2 * runs[runs.count - 1].count { mergeLastFour(in: bytes) }
+        while areLastFourDue {
+            let merged = Self.merged(runs.suffix(4).map { $0[...] }[...], in: bytes)
+            runs.removeLast(4)
+            runs.append(Array(merged))
+        }
     }
 
-    /// The same rows in one run, to which none is added any more.
-    func complete(in bytes: UnsafeRawBufferPointer) -> RowOrder {
-        var complete = self
-        complete.runs = [runs.reversed().reduce([]) { newer, older in Self.merged(older, newer, in: bytes) }]
-        return complete
+    private var areLastFourDue: Bool {
+        runs.count >= 4 && runs[runs.count - 4].count < 2 * runs[runs.count - 1].count
+            && runs.suffix(4).reduce(0) { $0 + $1.count } <= Self.longestRun
     }
 
-    private mutating func mergeLastFour(in bytes: UnsafeRawBufferPointer) {
-        let last = Array(runs.suffix(4))
-        runs.removeLast(4)
-        let older = Self.merged(last[0], last[1], in: bytes)
-        let newer = Self.merged(last[2], last[3], in: bytes)
-        runs.append(Self.merged(older, newer, in: bytes))
+    /// Makes one run of several, the oldest of which is first.
+    static func merged(
+        _ runs: ArraySlice<ArraySlice<OrderedRow>>,
+        in bytes: UnsafeRawBufferPointer
+    ) -> ArraySlice<OrderedRow> {
+        guard runs.count > 1 else { return runs.first ?? [] }
+        let middle = runs.startIndex + runs.count / 2
+        return merged(merged(runs[..<middle], in: bytes), merged(runs[middle...], in: bytes), in: bytes)[...]
     }
 
     private static func merged(
-        _ older: [OrderedRow],
-        _ newer: [OrderedRow],
+        _ older: ArraySlice<OrderedRow>,
+        _ newer: ArraySlice<OrderedRow>,
         in bytes: UnsafeRawBufferPointer
     ) -> [OrderedRow] {
-        if older.isEmpty { return newer }
-        if newer.isEmpty { return older }
-        return [OrderedRow](unsafeUninitializedCapacity: older.count + newer.count) { merged, count in
+        [OrderedRow](unsafeUninitializedCapacity: older.count + newer.count) { merged, count in
             count = older.withUnsafeBufferPointer { older in
                 newer.withUnsafeBufferPointer { newer in merged.merge(older, newer, in: bytes) }
             }

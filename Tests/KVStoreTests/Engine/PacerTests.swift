@@ -1,0 +1,85 @@
+import Synchronization
+import Testing
+
+@testable import KVStore
+
+@Suite("Pauses in the engine's background work", .timeLimit(.minutes(5)))
+struct PacerTests {
+    /// One such value fills a table, and is more than a step.
+    private let value = String(repeating: "v", count: Pacer.stepBytes)
+
+    private func options() throws -> RocksOptions {
+        var options = RocksOptions(directory: "\(try TemporaryDirectory.make())/data")
+        options.writeBufferBytes = Pacer.stepBytes * 3 / 2
+        options.blockCacheBytes = 4 << 20
+        return options
+    }
+
+    @Test("There is one pause after each step, and none in urgent work")
+    func steps() {
+        let pauses = Atomic(0)
+        let pacer = Pacer { pauses.add(1, ordering: .relaxed) }
+        for _ in 0..<3 * Pacer.stepBytes / Pacer.rowBytes { pacer.count(rows: 1, bytes: 0) }
+        pacer.count(rows: 1, bytes: Pacer.stepBytes)
+        pacer.isUrgent = true
+        pacer.count(rows: 1, bytes: Pacer.stepBytes)
+        let count = pauses.load(ordering: .relaxed)
+        #expect(count == 4)
+    }
+
+    @Test("A file is written with pauses only if nobody waits for it and no other table is full")
+    func flushes() throws {
+        let pauses = Atomic(0)
+        let pacer = Pacer { pauses.add(1, ordering: .relaxed) }
+        let gate = FlushGate(.begun)
+        let engine = try RocksEngine(options(), flushes: pacer) { gate.pass($0) }
+        defer {
+            gate.open()
+            withExtendedLifetime(engine) {}
+        }
+        /// Has the oldest table written, and returns all pauses so far.
+        func finishTable(with key: String) throws -> Int {
+            gate.awaitOne()
+            gate.letOneThrough()
+            while try engine.persistedText(key) == nil {}
+            return pauses.load(ordering: .relaxed)
+        }
+        for key in ["a", "b", "c"] { try engine.put(key, value) }
+        #expect(try finishTable(with: "a") == 0)
+        #expect(try finishTable(with: "b") == 1)
+        let waiter = NamedThread("flush") { try? engine.flush() }
+        gate.awaitOne()
+        while !pacer.isUrgent {}
+        #expect(try finishTable(with: "c") == 1)
+        waiter.join()
+        #expect(!pacer.isUrgent)
+    }
+
+    @Test("Compactions that fall behind stop pausing before writers wait, and keep every row")
+    func compactions() throws {
+        let gate = FlushGate(.begun)
+        let pacer = Pacer { gate.pass(.begun) }
+        let engine = try RocksEngine(options(), compactions: pacer) { _ in }
+        var files = 0
+        /// All files have one key in common, so they pile up in level 0.
+        func addFile() throws {
+            files += 1
+            try engine.put("latest", "\(files)")
+            try engine.put("row \(files)", value)
+            try engine.flush()
+        }
+        defer {
+            gate.open()
+            withExtendedLifetime(engine) {}
+        }
+        for _ in 0..<12 { try addFile() }
+        gate.awaitOne()
+        #expect(!pacer.isUrgent)
+        for _ in 0..<6 { try addFile() }
+        #expect(pacer.isUrgent)
+        gate.open()
+        while pacer.isUrgent { try addFile() }
+        #expect(try engine.text("latest") == "\(files)")
+        #expect(try (1...files).allSatisfy { try engine.text("row \($0)") == value })
+    }
+}
