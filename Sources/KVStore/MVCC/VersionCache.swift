@@ -7,20 +7,23 @@ internal import Raft
 /// Its owner's thread alone uses it. What it has is what the engine has: it is told of writes, and forgets everything where
 /// the engine does not take them. It does not remember that a key has nothing, so nobody has to tell it of the first version.
 final class VersionCache {
-    private var table: VersionTable
+    /// A full table is built anew while its owner waits. So keys are spread over many small ones.
+    private var tables: [VersionTable]
     private let halfBytes: Int
 
     /// Longer rows are read from the engine each time.
     static let mostRowBytes = 4 << 10
+    private static let tableBytes = 512 << 10
 
     init(limitBytes: Int = 16 << 20) {
-        halfBytes = limitBytes / 2
-        table = VersionTable(halfBytes: halfBytes)
+        let count = max(1, limitBytes / Self.tableBytes)
+        halfBytes = limitBytes / count / 2
+        tables = Array(repeating: VersionTable(halfBytes: halfBytes), count: count)
     }
 
     /// What a key has at last; nil where it is not known here.
     func latest(of key: ArraySlice<UInt8>, in partition: PartitionID) -> LatestVersion? {
-        key.withUnsafeBytes { table.latest(at: VersionTable.Key($0, in: partition)) }
+        key.withUnsafeBytes { tables[table(of: $0)].latest(at: VersionTable.Key($0, in: partition)) }
     }
 
     /// The same from the engine, for who has found nothing here; nil where the key has nothing.
@@ -47,13 +50,18 @@ final class VersionCache {
     /// Notes what the engine has at last, or will have in a moment.
     func set(_ latest: LatestVersion, of key: ArraySlice<UInt8>, in partition: PartitionID) {
         if latest.row.count > Self.mostRowBytes { return forget(key, in: partition) }
-        key.withUnsafeBytes { table.set(latest, at: VersionTable.Key($0, in: partition)) }
+        key.withUnsafeBytes { tables[table(of: $0)].set(latest, at: VersionTable.Key($0, in: partition)) }
     }
 
     /// Forgets a key, which has another version now, or none.
     func forget(_ key: ArraySlice<UInt8>, in partition: PartitionID) {
-        key.withUnsafeBytes { table.forget(VersionTable.Key($0, in: partition)) }
+        key.withUnsafeBytes { tables[table(of: $0)].forget(VersionTable.Key($0, in: partition)) }
     }
 
-    func removeAll() { table = VersionTable(halfBytes: halfBytes) }
+    func removeAll() { tables = Array(repeating: VersionTable(halfBytes: halfBytes), count: tables.count) }
+
+    /// The same in every process, so that a simulation forgets the same keys each time.
+    private func table(of key: UnsafeRawBufferPointer) -> Int {
+        Int(KeyHash.of(key, with: 0x9E37_79B9_7F4A_7C15).multipliedFullWidth(by: UInt64(tables.count)).high)
+    }
 }

@@ -86,6 +86,18 @@ struct VersionCacheTests {
         #expect(found(cache, 2) == nil)
     }
 
+    @Test("A large cache has the keys that came last in all its tables, and keeps its limit")
+    func manyTables() {
+        let cache = VersionCache(limitBytes: 4 << 20)
+        let keys = (0..<20_000).map { number in withUnsafeBytes(of: number) { Array($0)[...] } }
+        func known() -> [ArraySlice<UInt8>] { keys.filter { cache.latest(of: $0, in: Self.partition) != nil } }
+        for key in keys { cache.set(row(1, bytes: 1_000), of: key, in: Self.partition) }
+        #expect(keys.suffix(500).allSatisfy { cache.latest(of: $0, in: Self.partition) != nil })
+        #expect(known().count * 1_000 <= 4 << 20)
+        cache.removeAll()
+        #expect(known().isEmpty)
+    }
+
     @Test("What is known of a key is what was noted last, in whichever half it is", arguments: 1...8)
     func neverStale(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
