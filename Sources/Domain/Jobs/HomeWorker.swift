@@ -14,8 +14,6 @@ actor HomeWorker {
     private static let gatheredBatch = 160
     /// The longest wait for changes. A worker that has to end notices it after that time.
     private static let longestWait = Duration.seconds(3)
-    /// So often jobs that cost less together wait for more of them. The first is done at once.
-    private static let mostGatherings = 2
     /// The wait where jobs are due and cannot be begun yet.
     static let placeWait = Duration.milliseconds(200)
     /// The wait after something went wrong that has nothing to do with a job.
@@ -29,15 +27,10 @@ actor HomeWorker {
     private let isTakingOver: Bool
     /// Up to which commit the home's jobs are known; nil before they were read.
     private var cursor: Timestamp?
-    /// How often jobs may still wait for others; zero once nothing has changed for a while.
-    private var gatherings = 0
+    private var gathering: Gathering
     private var isGathering = false
     private var dead = DeadJobs()
     private var told = HomeState()
-
-    /// How long jobs wait each time for more of them: a second on average. Homes differ in it, so that a burst of donations is
-    /// not followed by bursts of jobs in all homes at once.
-    private var gatheringWait: Duration { .milliseconds(748 + 8 * Int(home.number)) }
 
     var services: Services { workers.services }
     var handlers: JobHandlers { workers.handlers }
@@ -48,6 +41,7 @@ actor HomeWorker {
         self.workers = workers
         self.isTakingOver = isTakingOver
         timetable = Timetables(workers.handlers)
+        gathering = Gathering(at: home)
     }
 
     func run() async {
@@ -55,7 +49,7 @@ actor HomeWorker {
             while !Task.isCancelled, workers.leads(home) {
                 do {
                     let wait = try await work(&group, mayGather: true)
-                    if isGathering { try await workers.surroundings.sleep(gatheringWait) }
+                    if isGathering { try await workers.surroundings.sleep(gathering.wait) }
                     try await follow(wait: isGathering ? .zero : wait)
                 } catch {
                     do { try await workers.surroundings.sleep(Self.troubleWait) } catch { return }
@@ -84,10 +78,9 @@ actor HomeWorker {
 
     /// Whether so many jobs that cost less together wait for more.
     private func gathers(_ count: Int) -> Bool {
-        guard gatherings > 0, 1..<Self.gatheredBatch ~= count else { return false }
         // Others that are due are still to be read, and nothing comes to these before.
         if let horizon = timetable.commits.horizon, horizon.due <= services.now { return false }
-        return true
+        return gathering.beginWait(for: count)
     }
 
     /// Does what is due.
@@ -102,11 +95,9 @@ actor HomeWorker {
         let areGathered = due.allSatisfy { handlers.areGathered($0.place.kind) }
         let most = areGathered ? Self.gatheredBatch : Self.batch
         isGathering = mayGather && areGathered && gathers(due.count)
-        if isGathering {
-            gatherings -= 1
-        } else if !due.isEmpty {
+        if !isGathering, !due.isEmpty {
             await commit(due.count > most ? Array(due.prefix(most)) : due, now)
-            gatherings = Self.mostGatherings
+            gathering.committed(min(due.count, most), at: now)
         }
         let suspects = await commitSuspects(now)
         let isWaiting = await beginCalls(now, &group)
@@ -165,7 +156,7 @@ actor HomeWorker {
                     timetable.remove(try DuePlace(change.key))
                 }
             }
-            if changes.entries.isEmpty, wait > .zero { gatherings = 0 }
+            if changes.entries.isEmpty, wait > .zero { gathering.rest() }
             self.cursor = changes.next
         } catch TransactionError.snapshotTooOld {
             // It was away for too long: it reads everything anew.
