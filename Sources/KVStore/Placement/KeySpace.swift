@@ -9,6 +9,8 @@ public enum KeySpace {
     /// The number of homes: equal parts of the domain's buckets, whose records are often written together.
     public static let homes = 64
 
+    /// Every key of the domain.
+    static let domainKeys = KeyRange([domain], [domain + 1])
     /// Every key that there may be.
     public static let everything = KeyRange([0x01], [0xFF])
 }

@@ -9,6 +9,9 @@ internal import Raft
 /// more than the one that gives: the sum of squares falls with every step, and where no two nodes differ by more than
 /// one, nothing is done. So it comes to rest and stays there, as long as nodes see the same; therefore a node acts only
 /// when nothing has changed for a while. What was asked for and did not come about is tried again more and more seldom.
+///
+/// The domain's partitions have most of the load, so they are first spread by themselves. Then only the others move, until the
+/// totals are even. That is always possible: a node that leads two more in all leads at least one more of the others.
 struct LeaderBalance {
     /// What a node knows.
     struct View: Hashable {
@@ -33,6 +36,8 @@ struct LeaderBalance {
             let leader: NodeID?
             /// Who could take over at once. Known to the leader only.
             let successors: [NodeID]
+            /// True if it has keys of the domain.
+            var hasDomainKeys = false
         }
     }
 
@@ -86,27 +91,38 @@ struct LeaderBalance {
 
     private func transfers(_ view: View) -> [Transfer] {
         let eligible = view.members.filter(\.mayLead).map(\.id)
-        var counts = eligible.map { _ in 0 }
-        for partition in view.partitions {
-            // Whoever leads and should not is about to hand over, or is dead: first that has to come about.
-            guard let leader = partition.leader, let place = eligible.firstIndex(of: leader) else { return [] }
-            counts[place] += 1
-        }
+        // Whoever leads and should not is about to hand over, or is dead: first that has to come about.
+        guard view.partitions.allSatisfy({ $0.leader.map(eligible.contains) ?? false }) else { return [] }
+        let ofDomain = view.partitions.filter(\.hasDomainKeys)
+        let first = transfers(view, among: eligible, counting: ofDomain, moving: ofDomain)
+        if !first.isEmpty { return first }
+        let others = view.partitions.filter { !$0.hasDomainKeys }
+        return transfers(view, among: eligible, counting: view.partitions, moving: others)
+    }
+
+    private func transfers(
+        _ view: View,
+        among eligible: [NodeID],
+        counting counted: [View.Partition],
+        moving movable: [View.Partition]
+    ) -> [Transfer] {
+        let counts = eligible.map { node in counted.count { $0.leader == node } }
         guard let most = counts.max(), let giver = counts.firstIndex(of: most), eligible[giver] == view.node else {
             return []
         }
+        let own = movable.filter { $0.leader == view.node }
         for taker in counts.indices.sorted(by: { (counts[$0], $0) < (counts[$1], $1) }) {
             guard most - counts[taker] >= 2 else { return [] }
             let atOnce = max(Self.atOnce.least, view.partitions.count / Self.atOnce.part)
-            let transfers = transfers(view, to: eligible[taker], min((most - counts[taker]) / 2, atOnce))
+            let transfers = transfers(of: own, to: eligible[taker], min((most - counts[taker]) / 2, atOnce))
             if !transfers.isEmpty { return transfers }
         }
         return []
     }
 
     /// The meta partition comes last, with others after each failure: who serves all should move least.
-    private func transfers(_ view: View, to target: NodeID, _ limit: Int) -> [Transfer] {
-        let candidates = view.partitions.reversed().filter { $0.leader == view.node && $0.successors.contains(target) }
+    private func transfers(of own: [View.Partition], to target: NodeID, _ limit: Int) -> [Transfer] {
+        let candidates = own.reversed().filter { $0.successors.contains(target) }
         guard !candidates.isEmpty else { return [] }
         return (0..<min(limit, candidates.count)).map { place in
             Transfer(partition: candidates[(place + failures) % candidates.count].id, target: target)

@@ -13,7 +13,8 @@ struct LeaderBalanceTests {
         _ leaders: [UInt64?],
         up: [UInt64],
         of nodes: Int = 3,
-        lagging: [UInt64] = []
+        lagging: [UInt64] = [],
+        domainFrom: Int = .max
     ) -> View {
         View(
             node: NodeID(node),
@@ -23,7 +24,8 @@ struct LeaderBalanceTests {
                 return View.Partition(
                     id: PartitionID(UInt64(place + 1)),
                     leader: leader.map { NodeID($0) },
-                    successors: leader == node ? successors.map { NodeID($0) } : []
+                    successors: leader == node ? successors.map { NodeID($0) } : [],
+                    hasDomainKeys: place >= domainFrom
                 )
             }
         )
@@ -51,6 +53,13 @@ struct LeaderBalanceTests {
         #expect(settled(view(2, leads(5, 5, 1), up: [1, 2, 3])).isEmpty, "one gives at a time")
         #expect(settled(view(1, leads(100, 0, 0), up: [1, 2, 3])).count == 6)
         #expect(settled(view(1, leads(17, 0, 0), up: [1, 2, 3])).count == 4)
+    }
+
+    @Test func theDomainsPartitionsAreSpreadThoughTheTotalsAreEven() {
+        let first = settled(view(3, [2, 2, 1, 3, 3], up: [1, 2, 3], domainFrom: 2))
+        #expect(first == [LeaderBalance.Transfer(partition: PartitionID(5), target: NodeID(2))])
+        let second = settled(view(2, [2, 2, 1, 3, 2], up: [1, 2, 3], domainFrom: 2))
+        #expect(second == [LeaderBalance.Transfer(partition: PartitionID(2), target: NodeID(1))])
     }
 
     @Test func aDifferenceOfOneIsRest() {
@@ -135,8 +144,8 @@ struct LeaderBalanceTests {
             moves.removeAll { $0.tick <= tick }
         }
 
-        var spread: Int {
-            let counts = up.map { node in leaders.count { $0 == node } }
+        func spread(from first: Int = 0) -> Int {
+            let counts = up.map { node in leaders[first...].count { $0 == node } }
             return (counts.max() ?? 0) - (counts.min() ?? 0)
         }
     }
@@ -145,18 +154,19 @@ struct LeaderBalanceTests {
     func convergence(seed: UInt64) {
         var cluster = Cluster(seed: seed)
         let nodes = cluster.nodes
+        let domainFrom = Int.random(in: 0...cluster.leaders.count, using: &cluster.random)
         var tick = 0
         func live(_ ticks: Int) {
             for _ in 0..<ticks {
                 tick += 1
-                cluster.tick(tick) { view($0, $1, up: $2, of: nodes) }
+                cluster.tick(tick) { view($0, $1, up: $2, of: nodes, domainFrom: domainFrom) }
             }
         }
         func expectRest(_ when: String) {
-            #expect(cluster.spread <= 1, "seed \(seed) \(when)")
+            #expect(cluster.spread() <= 1 && cluster.spread(from: domainFrom) <= 1, "seed \(seed) \(when)")
             let transfers = cluster.transfers
             live(2_000)
-            #expect(cluster.spread <= 1)
+            #expect(cluster.spread() <= 1)
             #expect(cluster.transfers == transfers, "seed \(seed) \(when): it does not stay")
         }
         live(4_000)

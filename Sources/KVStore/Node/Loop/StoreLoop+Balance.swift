@@ -47,19 +47,20 @@ extension StoreLoop {
     }
 
     private var balanceView: LeaderBalance.View {
-        LeaderBalance.View(
+        let ofDomain = Set(routing.descriptors(of: KeySpace.domainKeys)?.map(\.descriptor.id) ?? [])
+        return LeaderBalance.View(
             node: node,
             members: ([node] + peers).sorted().map { id in
                 LeaderBalance.View.Member(id: id, mayLead: mayLead(id))
             },
             partitions: store.partitions.map { id in
-                guard let leader = store.leader(of: id), leader == node, let status = store.status(of: id) else {
-                    return LeaderBalance.View.Partition(id: id, leader: store.leader(of: id), successors: [])
-                }
+                let leader = store.leader(of: id)
+                let status = leader == node ? store.status(of: id) : nil
                 return LeaderBalance.View.Partition(
                     id: id,
-                    leader: status.transferTarget == nil ? leader : nil,
-                    successors: status.upToDateFollowers
+                    leader: status?.transferTarget == nil ? leader : nil,
+                    successors: status?.upToDateFollowers ?? [],
+                    hasDomainKeys: ofDomain.contains(id)
                 )
             }
         )
