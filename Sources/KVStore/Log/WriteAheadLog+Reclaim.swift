@@ -16,16 +16,18 @@ extension WriteAheadLog {
     /// It is, when no more than half of what the log holds still counts: then the copies never take up more than half of
     /// what is gained, and a group that lags for ever keeps no more space than its own entries.
     ///
-    /// - Parameter maxBytes: How many bytes of records to copy at most; at least one record is copied.
+    /// - Parameters:
+    ///   - maxBytes: How many bytes of records to copy at most; at least one record is copied.
+    ///   - toleratedBytes: Nothing is copied unless the log is longer than this.
     /// - Throws: As `sync()`, which it calls.
-    public func reclaim(maxBytes: Int) throws(LogError) -> LogReclamation {
+    public func reclaim(maxBytes: Int, toleratedBytes: Int = 0) throws(LogError) -> LogReclamation {
         // On a full disk nothing can be written until something is given up.
         var dropped = try guarded { () throws(LogError) in try dropDeadSegments() }
         // A copy must be of what is durable: it would bring back what a pending record replaces.
         try sync()
         return try guarded { () throws(LogError) in
             dropped += try dropDeadSegments()
-            guard let oldest = oldestWorthCopying else {
+            guard usedBytes > toleratedBytes, let oldest = oldestWorthCopying else {
                 return LogReclamation(segments: dropped, copiedBytes: 0, hasMore: false)
             }
             let copied = try copy(from: oldest, maxBytes: maxBytes)
@@ -34,7 +36,8 @@ extension WriteAheadLog {
                 pending.removeFirst()
             }
             dropped += try dropDeadSegments()
-            return LogReclamation(segments: dropped, copiedBytes: copied, hasMore: oldestWorthCopying != nil)
+            let hasMore = usedBytes > toleratedBytes && oldestWorthCopying != nil
+            return LogReclamation(segments: dropped, copiedBytes: copied, hasMore: hasMore)
         }
     }
 

@@ -17,6 +17,7 @@ extension Store {
             for id in ids.ids {
                 if let replica = replicas[id] { try cutLog(of: replica, isShort: isShort) }
             }
+            toleratedLogBytes = isShort ? 0 : options.toleratedLogBytes
             phase = .tidying
         }
     }
@@ -29,7 +30,7 @@ extension Store {
     public func tidyLog(maxBytes: Int) throws(StoreError) -> Bool {
         precondition(phase == .tidying, "what was cut is tidied up")
         return try callLog { () throws(LogError) in
-            let reclaimed = try log.reclaim(maxBytes: maxBytes)
+            let reclaimed = try log.reclaim(maxBytes: maxBytes, toleratedBytes: toleratedLogBytes)
             try log.settle()
             return reclaimed.hasMore
         }

@@ -64,6 +64,8 @@ public final class Store {
     /// Writes of the turn that is under way.
     var writes: [(partition: PartitionID, id: PersistID)] = []
     var needsSync = false
+    /// For the maintenance that is under way; see ``StoreOptions/toleratedLogBytes``.
+    var toleratedLogBytes = 0
     /// Used again and again.
     var effects = Effects()
 

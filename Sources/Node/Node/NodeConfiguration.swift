@@ -37,6 +37,7 @@ public struct NodeConfiguration: Sendable {
         self.listen = listen
         self.peers = peers
         self.security = security
+        loop.store.toleratedLogBytes = 2 * loop.log.segmentBytes
     }
 
     /// How the engine is set up. Every node writes the same, so in the usual way each begins with a buffer of another size: they

@@ -52,6 +52,7 @@ struct WorldOptions {
         // Services write the jobs of many donations in one commit, which must fit into a batch.
         loop.log.segmentBytes = 128 << 10
         loop.log.batchBytes = 64 << 10
+        loop.store.toleratedLogBytes = 2 * loop.log.segmentBytes
         partitions = 1
         clients = 1
         drawUpgrade(seed: seed)

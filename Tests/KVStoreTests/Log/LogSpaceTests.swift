@@ -35,7 +35,8 @@ import Testing
         try harness.start()
     }
 
-    @Test func oneCallCopiesNoMoreThanItMay() throws {
+    /// A log whose first segment has entries of ten idle groups, and in which all else is cut.
+    private func mostlyDead() throws -> LogHarness {
         let harness = LogHarness(seed: 1)
         var random = SeededGenerator(seed: 1)
         try harness.start()
@@ -50,6 +51,20 @@ import Testing
         }
         try harness.append(.compact(PartitionID(99), through: LogIndex(60)))
         try harness.sync()
+        return harness
+    }
+
+    @Test func aLogOfToleratedLengthIsNotCopied() throws {
+        let harness = try mostlyDead()
+        let log = try #require(harness.log)
+        let idle = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes)
+        #expect(idle.copiedBytes == 0 && !idle.hasMore)
+        let busy = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes - 1)
+        #expect(busy.copiedBytes > 0 && busy.hasMore)
+    }
+
+    @Test func oneCallCopiesNoMoreThanItMay() throws {
+        let harness = try mostlyDead()
         var calls = 0
         var hasMore = true
         while hasMore, let progress = try harness.log?.reclaim(maxBytes: 1000) {
