@@ -131,7 +131,7 @@ struct Sweep {
         let isCovered = current.timestamp <= facts.safePoint && !isCounter
 
         let first = isCovered ? range.lower : HistoryEntry.seekKey(range.lower, at: facts.safePoint)
-        hasHistory = try history.seek(atOrAfter: first)
+        try advanceHistory(to: first)
         var kept: (key: [UInt8], isTombstone: Bool)?
         if !isCovered, hasHistory, range.contains(history.key) {
             kept = (history.key, try HistoryEntry(history).content == .tombstone)
@@ -151,6 +151,18 @@ struct Sweep {
         }
         return true
     }
+
+    /// Moves forward to the first row at or after a place. Most histories are short, and a seek, which searches every file of the
+    /// engine, costs as much as dozens of steps.
+    private mutating func advanceHistory(to place: [UInt8]) throws(EngineError) {
+        for _ in 0..<Self.stepsBeforeSeek {
+            guard hasHistory, KeyOrder.compare(history.key, place) < 0 else { return }
+            hasHistory = try history.next()
+        }
+        hasHistory = try history.seek(atOrAfter: place)
+    }
+
+    private static var stepsBeforeSeek: Int { 4 }
 
     /// - Returns: the record where there is more to be looked at than may be now.
     private mutating func sweepRecords(of key: [UInt8]) throws -> TransactionID? {
