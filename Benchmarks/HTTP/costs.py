@@ -25,6 +25,7 @@ ROWS = [
     ("attempts", "gala_transactions_attempts_total", 2),
     ("… in one round", "gala_transactions_one_round_total", 2),
     ("… that conflict", "gala_transactions_conflicts_total", 3),
+    ("drafts checked", "gala_transactions_draft_checks_total", 1),
     ("timestamps", "gala_transactions_timestamps_total", 2),
     ("requests for timestamps", "gala_transactions_timestamp_batches_total", 2),
     ("waits for latches and intents", "gala_transactions_waits_total", 3),
@@ -80,7 +81,8 @@ def settled(gala, seconds=60):
     end = time.monotonic() + seconds
     found = counts(gala)
     while time.monotonic() < end:
-        time.sleep(0.5)
+        # Longer than receipts wait for each other.
+        time.sleep(2.6)
         before, found = found, counts(gala)
         if found.get("gala_jobs_done_total") == before.get("gala_jobs_done_total"):
             return found

@@ -165,6 +165,7 @@ struct DraftLimits {
     ///   - operations: How many reads, ranges, checks and changes there are.
     ///   - hasStart: False where something was read, and nothing says when.
     init(operations: Int, hasStart: Bool) throws(FieldError) {
+        DraftChecks.note()
         guard operations <= TransactionLimits.operations else {
             throw FieldError("operations", "must be at most \(TransactionLimits.operations)")
         }
