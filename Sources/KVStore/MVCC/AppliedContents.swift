@@ -67,8 +67,7 @@ struct AppliedContents: PartitionContents {
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
         do throws(StateMachineError) {
             let limit = ScanLimit(entries: limit.entries, bytes: min(limit.bytes, WireLimits.readBytes))
-            let safePoint = machine.facts.safePoint
-            return .page(try machine.reader.entries(in: range, at: timestamp, limit: limit, safePoint: safePoint))
+            return .page(try machine.entries(in: range, at: timestamp, limit: limit))
         } catch {
             return response(to: error)
         }

@@ -60,26 +60,8 @@ extension PartitionReader {
         at timestamp: Timestamp,
         limit: ScanLimit = ScanLimit()
     ) throws(StateMachineError) -> EntryPage {
-        try entries(in: range, at: timestamp, limit: limit, safePoint: nil)
-    }
-
-    /// - Parameter safePoint: That of the state that is read, from who knows that nothing is written meanwhile; nil to look
-    ///   for it there.
-    func entries(
-        in range: KeyRange,
-        at timestamp: Timestamp,
-        limit: ScanLimit,
-        safePoint: Timestamp?
-    ) throws(StateMachineError) -> EntryPage {
-        do throws(FieldError) { try limit.check() } catch { throw .limit(error) }
-        for end in [range.lower, range.upper] where end.count > TransactionLimits.keyBytes + 1 {
-            throw .limit(FieldError("range", "must have ends of at most \(TransactionLimits.keyBytes + 1) bytes"))
-        }
+        try Self.check(range, limit)
         do {
-            if let safePoint {
-                guard timestamp >= safePoint else { throw StateMachineError.belowSafePoint(safePoint) }
-                return try VersionWalk(keys, reader, at: timestamp, within: range).page(in: range, limit: limit)
-            }
             let walk = try VersionWalk(keys, reader, at: timestamp)
             try walk.checkSafePoint()
             return try walk.page(in: range, limit: limit)
@@ -111,6 +93,14 @@ extension PartitionReader {
     static func check(_ key: [UInt8]) throws(StateMachineError) {
         guard key.count <= TransactionLimits.keyBytes else {
             throw .limit(FieldError("key", "must be at most \(TransactionLimits.keyBytes) bytes"))
+        }
+    }
+
+    /// The same for a scan.
+    static func check(_ range: KeyRange, _ limit: ScanLimit) throws(StateMachineError) {
+        do throws(FieldError) { try limit.check() } catch { throw .limit(error) }
+        for end in [range.lower, range.upper] where end.count > TransactionLimits.keyBytes + 1 {
+            throw .limit(FieldError("range", "must have ends of at most \(TransactionLimits.keyBytes + 1) bytes"))
         }
     }
 

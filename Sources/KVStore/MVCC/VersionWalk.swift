@@ -8,7 +8,7 @@ final class VersionWalk {
     /// Stands on earlier ones. It is the same iterator, or one that is made when it is needed.
     private var past: (any EngineIterator)?
     /// How many rows were looked at.
-    private var steps = 0
+    private(set) var steps = 0
 
     /// With one iterator over all that the partition has, which sees one state whatever is written meanwhile.
     init(_ keys: PartitionKeys, _ reader: any EngineReader, at timestamp: Timestamp) throws(EngineError) {

@@ -130,6 +130,21 @@ public final class StateMachine {
         }
     }
 
+    /// As ``PartitionReader/entries(in:at:limit:)``, on the state machine's own thread, where nothing is written meanwhile.
+    func entries(in range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) throws(StateMachineError) -> EntryPage {
+        try PartitionReader.check(range, limit)
+        guard timestamp >= facts.safePoint else { throw .belowSafePoint(facts.safePoint) }
+        if application.emptyRanges.covers(range) { return EntryPage(entries: [], next: nil) }
+        do {
+            let walk = try VersionWalk(keys, engine, at: timestamp, within: range)
+            let page = try walk.page(in: range, limit: limit)
+            if walk.steps == 0, page.next == nil { application.emptyRanges.insert(range) }
+            return page
+        } catch {
+            throw StateMachineError(error)
+        }
+    }
+
     /// A scan of the current state for writes after a timestamp. It can be run on another thread.
     func scanChanges(
         in range: KeyRange,

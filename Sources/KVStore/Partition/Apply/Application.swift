@@ -27,6 +27,7 @@ struct Application {
     private(set) var recent = RecentCommands()
     private var isRecentRead = false
     private(set) var writtenKeys: WrittenKeys
+    var emptyRanges = EmptyRanges()
     var batch = WriteBatch()
     /// Where rows are put together. Its memory is used again and again.
     var scratchRow: [UInt8] = []
@@ -52,6 +53,7 @@ struct Application {
         storedState = state
         isRecentRead = false
         writtenKeys = WrittenKeys(after: state.position.index)
+        emptyRanges = EmptyRanges()
         batch = WriteBatch()
         intents = IntentTable()
     }
@@ -71,6 +73,7 @@ struct Application {
         recent = RecentCommands()
         isRecentRead = false
         writtenKeys = WrittenKeys(after: state.position.index)
+        emptyRanges = EmptyRanges()
         releaseBatch()
     }
 
@@ -159,7 +162,10 @@ struct Application {
     }
 
     /// Notes that the entry changes a key.
-    mutating func noteChange(of key: ArraySlice<UInt8>) { writtenKeys.note(key, at: state.position.index.next) }
+    mutating func noteChange(of key: ArraySlice<UInt8>) {
+        writtenKeys.note(key, at: state.position.index.next)
+        emptyRanges.noteWrite(of: key)
+    }
 
     /// Notes that the entry changes a transaction's record.
     mutating func noteChange(ofRecordOf id: TransactionID) {
