@@ -22,6 +22,7 @@ struct Gala: AsyncParsableCommand {
     static func main() async {
         do {
             var command = try parseAsRoot()
+            if command is Serve { Scheduling.prepare() }
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {
