@@ -103,13 +103,16 @@ class GivingGala(peers.Gala):
             self.end()
             raise
 
-    def wait_until_spread(self, seconds=20):
-        """Whoever started first leads everything, and hands over until each node has its share."""
+    def wait_until_spread(self, seconds=30, calm=2):
+        """Whoever started first leads everything, and hands over in steps until each node has its share."""
         end = time.monotonic() + seconds
+        leaders, since = [], 0
         while time.monotonic() < end:
-            leaders = [partition["leader"] for partition in self.partitions()]
+            before, leaders = leaders, [partition["leader"] for partition in self.partitions()]
+            if leaders != before:
+                since = time.monotonic()
             shares = [leaders.count(str(node)) for node in peers.NODES]
-            if leaders and max(shares) - min(shares) <= 1:
+            if leaders and max(shares) - min(shares) <= 1 and time.monotonic() - since >= calm:
                 return
             time.sleep(0.1)
         raise peers.Trouble(f"the nodes do not come to lead equally many partitions: {shares}")
