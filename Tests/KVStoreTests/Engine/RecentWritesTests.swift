@@ -100,9 +100,7 @@ struct RecentWritesTests {
             batch.put(withUnsafeBytes(of: random.next()) { Array($0) }, [])
             table.add(batch)
             guard Int.random(in: 0..<writesPerReader, using: &random) == 0 else { continue }
-            let lengths = table.rows.runs.map(\.count)
-            // Four long runs are not merged, so each of them may stay.
-            if lengths.count(where: { $0 <= RowOrder.longestRun / 4 }) > 8 { Issue.record("\(lengths)") }
+            if table.rows.runs.count > 12 { Issue.record("\(table.rows.runs.map(\.count))") }
         }
         #expect(table.rows.runs.reduce(0) { $0 + $1.count } == 100_000)
         #expect(table.rows.runs.allSatisfy { $0.count <= RowOrder.longestRun })
