@@ -38,6 +38,11 @@ public struct KeyRange: Hashable, Sendable {
         lower.withUnsafeBytes { KeyOrder.compare($0, key) <= 0 }
             && upper.withUnsafeBytes { KeyOrder.compare(key, $0) < 0 }
     }
+
+    /// Contains ``KeyOrder/prefix(of:)`` of every key in the range.
+    var prefixes: ClosedRange<UInt64> {
+        lower.withUnsafeBytes { KeyOrder.prefix(of: $0) }...upper.withUnsafeBytes { KeyOrder.prefix(of: $0) }
+    }
 }
 
 /// The order of keys in every engine: byte by byte, unsigned, a prefix before its continuations.
@@ -58,5 +63,13 @@ enum KeyOrder {
         guard common > 0, let start = a.baseAddress, let other = b.baseAddress else { return a.count - b.count }
         let order = memcmp(start, other, common)
         return order != 0 ? Int(order) : a.count - b.count
+    }
+
+    /// A key's first eight bytes as a number, with zeros for missing ones. Where two differ, they are in the order of their keys.
+    static func prefix(of key: UnsafeRawBufferPointer) -> UInt64 {
+        if key.count >= 8 { return UInt64(bigEndian: key.loadUnaligned(as: UInt64.self)) }
+        var prefix: UInt64 = 0
+        withUnsafeMutableBytes(of: &prefix) { $0.copyMemory(from: key) }
+        return UInt64(bigEndian: prefix)
     }
 }

@@ -10,40 +10,23 @@ struct EmptyRanges {
     /// Ranges whose two ends are longer together are not remembered.
     private static let mostBytes = 128
 
-    /// In order, without overlaps.
-    private var ranges: [KeyRange] = []
+    private var ranges = DisjointRanges()
 
     /// True if a range is known to have no row.
     func covers(_ range: KeyRange) -> Bool {
-        let place = firstPlace(endingAfter: range.lower[...])
-        return place < ranges.count && KeyOrder.compare(ranges[place].lower, range.lower) <= 0
-            && KeyOrder.compare(range.upper, ranges[place].upper) <= 0
+        guard let place = range.lower.withUnsafeBytes({ ranges.place(containing: $0) }) else { return false }
+        return KeyOrder.compare(range.upper, ranges[place].upper) <= 0
     }
 
     /// Remembers a range without rows, in place of those that it overlaps.
     mutating func insert(_ range: KeyRange) {
         guard !range.isEmpty, range.lower.count + range.upper.count <= Self.mostBytes else { return }
-        if ranges.count == Self.limit { ranges.removeAll() }
-        let start = firstPlace(endingAfter: range.lower[...])
-        let end = ranges[start...].firstIndex { KeyOrder.compare(range.upper, $0.lower) <= 0 } ?? ranges.count
-        ranges.replaceSubrange(start..<end, with: [range])
+        if ranges.count == Self.limit { ranges = DisjointRanges() }
+        ranges.insert(range)
     }
 
     /// Forgets the range in which a key is written.
     mutating func noteWrite(of key: ArraySlice<UInt8>) {
-        let place = firstPlace(endingAfter: key)
-        if place < ranges.count, key.withUnsafeBytes({ ranges[place].contains($0) }) { ranges.remove(at: place) }
-    }
-
-    private func firstPlace(endingAfter key: ArraySlice<UInt8>) -> Int {
-        key.withUnsafeBytes { key in
-            var (low, high) = (0, ranges.count)
-            while low < high {
-                let middle = (low + high) / 2
-                let endsAfter = ranges[middle].upper.withUnsafeBytes { KeyOrder.compare(key, $0) < 0 }
-                if endsAfter { high = middle } else { low = middle + 1 }
-            }
-            return low
-        }
+        if let place = key.withUnsafeBytes({ ranges.place(containing: $0) }) { ranges.remove(at: place) }
     }
 }

@@ -109,7 +109,9 @@ struct LatchTableTests {
         func draw(_ bound: Int) -> Int { Int.random(in: 0..<bound, using: &random) }
         // Few keys are used by many at a time; many keys need more and more room.
         let keyCount = seed % 2 == 0 ? 6 : 400
-        func key() -> [UInt8] { bytes("k\(draw(keyCount))") }
+        // Keys differ within their first eight bytes, or only after them.
+        let start = String(repeating: "k", count: [1, 6, 9][Int(seed % 3)])
+        func key() -> [UInt8] { bytes("\(start)\(draw(keyCount))") }
         func draft() -> TransactionDraft {
             var draft = TransactionDraft(start: 1)
             for _ in 0..<draw(3) { draft.reads.append(key()) }

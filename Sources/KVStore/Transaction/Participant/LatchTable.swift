@@ -55,17 +55,7 @@ struct LatchTable {
     }
 
     /// Who may change something in this range, by their numbers, each once.
-    func holders(changing range: KeyRange) -> [UInt64] {
-        // Only keys that are in use are looked at: the table keeps the size that it had when most were.
-        var found: Set<Int> = []
-        var numbers: [UInt64] = []
-        for number in places.keys.sorted() {
-            for place in places[number] ?? [] where keys.isKey(at: place, in: range) && found.insert(place).inserted {
-                numbers += keys.changers(at: place)
-            }
-        }
-        return Self.once(numbers)
-    }
+    func holders(changing range: KeyRange) -> [UInt64] { Self.once(keys.changers(in: range)) }
 
     private static func once(_ numbers: [UInt64]) -> [UInt64] {
         if numbers.count < 2 { return numbers }

@@ -18,6 +18,8 @@ struct UsedKeys {
         /// A part of what the user has sent who came first, until he leaves.
         var key: ArraySlice<UInt8>
         var hash: UInt64
+        /// Where it is among the ``UsedKeys/used``.
+        var usedPlace: Int
         /// The next key of the bucket, or the next free place.
         var next = UsedKeys.none
         /// Most keys have one user at a time.
@@ -39,7 +41,9 @@ struct UsedKeys {
     /// The first key of each, by the last bits of the hash. There are as many as places, or more: a power of two.
     private var buckets: [Int] = []
     private var firstFree = UsedKeys.none
-    private var count = 0
+    /// The places that are in use, in no order, with ``KeyOrder/prefix(of:)`` of their keys. Reads of ranges go through these,
+    /// and look at few keys.
+    private var used: [(prefix: UInt64, place: Int)] = []
 
     // MARK: Users
 
@@ -84,11 +88,18 @@ struct UsedKeys {
         place(of: key[...], Claims.Claim.hash(of: key[...])).map { changers(at: $0) } ?? []
     }
 
-    /// Whether the key that is in use at a place is in a range.
-    func isKey(at place: Int, in range: KeyRange) -> Bool { entries[place].key.withUnsafeBytes { range.contains($0) } }
+    /// Who may give a key in a range another value, in no order, once for each key.
+    func changers(in range: KeyRange) -> [UInt64] {
+        let prefixes = range.prefixes
+        var numbers: [UInt64] = []
+        for (prefix, place) in used where prefixes.contains(prefix) {
+            if entries[place].key.withUnsafeBytes({ range.contains($0) }) { numbers += changers(at: place) }
+        }
+        return numbers
+    }
 
     /// Who may give the key at a place another value.
-    func changers(at place: Int) -> [UInt64] {
+    private func changers(at place: Int) -> [UInt64] {
         let entry = entries[place]
         let first = entry.first.mode.changes ? [entry.first.number] : []
         return entry.others.isEmpty ? first : first + entry.others.filter(\.mode.changes).map(\.number)
@@ -97,7 +108,7 @@ struct UsedKeys {
     // MARK: Places
 
     private func place(of key: ArraySlice<UInt8>, _ hash: UInt64) -> Int? {
-        if count == 0 { return nil }
+        if used.isEmpty { return nil }
         var place = buckets[bucket(of: hash)]
         while place != Self.none {
             if entries[place].hash == hash, KeyOrder.compare(entries[place].key, key) == 0 { return place }
@@ -109,21 +120,22 @@ struct UsedKeys {
     private func bucket(of hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (buckets.count - 1) }
 
     private mutating func insert(_ claim: Claims.Claim, for user: User) -> Int {
-        count += 1
         let place: Int
         if firstFree == Self.none {
             if entries.count == buckets.count { addBuckets() }
             place = entries.count
-            entries.append(Entry(key: claim.part, hash: claim.hash, first: user))
+            entries.append(Entry(key: claim.part, hash: claim.hash, usedPlace: used.count, first: user))
         } else {
             place = firstFree
             firstFree = entries[place].next
             entries[place].key = claim.part
             entries[place].hash = claim.hash
+            entries[place].usedPlace = used.count
             entries[place].first = user
             entries[place].hasOneMode = true
         }
         link(place)
+        used.append((claim.part.withUnsafeBytes { KeyOrder.prefix(of: $0) }, place))
         return place
     }
 
@@ -156,7 +168,11 @@ struct UsedKeys {
         }
         entries[place].next = firstFree
         firstFree = place
-        count -= 1
-        if count == 0, entries.count > Self.keptPlaces { self = UsedKeys() }
+        let last = used.removeLast()
+        if last.place != place {
+            used[entries[place].usedPlace] = last
+            entries[last.place].usedPlace = entries[place].usedPlace
+        }
+        if used.isEmpty, entries.count > Self.keptPlaces { self = UsedKeys() }
     }
 }
