@@ -67,10 +67,12 @@ let package = Package(
         .systemLibrary(name: "CRocksDB", pkgConfig: "rocksdb", providers: [.apt(["librocksdb-dev"])]),
         .systemLibrary(name: "CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
         .target(name: "CChecksum"),
+        .systemLibrary(name: "CPrefetch"),
         .target(
             name: "KVStore",
             dependencies: [
-                "Raft", "CRocksDB", "CLZ4", "CChecksum", .product(name: "DequeModule", package: "swift-collections"),
+                "Raft", "CRocksDB", "CLZ4", "CChecksum", "CPrefetch",
+                .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "HeapModule", package: "swift-collections"),
             ],
             swiftSettings: strict

@@ -26,7 +26,28 @@ final class VersionCache {
         key.withUnsafeBytes { tables[table(of: $0)].latest(at: VersionTable.Key($0, in: partition)) }
     }
 
-    /// The same from the engine, for who has found nothing here; nil where the key has nothing.
+    /// Starts to load what look-ups of several keys will read, so that they wait for memory together and not one after another.
+    func prefetch(_ uses: ArraySlice<Footprint.Use>, in partition: PartitionID) {
+        typealias LookUp = (table: Int, hash: UInt64, row: Int?)
+        let tables = tables
+        withUnsafeTemporaryAllocation(of: LookUp.self, capacity: uses.count) { lookUps in
+            for number in 0..<uses.count {
+                let lookUp: LookUp = uses[uses.startIndex + number].key.withUnsafeBytes { key in
+                    (Self.table(of: key, among: tables.count), VersionTable.Key(key, in: partition).hash, nil)
+                }
+                lookUps.initializeElement(at: number, to: lookUp)
+                tables[lookUp.table].prefetchSlot(for: lookUp.hash)
+            }
+            for number in 0..<uses.count {
+                lookUps[number].row = tables[lookUps[number].table].prefetchRow(for: lookUps[number].hash)
+            }
+            for lookUp in lookUps.prefix(uses.count) {
+                if let row = lookUp.row { tables[lookUp.table].prefetchKey(ofRowAt: row) }
+            }
+        }
+    }
+
+    /// What a key has, from the engine, for who has found nothing here; nil where the key has nothing.
     ///
     /// - Parameter whole: False where a long row's first bytes are enough, which tell all but the value.
     func read(
@@ -60,8 +81,10 @@ final class VersionCache {
 
     func removeAll() { tables = Array(repeating: VersionTable(halfBytes: halfBytes), count: tables.count) }
 
+    private func table(of key: UnsafeRawBufferPointer) -> Int { Self.table(of: key, among: tables.count) }
+
     /// The same in every process, so that a simulation forgets the same keys each time.
-    private func table(of key: UnsafeRawBufferPointer) -> Int {
-        Int(KeyHash.of(key, with: 0x9E37_79B9_7F4A_7C15).multipliedFullWidth(by: UInt64(tables.count)).high)
+    private static func table(of key: UnsafeRawBufferPointer, among count: Int) -> Int {
+        Int(KeyHash.of(key, with: 0x9E37_79B9_7F4A_7C15).multipliedFullWidth(by: UInt64(count)).high)
     }
 }

@@ -79,6 +79,29 @@ struct VersionTable {
         rows[place].latest = nil
     }
 
+    // MARK: Prefetching
+
+    /// The first of three steps that load what a look-up reads. Each step reads what the one before has loaded.
+    func prefetchSlot(for hash: UInt64) { slots.prefetch(at: Int(truncatingIfNeeded: hash) & (slots.count - 1)) }
+
+    /// The second step. Returns the place of the row that probably has the key; nil if none has it.
+    func prefetchRow(for hash: UInt64) -> Int? {
+        if slots.isEmpty { return nil }
+        let last = slots.count - 1
+        let mark = mark(of: hash)
+        var slot = Int(truncatingIfNeeded: hash) & last
+        while slots[slot] > 0, Int(slots[slot] ^ mark) > last { slot = (slot + 1) & last }
+        guard slots[slot] > 0 else { return nil }
+        rows.prefetch(at: place(in: slot))
+        return place(in: slot)
+    }
+
+    /// The third step.
+    func prefetchKey(ofRowAt place: Int) {
+        keys.prefetch(at: Int(rows[place].key.lowerBound))
+        keys.prefetch(at: Int(rows[place].key.upperBound) - 1)
+    }
+
     // MARK: Halves
 
     /// Gives the key of an older row a younger one.

@@ -106,6 +106,25 @@ struct RecentWritesTests {
         #expect(table.rows.runs.allSatisfy { $0.count <= RowOrder.longestRun })
     }
 
+    @Test("Keys that differ only in zeros at their end, or just past their marks, stay apart", arguments: 0...40)
+    func similarKeys(length: Int) {
+        let start = [UInt8](repeating: 7, count: length)
+        let keys = [[], [0], [0, 0], [0, 0, 1], [0, 1], [1], [1, 0], [1, 1], [1, 2], [2]].map { start + $0 }
+        let table = RecentWrites(bytes: 64 << 10)
+        var model = [Known](repeating: .nothing, count: keys.count)
+        var random = SplitMix(seed: UInt64(length))
+        for number in 0..<100 as Range<UInt8> {
+            let place = Int.random(in: keys.indices, using: &random)
+            var batch = WriteBatch()
+            batch.put(keys[place], [number])
+            table.add(batch)
+            model[place] = .value([number])
+            // Each reader has the new row merged with those before.
+            check(table, keys, model)
+        }
+        checkMerged(table.rows, keys, model)
+    }
+
     @Test("Rows of one key are in many runs, and the latest is found")
     func longRuns() {
         let table = RecentWrites(bytes: 4 << 20)

@@ -106,6 +106,9 @@ struct VersionCacheTests {
         var knownCount = 0
         for moment in 1...20_000 as ClosedRange<UInt64> {
             let key = UInt8.random(in: 0...255, using: &random)
+            // It changes no result, whatever the tables have.
+            let uses = [key, key &+ 1].map { Footprint.Use([$0], .delete, isNew: false) }
+            cache.prefetch(uses[...], in: Self.partition)
             switch Int.random(in: 0..<4, using: &random) {
             case 0:
                 cache.forget([key], in: Self.partition)

@@ -77,6 +77,7 @@ final class RecentTables: @unchecked Sendable {
         key.withUnsafeBytes { key in
             let hash = RowIndex.hash(of: key)
             return lock.withShared {
+                for table in sealed { table.prefetch(hash) }
                 var found = newest.find(key, hash)
                 for table in sealed {
                     guard case .nothing = found else { break }

@@ -40,7 +40,7 @@ final class RecentWrites: @unchecked Sendable {
     ///   - index: An empty one.
     ///   - pages: What it shares its memory with; nil if it is alone.
     init(bytes: Int, index: RowIndex = RowIndex(keys: 0), from pages: RowPages? = nil) {
-        precondition(bytes < UInt32.max, "the place of a row fits in 32 bits")
+        precondition(bytes <= OrderedRow.mostTableBytes, "the place of a row fits in 31 bits")
         precondition(index.keyCount == 0, "a table begins with an empty index")
         self.index = index
         memory = RowMemory(bytes: bytes, from: pages ?? RowPages(tableBytes: bytes))
@@ -102,6 +102,9 @@ final class RecentWrites: @unchecked Sendable {
             offset = row.end
         }
     }
+
+    /// Starts to load what a look-up reads first.
+    func prefetch(_ hash: UInt32) { index.prefetch(hash) }
 
     /// Looks for a key, of which the caller has the hash. The value is there as long as the table.
     func find(_ key: UnsafeRawBufferPointer, _ hash: UInt32) -> Found<UnsafeRawBufferPointer> {

@@ -20,9 +20,10 @@ final class RocksSortedFile: SortedFile {
     private var lastKey: [UInt8]?
     private var isEmpty = true
 
-    /// Neighbours in the order of keys lie far apart in memory. So many are looked at before the first is added, because the
-    /// processor fetches them at the same time.
+    /// Neighbours in the order of keys lie far apart in memory. So many are prefetched before the first is added.
     private static let rowsAtOnce = 32
+    /// Few rows of a donation are longer.
+    private static let usualRowBytes = 128
 
     init(_ database: RocksDatabase, path: String, _ layout: RocksOptions.FileLayout) throws(EngineError) {
         self.database = database
@@ -85,7 +86,9 @@ final class RocksSortedFile: SortedFile {
     private func add(_ group: ArraySlice<OrderedRow>, of table: RecentRows) throws(EngineError) -> Int {
         let bytes = table.memory.all
         var added = 0
-        for (row, parts) in zip(group, group.map { RecentRow(at: Int($0.begin), in: bytes) }) {
+        for row in group { bytes.prefetch(Int(row.begin)..<Int(row.begin) + Self.usualRowBytes) }
+        for row in group {
+            let parts = RecentRow(at: Int(row.begin), in: bytes)
             let key = UnsafeRawBufferPointer(rebasing: bytes[parts.key])
             // The file's deletions go before its entries, whatever came later.
             if table.deletions.removal(of: key, writtenAt: row.begin) != nil { continue }

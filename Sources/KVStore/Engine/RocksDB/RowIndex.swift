@@ -33,8 +33,6 @@ struct RowIndex {
 
     /// Notes operations in their order. Each takes the place of an earlier one on its key.
     ///
-    /// Little else is done in between: so the processor looks for several slots at once, which are seldom in its caches.
-    ///
     /// - Parameter replaced: Gets the places of the earlier ones, if they begin at `start` or behind it: each once.
     mutating func note(
         _ operations: ArraySlice<Entry>,
@@ -44,6 +42,8 @@ struct RowIndex {
     ) {
         makeSlots(for: keyCount + operations.count)
         var newKeys = 0
+        // The slots are seldom in the processor's caches.
+        for operation in operations { prefetch(operation.hash) }
         slots.withUnsafeMutableBufferPointer { slots in
             let mask = slots.count - 1
             for operation in operations {
@@ -61,6 +61,9 @@ struct RowIndex {
         }
         keyCount += newKeys
     }
+
+    /// Starts to load the slot of a key into the processor's cache.
+    func prefetch(_ hash: UInt32) { slots.prefetch(at: Int(hash) & (slots.count - 1)) }
 
     /// Where the latest operation on a key begins; nil where there is none.
     func latest(on key: UnsafeRawBufferPointer, _ hash: UInt32, in bytes: UnsafeRawBufferPointer) -> UInt32? {

@@ -1,9 +1,12 @@
-/// A part of a key as numbers, which are ordered as the keys are. Where they are equal the keys tell. That is rare, and spares
-/// looking for the keys in a memory that no cache holds.
+/// A part of a key as numbers, which are ordered as the keys are. Keys are seldom in the processor's caches, and are read only
+/// where their marks are equal.
 struct KeyMark {
     fileprivate let high: UInt128
     /// Its last four bytes are zeros.
     fileprivate let low: UInt128
+    /// True if the mark has the whole key, and no padding could be taken for a part of it. Of two such keys with equal marks,
+    /// neither has to be read: they are equal.
+    fileprivate let isWhole: Bool
 
     /// Takes the 28 bytes behind the first eight. Most keys of a table begin with the same eight; one that does not is before or
     /// behind all that do.
@@ -12,12 +15,15 @@ struct KeyMark {
         if first == prefix {
             high = UInt128(Self.number(key, at: 8)) &<< 64 | UInt128(Self.number(key, at: 16))
             low = UInt128(Self.number(key, at: 24)) &<< 64 | UInt128(Self.number(key, at: 32) & ~Self.lastBytes)
+            isWhole = key.count <= Self.markedBytes && key.last != 0
         } else {
+            isWhole = false
             high = first < prefix ? 0 : .max
             low = high & ~UInt128(Self.lastBytes)
         }
     }
 
+    private static let markedBytes = 36
     private static let lastBytes = UInt64(UInt32.max)
 
     /// Eight bytes of a key as a number that is ordered as they are; zeros where there are less.
@@ -41,28 +47,35 @@ struct MarkedKey {
 /// An operation on a key, found by the key's order.
 struct OrderedRow {
     private let high: UInt128
-    /// The rest of the key's mark, and in the last four bytes where the operation begins.
+    /// The rest of the key's mark. In the last four bytes: one bit for ``KeyMark/isWhole``, and where the operation begins.
     private let low: UInt128
+
+    /// The length of the longest table.
+    static let mostTableBytes = Int(wholeBit)
+    private static let wholeBit: UInt32 = 1 << 31
 
     init(_ mark: KeyMark, begin: UInt32) {
         high = mark.high
-        low = mark.low | UInt128(begin)
+        low = mark.low | UInt128(begin | (mark.isWhole ? Self.wholeBit : 0))
     }
 
     /// Where the operation begins.
-    var begin: UInt32 { UInt32(truncatingIfNeeded: low) }
+    var begin: UInt32 { lastBytes & ~Self.wholeBit }
+
+    private var lastBytes: UInt32 { UInt32(truncatingIfNeeded: low) }
 
     /// Negative if the row's key is before the other, zero if they are equal, positive if it is behind it.
     func order(to key: MarkedKey, in bytes: UnsafeRawBufferPointer) -> Int {
         if high != key.mark.high { return high < key.mark.high ? -1 : 1 }
-        let rest = low ^ UInt128(begin)
+        let rest = low ^ UInt128(lastBytes)
         if rest != key.mark.low { return rest < key.mark.low ? -1 : 1 }
         return KeyOrder.compare(RecentRow.key(at: begin, in: bytes), key.bytes)
     }
 
     /// The same for two rows whose marks are equal.
     func orderOfKeys(_ other: OrderedRow, in bytes: UnsafeRawBufferPointer) -> Int {
-        KeyOrder.compare(RecentRow.key(at: begin, in: bytes), RecentRow.key(at: other.begin, in: bytes))
+        if lastBytes & other.lastBytes & Self.wholeBit != 0 { return 0 }
+        return KeyOrder.compare(RecentRow.key(at: begin, in: bytes), RecentRow.key(at: other.begin, in: bytes))
     }
 
     /// True if the row's key is before that of another.
@@ -75,12 +88,10 @@ struct OrderedRow {
 
     /// True if the row's mark is before the other's, which is not equal.
     ///
-    /// All parts are compared first: which of them tells is nothing that the processor could predict.
+    /// It is the borrow of a subtraction. Comparisons would become a branch, which the processor could not predict.
     func hasMark(before other: OrderedRow) -> Bool {
-        let isBefore = high < other.high
-        let isSame = high == other.high
-        let isRestBefore = low < other.low
-        return isBefore || isSame && isRestBefore
+        let (difference, isBefore) = high.subtractingReportingOverflow(other.high)
+        return isBefore != (difference < (low < other.low ? 1 : 0))
     }
 }
 
@@ -192,6 +203,8 @@ extension UnsafeMutableBufferPointer<OrderedRow> {
             // Selected without a branch, which the processor could not predict.
             var isOlder = older[old].hasMark(before: newer[new])
             if older[old].hasMark(of: newer[new]) {
+                older.prefetchKeys(after: old, in: bytes)
+                newer.prefetchKeys(after: new, in: bytes)
                 let order = older[old].orderOfKeys(newer[new], in: bytes)
                 if order == 0 {
                     old += 1
@@ -215,6 +228,16 @@ extension UnsafeMutableBufferPointer<OrderedRow> {
             end += 1
         }
         return end
+    }
+}
+
+extension UnsafeBufferPointer<OrderedRow> {
+    /// Prefetches the keys of the next rows with the same mark. The records and the history of a busy key are many such rows.
+    fileprivate func prefetchKeys(after place: Int, in bytes: UnsafeRawBufferPointer) {
+        for next in place + 1..<Swift.min(count, place + 5) {
+            guard self[next].hasMark(of: self[place]) else { return }
+            bytes.prefetch(Int(self[next].begin)..<Int(self[next].begin) + 64)
+        }
     }
 }
 

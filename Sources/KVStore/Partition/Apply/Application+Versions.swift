@@ -15,6 +15,9 @@ extension Application {
         // Read from the property once, not for each key.
         let versions = versions
         for place in uses.indices {
+            if place % Self.keysAtOnce == 0, uses.count - place > 1 {
+                versions.prefetch(uses[place..<min(uses.count, place + Self.keysAtOnce)], in: keys.partition)
+            }
             let key = uses[place].key
             if uses[place].isNew {
                 versions.forget(key, in: keys.partition)
@@ -28,6 +31,9 @@ extension Application {
         }
         return found
     }
+
+    /// So many keys are prefetched together.
+    private static var keysAtOnce: Int { 16 }
 
     private mutating func find(
         _ key: ArraySlice<UInt8>,

@@ -28,6 +28,8 @@ struct DecodedEntry {
     }
 
     private static func read(_ bytes: [UInt8]) throws(FieldError) -> Content {
+        // They have left the processor's caches while the entry waited for its commit.
+        bytes.withUnsafeBytes { $0.prefetch(0..<prefetchedBytes) }
         var reader = FieldReader(bytes)
         let head = try Command.Head(from: &reader)
         if head.version == Command.transactionVersion, let step = try OneRoundStep(whole: &reader) {
@@ -35,6 +37,9 @@ struct DecodedEntry {
         }
         return .command(try Command(head, from: &reader))
     }
+
+    /// All of a donation.
+    private static let prefetchedBytes = 1 << 10
 
     var hasConditions: Bool {
         guard case .command(let command) = content else { return false }
