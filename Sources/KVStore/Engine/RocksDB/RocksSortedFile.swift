@@ -22,7 +22,7 @@ final class RocksSortedFile: SortedFile {
 
     /// Neighbours in the order of keys lie far apart in memory. So many are prefetched before the first is added.
     private static let rowsAtOnce = 32
-    /// Few rows of a donation are longer.
+    /// So much of each row is prefetched: its length is not known until it is read.
     private static let usualRowBytes = 128
 
     init(_ database: RocksDatabase, path: String, _ layout: RocksOptions.FileLayout) throws(EngineError) {

@@ -4,8 +4,8 @@ struct KeyMark {
     fileprivate let high: UInt128
     /// Its last four bytes are zeros.
     fileprivate let low: UInt128
-    /// True if the mark has the whole key, and no padding could be taken for a part of it. Of two such keys with equal marks,
-    /// neither has to be read: they are equal.
+    /// True if the mark has the whole key, and the key does not end in a zero, which would look like padding. Two such keys
+    /// with equal marks are equal, so neither has to be read.
     fileprivate let isWhole: Bool
 
     /// Takes the 28 bytes behind the first eight. Most keys of a table begin with the same eight; one that does not is before or
@@ -232,7 +232,8 @@ extension UnsafeMutableBufferPointer<OrderedRow> {
 }
 
 extension UnsafeBufferPointer<OrderedRow> {
-    /// Prefetches the keys of the next rows with the same mark. The records and the history of a busy key are many such rows.
+    /// Prefetches the first 64 bytes of up to four next rows with the same mark, since the merge will compare their keys too.
+    /// Long keys that begin alike, such as those of one key's transaction records, have equal marks.
     fileprivate func prefetchKeys(after place: Int, in bytes: UnsafeRawBufferPointer) {
         for next in place + 1..<Swift.min(count, place + 5) {
             guard self[next].hasMark(of: self[place]) else { return }

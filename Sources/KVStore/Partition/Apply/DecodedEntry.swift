@@ -38,7 +38,7 @@ struct DecodedEntry {
         return .command(try Command(head, from: &reader))
     }
 
-    /// All of a donation.
+    /// Enough for a small transaction. More would push other data out of the caches, perhaps for a value that is only copied.
     private static let prefetchedBytes = 1 << 10
 
     var hasConditions: Bool {
