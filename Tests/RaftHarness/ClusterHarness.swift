@@ -7,6 +7,8 @@ struct ClusterHarness {
     static let partition = PartitionID(7)
 
     let mix: FaultMix
+    /// Whether messages are taken while the other effects gather.
+    let takesMessagesEarly: Bool
     var random: SeededGenerator
     var replicas: [SimulatedReplica] = []
     var network: [Envelope] = []
@@ -69,6 +71,7 @@ struct ClusterHarness {
     init(seed: UInt64, isRecording: Bool) {
         random = SeededGenerator(seed: seed)
         mix = FaultMix(random: &random)
+        takesMessagesEarly = seed % 3 == 0
         totalWeight = mix.weights.reduce(0) { $0 + $1.weight }
         timeline = Timeline(isRecording: isRecording)
         nextID = UInt64(mix.voters) + 1
@@ -116,6 +119,7 @@ struct ClusterHarness {
         guard replicas[position].isUp else { return }
         if mayGather, chance(mix.gatherPercent) {
             replicas[position].hasUntakenEffects = true
+            if takesMessagesEarly { try takeMessages(position) }
             return
         }
         try takeEffects(position)
@@ -125,21 +129,9 @@ struct ClusterHarness {
     private mutating func takeEffects(_ position: Int) throws(Violation) {
         let effects = replicas[position].core.takeEffects()
         replicas[position].hasUntakenEffects = false
-        let id = replicas[position].id
         for notice in effects.notices { try observe(notice, position) }
         if let request = effects.persist { try observe(request, position) }
-        for envelope in effects.messages {
-            try checker.sees(envelope, disk: replicas[position].disk)
-            try judgeSent(envelope, position)
-            timeline.record { "\(id) sends \(envelope)" }
-            if case .voteRequest(let request) = envelope.message, request.isTransfer {
-                coverage.count(.transferCampaign)
-            }
-            if case .quiesce = envelope.message { lastOrders[envelope.to] = envelope }
-            network.append(envelope)
-        }
-        try judgeAnswers(among: effects.messages, position)
-        known[position].isRefused.removeAll()
+        try send(effects.messages, position)
         if let transfer = known[position].transfer,
             replicas[position].core.status.transferTarget != transfer.target
         {
@@ -149,6 +141,31 @@ struct ClusterHarness {
         for request in effects.logReads { startLogRead(position, request) }
         for request in effects.snapshots { startSnapshot(position, request) }
         for outcome in effects.reads { try observe(outcome, position) }
+    }
+
+    /// As a runtime does that waits for its disk: a leader's entries leave before their write has begun.
+    private mutating func takeMessages(_ position: Int) throws(Violation) {
+        let messages = replicas[position].core.takeMessages()
+        if messages.isEmpty { return }
+        coverage.count(.earlyMessages)
+        try send(messages, position)
+        try check(position)
+    }
+
+    /// Checks and sends all messages that a replica had.
+    private mutating func send(_ messages: [Envelope], _ position: Int) throws(Violation) {
+        for envelope in messages {
+            try checker.sees(envelope, disk: replicas[position].disk)
+            try judgeSent(envelope, position)
+            timeline.record { "\(envelope.from) sends \(envelope)" }
+            if case .voteRequest(let request) = envelope.message, request.isTransfer {
+                coverage.count(.transferCampaign)
+            }
+            if case .quiesce = envelope.message { lastOrders[envelope.to] = envelope }
+            network.append(envelope)
+        }
+        try judgeAnswers(among: messages, position)
+        known[position].isRefused.removeAll()
     }
 
     private mutating func startLogRead(_ position: Int, _ request: LogReadRequest) {

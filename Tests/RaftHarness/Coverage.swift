@@ -36,6 +36,7 @@ public struct Coverage: Hashable, Sendable {
         case garbage
         case quorumLost
         case earlyCampaign
+        case earlyMessages
     }
 
     private var counts = [Int](repeating: 0, count: Event.allCases.count)

@@ -66,10 +66,16 @@ enum KeyOrder {
     }
 
     /// A key's first eight bytes as a number, with zeros for missing ones. Where two differ, they are in the order of their keys.
-    static func prefix(of key: UnsafeRawBufferPointer) -> UInt64 {
-        if key.count >= 8 { return UInt64(bigEndian: key.loadUnaligned(as: UInt64.self)) }
-        var prefix: UInt64 = 0
-        withUnsafeMutableBytes(of: &prefix) { $0.copyMemory(from: key) }
-        return UInt64(bigEndian: prefix)
+    static func prefix(of key: UnsafeRawBufferPointer) -> UInt64 { number(of: key, at: 0) }
+
+    /// Eight bytes of a key as a number that is ordered as they are; zeros where there are less.
+    static func number(of key: UnsafeRawBufferPointer, at start: Int) -> UInt64 {
+        let missing = start + 8 - key.count
+        if missing <= 0 { return UInt64(bigEndian: key.loadUnaligned(fromByteOffset: start, as: UInt64.self)) }
+        if missing >= 8 { return 0 }
+        if key.count < 8 { return (start..<start + 8).reduce(0) { $0 << 8 | ($1 < key.count ? UInt64(key[$1]) : 0) } }
+        // The key's last eight bytes, without those before the start.
+        let end = UInt64(bigEndian: key.loadUnaligned(fromByteOffset: key.count - 8, as: UInt64.self))
+        return end << UInt64(8 * missing)
     }
 }

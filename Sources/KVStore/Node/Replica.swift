@@ -11,6 +11,8 @@ final class Replica {
     var writtenHardState: HardState
     /// What is left of the committed entries that the core has handed out.
     var applying: CommittedEntries?
+    /// Until this tick, it lets committed entries wait if it follows; see ``StoreOptions/followerApplyTicks``.
+    var nextApplication = 0
     var commands = PendingCommands()
     /// A snapshot that arrives.
     var incoming: IncomingSnapshot?

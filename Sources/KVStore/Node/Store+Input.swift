@@ -65,6 +65,7 @@ extension Store {
             if replica.core.tick(inStepWith: now) { ready.insert(id) }
             if replica.core.isQuiet { awake.remove(id) }
         }
+        for id in postponed.ids { resumeApplying(id) }
         giveUpReads()
         giveUpOutgoing()
         tickIncoming()

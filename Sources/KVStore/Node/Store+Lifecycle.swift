@@ -62,6 +62,6 @@ extension Store {
         ids.remove(partition)
         ready.remove(partition)
         awake.remove(partition)
-        applyQueue.removeAll { $0 == partition }
+        stopApplying(partition)
     }
 }

@@ -33,9 +33,12 @@ extension Store {
                 guard let replica = replicas[id] else { continue }
                 replica.core.takeEffects(into: &effects)
                 if !effects.isEmpty { try perform(effects, of: replica) }
+                if !postponed.isEmpty { resumeApplying(id) }
             }
             try sendSnapshots()
             phase = .prepared
+            turnStart = now
+            isFed = !applyQueue.isEmpty || !answers.isEmpty
         }
         return PreparedTurn(messages: outbox.takeAll(), needsSync: needsSync)
     }
@@ -132,59 +135,10 @@ extension Store {
         touched(replica)
     }
 
-    // MARK: Applying
-
-    /// Applies what the turn began with, then what was committed meanwhile, until the turn's bytes are used up: who waits
-    /// for it is answered now, and not after the next write.
-    private func apply() throws(StoreError) {
-        if applyQueue.isEmpty { isEngineFull = false }
-        guard now >= nextApplication else { return }
-        var bytes = 0
-        try applyQueued(&bytes)
-        if isEngineFull { return }
-        for id in ready.ids {
-            guard let replica = replicas[id], replica.applying == nil, let batch = replica.core.takeCommitted() else {
-                continue
-            }
-            replica.applying = batch
-            applyQueue.append(id)
-        }
-        try applyQueued(&bytes)
-    }
-
-    /// Applies batch after batch, the replicas taking turns, until the turn's bytes are used up.
-    ///
-    /// Where the engine has no room for a batch, the rest of it is tried again after a while. Who waits for entries that were
-    /// written already is told that nobody knows.
-    private func applyQueued(_ bytes: inout Int) throws(StoreError) {
-        while bytes < options.applyBytesPerTurn, let id = applyQueue.popFirst() {
-            guard let replica = replicas[id] else { continue }
-            let applied: (entries: [Entry], outcomes: [AppliedEntry])
-            do throws(StoreError) {
-                applied = try replica.applyNext(from: log, maxBytes: options.raft.maxApplyBytes)
-            } catch {
-                guard case .stateMachine(_, .engine(.noSpace)) = error, replica.machine.isWhole else { throw error }
-                applyQueue.prepend(id)
-                isEngineFull = true
-                nextApplication = now + Self.applicationRetryTicks
-                return
-            }
-            isEngineFull = false
-            for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
-            // Nobody waits at those that follow.
-            if !replica.commands.isEmpty { answer(zip(applied.entries, applied.outcomes), of: replica) }
-            if replica.applying != nil { applyQueue.append(id) }
-            touched(replica)
-        }
-    }
-
     /// Answers the reads that were confirmed while the turn waited for the disk.
-    private func releaseReads() throws(StoreError) {
+    func releaseReads() throws(StoreError) {
         for id in ready.ids {
             if let replica = replicas[id] { try release(replica.core.takeReadsOfLeader(), of: replica) }
         }
     }
-
-    /// How long to wait before the engine is given again what it had no room for, in ticks.
-    private static var applicationRetryTicks: Int { 20 }
 }

@@ -10,14 +10,15 @@ public import Raft
 ///     prepare() ── messages ──▶ network  effects are taken, writes are appended to the log
 ///           │
 ///     sync()                             one fdatasync for all groups; may run on another thread
+///           │  advance() ──▶ both        meanwhile, any number of times: what needs no log
 ///           │
 ///     complete() ── answers ──▶ clients  writes are reported, committed entries applied
 ///           │
 ///     again, while hasWork               what the disk has released leaves with the next turn
 ///
-/// **Who may do what when.** Between `prepare()` and `complete()` the log belongs to `sync()`: the store may be fed, and
-/// nothing else; likewise between `prepareMaintenance()` and `completeMaintenance()`. `create`, `destroy` and
-/// maintenance come between turns. `sync()` touches the log and nothing else.
+/// **Who may do what when.** Between `prepare()` and `complete()` the log belongs to `sync()`: the store may be fed and
+/// advanced, and nothing else. Between `prepareMaintenance()` and `completeMaintenance()` it may only be fed. `create`,
+/// `destroy` and maintenance come between turns. `sync()` touches the log and nothing else.
 ///
 /// **Order on the disk.** A write's hard state goes before its entries. A snapshot is ingested first, durably, then its
 /// install record is written; ``ReplicaStart`` closes the gap after a crash between the two. A replica's creation and
@@ -30,8 +31,8 @@ public import Raft
 ///
 /// **Failure.** After an error of ``StoreError`` every further turn throws it again; see there.
 ///
-/// Rules lie where their names say: `Store+Recovery`, `+Lifecycle`, `+Input`, `+Clients`, `+Turn`, `+Maintenance`,
-/// `+Room`, `+SendingSnapshots`, `+ReceivingSnapshots`.
+/// Rules lie where their names say: `Store+Recovery`, `+Lifecycle`, `+Input`, `+Clients`, `+Turn`, `+Advancing`,
+/// `+Applying`, `+Maintenance`, `+Room`, `+SendingSnapshots`, `+ReceivingSnapshots`.
 public final class Store {
     /// This node, under whose id all its replicas run.
     public let node: NodeID
@@ -61,9 +62,15 @@ public final class Store {
     var awake = SortedIDs()
     /// Replicas with committed entries to apply, each once, the one that waits longest first.
     var applyQueue: Deque<PartitionID> = []
+    /// Followers whose committed entries wait for more. They are not in the queue meanwhile.
+    var postponed = SortedIDs()
     /// Writes of the turn that is under way.
     var writes: [(partition: PartitionID, id: PersistID)] = []
     var needsSync = false
+    /// The tick at which that turn began.
+    var turnStart = 0
+    /// Something has happened that ``advance()`` has not looked at.
+    var isFed = false
     /// For the maintenance that is under way; see ``StoreOptions/toleratedLogBytes``.
     var toleratedLogBytes = 0
     /// Used again and again.
@@ -178,6 +185,7 @@ public final class Store {
     /// Something was fed to a replica: it may have effects, and may have woken.
     func touched(_ replica: Replica) {
         ready.insert(replica.partition)
+        isFed = true
         if !replica.core.isQuiet { awake.insert(replica.partition) }
     }
 

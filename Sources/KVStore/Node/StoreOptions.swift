@@ -18,6 +18,9 @@ public struct StoreOptions: Sendable, Hashable {
     public var readTimeoutTicks = 100
     /// Payload bytes that are applied in one turn. The batch that reaches the limit is still applied as a whole.
     public var applyBytesPerTurn = 4 << 20
+    /// A follower that has applied what was committed lets the next entries wait for so many ticks, because many cost less
+    /// together. They do not wait if somebody waits for them. Stale reads lag by this time more.
+    public var followerApplyTicks = 0
     /// Applied entries that a replica's log keeps for followers that lag; beyond them it is cut.
     public var keptEntries = 10_000
     /// When the entries that all replicas keep take up more than this, in bytes, no replica keeps any that the engine has
@@ -48,6 +51,7 @@ public struct StoreOptions: Sendable, Hashable {
         )
         precondition(maxPendingReads >= 1 && readTimeoutTicks >= 1, "a store must have room and time for a read")
         precondition(applyBytesPerTurn >= 1 && keptEntries >= 0, "a store must apply something in each turn")
+        precondition(followerApplyTicks >= 0, "a time is no negative number")
         precondition(keptLogBytes >= 0 && toleratedLogBytes >= 0, "a limit of bytes is no negative number")
         precondition(maxOutgoingSnapshots >= 1 && maxIncomingSnapshots >= 1, "a store must have room for a snapshot")
         precondition(

@@ -29,6 +29,16 @@ extension RaftCore {
     /// their way to the state machine.
     public mutating func takeCommitted() -> CommittedEntries? { log.takeCommitted(maxBytes: options.maxApplyBytes) }
 
+    /// Hands out messages ahead of the other effects, for a runtime that cannot begin a write yet. A leader sends its new entries
+    /// too. There are none while a notice waits: whoever gets an answer to them must know what has happened to the replica.
+    public mutating func takeMessages() -> [Envelope] {
+        guard effects.notices.isEmpty else { return [] }
+        if role == .leader { flushAsLeader() }
+        if effects.messages.isEmpty { return [] }
+        defer { effects.messages = [] }
+        return effects.messages
+    }
+
     /// Hands out a leader's reads ahead of the other effects. Those of other replicas must not overtake the notice that a
     /// leadership has ended.
     public mutating func takeReadsOfLeader() -> [ReadOutcome] {

@@ -103,5 +103,6 @@ struct WorldOptions {
         loop.store.raft.promotionLagEntries = chance.pick([0, 10, 256])
         if chance.percent(20) { loop.store.raft.maxUncommittedBytes = 2000 }
         loop.store.raft.announcesCommits = chance.percent(30)
+        loop.store.followerApplyTicks = chance.pick([0, 2, 6])
     }
 }

@@ -257,7 +257,7 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func whoComesWhileTimestampsAreFetchedSharesTheNextRequest() throws {
+    @Test func whoComesWhileFourRequestsForTimestampsAreUnderWaySharesTheNext() throws {
         let started = try Started()
         let cluster = started.cluster
         let leader = try #require(cluster.loop(1).store.leader(of: StoreLoop.metaPartition))
@@ -274,22 +274,23 @@ import Testing
                 }
             }
         }
-        want(1, 2, 3)
-        #expect(cluster.run(milliseconds: 5) { given == [1, 2, 3] })
-        #expect(transactions.counts.timestampBatches == before + 2)
+        want(1, 2, 3, 4, 5, 6)
+        #expect(cluster.run(milliseconds: 5) { given == [1, 2, 3, 4, 5, 6] })
+        #expect(transactions.counts.timestampBatches == before + 5)
 
-        // Where a request is lost, those who come later do not have to wait until it is sent again.
-        var isLost = false
+        // Where all four are lost, those who come later do not have to wait until they are sent again.
+        var lost = 0
         cluster.loses = { message in
-            guard !isLost, message.from == other, case .forwarded(let forwarded) = message,
+            guard lost < 4, message.from == other, case .forwarded(let forwarded) = message,
                 case .request(StoreLoop.metaPartition, _) = forwarded.content
             else { return false }
-            isLost = true
+            lost += 1
             return true
         }
-        want(4, 5)
-        #expect(cluster.run(milliseconds: 50) { given.last == 5 })
-        #expect(cluster.run(milliseconds: 1_000) { given.last == 4 })
+        want(7, 8, 9, 10, 11)
+        #expect(cluster.run(milliseconds: 50) { given.last == 11 })
+        #expect(given.count == 7)
+        #expect(cluster.run(milliseconds: 1_000) { given.count == 11 })
         cluster.end()
     }
 

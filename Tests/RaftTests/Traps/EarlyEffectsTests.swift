@@ -2,7 +2,7 @@ import Raft
 import Testing
 
 /// Effects that a runtime takes ahead of the others.
-@Suite("Committed entries and reads, taken early")
+@Suite("Messages, committed entries and reads, taken early")
 struct EarlyEffectsTests {
     /// A leader of three, whose first entry is applied.
     private static var leader: Replica {
@@ -11,6 +11,34 @@ struct EarlyEffectsTests {
         leader.acknowledge(2)
         leader.settle()
         return leader
+    }
+
+    @Test("A leader's entries leave once, ahead of their write, and do not count as stored here")
+    func messages() throws {
+        var leader = Self.leader
+        _ = leader.takeSent()
+        _ = try leader.core.propose([1])
+        let early = leader.core.takeMessages()
+        #expect(early.contains { $0.to == NodeID(2) })
+        leader.receive(.appended(AppendAcknowledgement(match: LogIndex(2))), from: 2, term: 1)
+        #expect(leader.core.committedIndex == LogIndex(1))
+        let effects = leader.core.takeEffects()
+        #expect(effects.messages.isEmpty)
+        let write = try #require(effects.persist)
+        #expect(write.entries.map(\.index) == [LogIndex(2)])
+        leader.core.persisted(through: write.id)
+        #expect(leader.core.committedIndex == LogIndex(2))
+    }
+
+    @Test("Messages do not overtake the notice that a replica leads no longer")
+    func messagesBehindNotices() throws {
+        var leader = Self.leader
+        leader.receive(.heartbeat(), from: 3, term: 2)
+        try leader.core.requestRead(ReadToken(1))
+        let early = leader.core.takeMessages()
+        #expect(early.isEmpty)
+        let late = leader.takeSent()
+        #expect(late.contains { if case .readRequest = $0.message { true } else { false } })
     }
 
     @Test("Committed entries are handed out once, and the next ones when they are applied")

@@ -18,8 +18,9 @@ final class FlushThread: @unchecked Sendable {
     /// Is called after each step. What it throws counts as a failure of the next one.
     typealias Watcher = @Sendable (Step) throws(EngineError) -> Void
 
-    /// When no table has come for so long, no memory is kept for what will be written.
-    private static let secondsUntilRest = 10
+    /// When no table has come for so long, no memory is kept for what will be written. Load comes in bursts, and the
+    /// first use of new pages is slow, most of all on virtual machines.
+    private static let secondsUntilRest = 60
 
     private let tables: RecentTables
     private let mostWaiting: Int

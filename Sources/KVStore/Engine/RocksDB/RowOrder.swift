@@ -11,10 +11,12 @@ struct KeyMark {
     /// Takes the 28 bytes behind the first eight. Most keys of a table begin with the same eight; one that does not is before or
     /// behind all that do.
     init(_ key: UnsafeRawBufferPointer, behind prefix: UInt64) {
-        let first = Self.number(key, at: 0)
+        let first = KeyOrder.prefix(of: key)
         if first == prefix {
-            high = UInt128(Self.number(key, at: 8)) &<< 64 | UInt128(Self.number(key, at: 16))
-            low = UInt128(Self.number(key, at: 24)) &<< 64 | UInt128(Self.number(key, at: 32) & ~Self.lastBytes)
+            high = UInt128(KeyOrder.number(of: key, at: 8)) &<< 64 | UInt128(KeyOrder.number(of: key, at: 16))
+            low =
+                UInt128(KeyOrder.number(of: key, at: 24)) &<< 64
+                | UInt128(KeyOrder.number(of: key, at: 32) & ~Self.lastBytes)
             isWhole = key.count <= Self.markedBytes && key.last != 0
         } else {
             isWhole = false
@@ -25,17 +27,6 @@ struct KeyMark {
 
     private static let markedBytes = 36
     private static let lastBytes = UInt64(UInt32.max)
-
-    /// Eight bytes of a key as a number that is ordered as they are; zeros where there are less.
-    static func number(_ key: UnsafeRawBufferPointer, at start: Int) -> UInt64 {
-        let missing = start + 8 - key.count
-        if missing <= 0 { return UInt64(bigEndian: key.loadUnaligned(fromByteOffset: start, as: UInt64.self)) }
-        if missing >= 8 { return 0 }
-        if key.count < 8 { return (start..<start + 8).reduce(0) { $0 << 8 | ($1 < key.count ? UInt64(key[$1]) : 0) } }
-        // The key's last eight bytes, without those before the start.
-        let end = UInt64(bigEndian: key.loadUnaligned(fromByteOffset: key.count - 8, as: UInt64.self))
-        return end << UInt64(8 * missing)
-    }
 }
 
 /// A key that is looked for.
@@ -113,7 +104,7 @@ struct RowOrder {
     /// Adds operations on different keys, which are newer than all that are there.
     mutating func add(_ operations: [RowIndex.Entry], in bytes: UnsafeRawBufferPointer) {
         guard let first = operations.first else { return }
-        if runs.isEmpty { prefix = KeyMark.number(RecentRow.key(at: first.begin, in: bytes), at: 0) }
+        if runs.isEmpty { prefix = KeyOrder.prefix(of: RecentRow.key(at: first.begin, in: bytes)) }
         var run = operations.map { operation in
             let key = RecentRow.key(at: operation.begin, in: bytes)
             return OrderedRow(KeyMark(key, behind: prefix), begin: operation.begin)

@@ -4,7 +4,8 @@ public import Raft
 /// A node's store at work: takes turns whenever there is something to do, ticks, tidies up, and answers.
 ///
 ///     messages, requests ──▶ fed at once ──▶ turn: prepare ──▶ log worker: sync ──▶ complete ──▶ answers
-///                                              └──▶ network        └ what arrives meanwhile shares the next turn
+///                                              └──▶ network        ├ writes that arrive meanwhile share the next turn
+///                                                                 └ advance: all else goes on ──▶ network, answers
 ///
 /// It is confined to its executor's loop: every call is made there, and every reply comes from there. It knows the
 /// outside only as ``Environment``, and so does the same in a simulation as on a machine.
@@ -81,6 +82,7 @@ public final class StoreLoop {
     var maintenanceIsDue = false
     /// Maintenance that finds no end must not keep turns from beginning.
     private var turnIsNext = false
+    private var isAdvanceDue = false
     var logBytesAtFlush = 0
     var isFlushing = false
     /// The engine is to write what it holds in memory as soon as it can, however little that is.
@@ -212,8 +214,9 @@ public final class StoreLoop {
 
     // MARK: Turns
 
-    /// Lets a turn begin soon, if there is something to do and none is under way.
+    /// Lets a turn begin soon if there is something to do, or advances the one that waits for the disk.
     func wake() {
+        if state == .busy { return advanceSoon() }
         guard state == .idle, store.hasWork || !betweenTurns.isEmpty || maintenanceIsDue else { return }
         state = .scheduled
         environment.executor.enqueue { [self] in beginTurn() }
@@ -230,10 +233,39 @@ public final class StoreLoop {
             if maintenanceIsDue, !turnIsNext { return try beginMaintenance() }
             turnIsNext = false
             let turn = try store.prepare()
-            for message in turn.messages { liveness.sent(to: message.to) }
-            if !turn.messages.isEmpty { environment.network.send(turn.messages) }
-            if turn.needsSync { sync() } else { try completeTurn() }
+            send(turn.messages)
+            guard turn.needsSync else { return try completeTurn() }
+            sync()
+            advanceSoon()
         }
+    }
+
+    /// Everything that arrives in one round of the loop shares the step.
+    private func advanceSoon() {
+        guard !isAdvanceDue, store.canAdvance else { return }
+        isAdvanceDue = true
+        environment.executor.enqueue { [self] in advance() }
+    }
+
+    private func advance() {
+        isAdvanceDue = false
+        guard state == .busy, store.canAdvance else { return }
+        attempt { () throws(StoreError) in
+            let step = try store.advance()
+            send(step.messages)
+            reply(step.answers)
+        }
+    }
+
+    private func send(_ messages: [StoreMessage]) {
+        if messages.isEmpty { return }
+        for message in messages { liveness.sent(to: message.to) }
+        environment.network.send(messages)
+    }
+
+    private func reply(_ answers: [Answer]) {
+        if answers.isEmpty { return }
+        transactions.atOneMoment { for answer in answers { reply(answer) } }
     }
 
     private func sync() {
@@ -258,9 +290,7 @@ public final class StoreLoop {
     private func completeTurn() throws(StoreError) {
         guard state == .busy else { return }
         let turn = try store.complete()
-        if !turn.answers.isEmpty {
-            transactions.atOneMoment { for answer in turn.answers { reply(answer) } }
-        }
+        reply(turn.answers)
         for notice in turn.notices {
             if notice.tellsOfLeader { redirectExecutions(of: notice.partition) }
             transactions.take(notice)

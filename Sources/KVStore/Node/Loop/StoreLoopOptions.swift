@@ -36,7 +36,10 @@ public struct StoreLoopOptions: Sendable, Hashable {
     public var handOverTicks = 200
 
     /// The usual ones: with ticks of 10 ms, a leader that is not heard for 400 ms to 800 ms is replaced.
-    public init() { store.raft.electionTicks = 40 }
+    public init() {
+        store.raft.electionTicks = 40
+        store.followerApplyTicks = 2
+    }
 
     func validate() {
         store.validate()

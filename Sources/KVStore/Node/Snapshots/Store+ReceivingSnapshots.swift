@@ -92,7 +92,7 @@ extension Store {
         try callMachine(replica.partition) { () throws(StateMachineError) in try replica.machine.install(receiver) }
         // What is left of an older batch is in the snapshot.
         replica.applying = nil
-        applyQueue.removeAll { $0 == replica.partition }
+        stopApplying(replica.partition)
         answerUnknown(replica.commands.removeAll(after: .zero))
     }
 

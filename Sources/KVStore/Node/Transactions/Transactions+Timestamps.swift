@@ -26,10 +26,13 @@ extension Transactions {
         }
     }
 
-    /// Whoever comes while a request is under way shares the next one, which leaves when that is answered.
+    /// A few requests may be under way, so that a caller seldom waits for an earlier round trip. After that, callers share
+    /// the next one, which leaves with the next answer.
     private func askNext() {
-        if desk.hasGathered, !desk.isAsking { sendFromDesk() }
+        if desk.hasGathered, desk.sentCount < Self.mostRequests { sendFromDesk() }
     }
+
+    private static var mostRequests: Int { 4 }
 
     /// Whoever wants one in the same round of the loop shares a request.
     private func sendFromDesk() {

@@ -28,8 +28,8 @@ struct TimestampDesk<Caller> {
 
     var isIdle: Bool { gathered.isEmpty && sent.isEmpty }
     var hasGathered: Bool { !gathered.isEmpty }
-    /// True while a batch is under way.
-    var isAsking: Bool { !sent.isEmpty }
+    /// How many batches are under way.
+    var sentCount: Int { sent.count }
     /// How many callers wait.
     var count: Int { sent.reduce(gathered.count) { $0 + $1.callers.count } }
 

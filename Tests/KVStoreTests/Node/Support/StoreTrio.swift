@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import Testing
 
 /// Three stores that hear each other at once; nothing is lost but what a test wants.
 final class StoreTrio {
@@ -33,7 +34,29 @@ final class StoreTrio {
         return answers
     }
 
+    /// What the other stores say to these messages, once their disks have them. No time passes.
+    func replies(to messages: [StoreMessage], of sender: Store) throws -> [StoreMessage] {
+        var replies: [StoreMessage] = []
+        for store in nodes.compactMap(\.store) where store !== sender {
+            for message in messages where message.to == store.node { store.receive(message) }
+            while store.hasWork { replies += try store.takeTurn().messages }
+        }
+        return replies
+    }
+
     var leader: SimulatedNode? { nodes.first { $0.store?.status(of: partition)?.role == .leader } }
 
     func applied(_ node: SimulatedNode) -> LogIndex? { node.store?.appliedPosition(of: partition)?.index }
+}
+
+extension Store {
+    /// One turn, with messages that arrive while it waits for the disk.
+    @discardableResult
+    func takeTurn(hearing messages: [StoreMessage] = []) throws -> (messages: [StoreMessage], answers: [Answer]) {
+        let turn = try prepare()
+        #expect(turn.needsSync || messages.isEmpty)
+        if turn.needsSync { try sync() }
+        for message in messages where message.to == node { receive(message) }
+        return (turn.messages, try complete().answers)
+    }
 }
