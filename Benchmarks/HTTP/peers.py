@@ -326,11 +326,28 @@ def describe_machine():
     return f"{model}, {os.cpu_count()} cores for nodes and clients together, load {load:.1f} at the start"
 
 
+def processor_ticks():
+    """All processor time of this machine so far, and the part that a virtual machine's host has kept from it ("steal")."""
+    ticks = [int(field) for field in pathlib.Path("/proc/stat").read_text().split()[1:9]]
+    return sum(ticks), ticks[7]
+
+
+def warn_of_steal(before):
+    """Says so if the host has kept enough time since then to change the results."""
+    total, stolen = (now - then for now, then in zip(processor_ticks(), before))
+    if stolen > 0.05 * total:
+        print(f"warning: the host has kept {stolen / total:.0%} of this machine's processor time. Rates are lower and times"
+              " longer than on a quiet host, and ratios change too. Measure again later, or on another machine.",
+              file=sys.stderr)
+
+
 def run(main):
     """Runs a measurement; clusters end with it, however it ends."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    before = processor_ticks()
     try:
         main()
+        warn_of_steal(before)
     except Trouble as trouble:
         print(f"not measured: {trouble}", file=sys.stderr)
         sys.exit(2)
