@@ -17,7 +17,8 @@ extension Store {
 
     /// True when ``advance()`` may be called, and may have something to do.
     ///
-    /// Nothing is done ahead of a notice. Until it is told, the runtime may take a follower for a leader.
+    /// A turn that has taken a notice is not advanced: until that is told, the runtime may take a follower for a leader. A notice
+    /// that arises during the sync holds back only its replica's messages. Entries are still applied, as in ``complete()``.
     public var canAdvance: Bool {
         isFed && phase == .prepared && needsSync && !awaitsRoom && notices.isEmpty
             && now - turnStart <= Self.advancingTicks

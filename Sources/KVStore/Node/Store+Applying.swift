@@ -11,7 +11,7 @@ extension Store {
         var followers: [(replica: Replica, bytes: Int)] = []
     }
 
-    /// Applies what is in the queue, then what was committed since the turn began, until the turn's bytes are used up.
+    /// Applies what is in the queue, then what was committed since the turn began, until this step's bytes are used up.
     func apply() throws(StoreError) {
         if applyQueue.isEmpty { isEngineFull = false }
         guard now >= nextApplication else { return }
@@ -33,7 +33,7 @@ extension Store {
         }
     }
 
-    /// Applies batch after batch, the replicas taking turns, until the turn's bytes are used up.
+    /// Applies batch after batch, the replicas taking turns, until this step's bytes are used up.
     ///
     /// Where the engine has no room for a batch, the rest of it is tried again after a while. Who waits for entries that were
     /// written already is told that nobody knows.

@@ -16,7 +16,8 @@ public struct StoreOptions: Sendable, Hashable {
     public var maxPendingReads = 100_000
     /// Ticks after which a read that nothing has answered is given up: a question to the leader may have been lost.
     public var readTimeoutTicks = 100
-    /// Payload bytes that are applied in one turn. The batch that reaches the limit is still applied as a whole.
+    /// Payload bytes that are applied in one step of a turn: its end, or an advance. The batch that reaches the limit is still
+    /// applied as a whole.
     public var applyBytesPerTurn = 4 << 20
     /// A follower that has applied what was committed lets the next entries wait for so many ticks, because many cost less
     /// together. They do not wait if somebody waits for them. Stale reads lag by this time more.

@@ -5,7 +5,7 @@ public import Raft
 ///
 ///     messages, requests ──▶ fed at once ──▶ turn: prepare ──▶ log worker: sync ──▶ complete ──▶ answers
 ///                                              └──▶ network        ├ writes that arrive meanwhile share the next turn
-///                                                                 └ advance: all else goes on ──▶ network, answers
+///                                                                  └ advance: send and apply ──▶ network, answers
 ///
 /// It is confined to its executor's loop: every call is made there, and every reply comes from there. It knows the
 /// outside only as ``Environment``, and so does the same in a simulation as on a machine.
