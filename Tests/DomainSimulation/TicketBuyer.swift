@@ -85,21 +85,35 @@ struct TicketBuyer: Sendable {
         }
     }
 
-    /// Pays what is held, gives it back, or forgets it.
+    /// Pays what is held, gives it back, does both at once, or forgets it.
     private func end(_ id: ReservationID, _ name: String) async throws {
-        let user = user
         switch cluster.draw(10) {
         case 0: return
-        case 1:
-            _ = try await client.look("the release of \(id)") { node in
-                do { try await node.tickets.reservations.release(id, by: user) } catch is DomainError {}
+        case 1: try await release(id)
+        case 2:
+            cluster.count("holds paid and released at once")
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { try await release(id) }
+                _ = try await pay(id, name, from: anySource())
+                try await group.waitForAll()
             }
         default:
             if cluster.draw(4) == 0 { try await cluster.sleep(.milliseconds(Int64(cluster.draw(3_000)))) }
-            let cards = SandboxCard.allCases
-            let card = cluster.draw(2) == 0 ? nil : cards[cluster.draw(cards.count)].rawValue
-            guard let sold = try await pay(id, name, from: card) else { return }
+            guard let sold = try await pay(id, name, from: anySource()) else { return }
             if cluster.draw(2) == 0 { try await refund(sold, name) }
+        }
+    }
+
+    /// A card; nil for the wallet.
+    private func anySource() -> String? {
+        let cards = SandboxCard.allCases
+        return cluster.draw(2) == 0 ? nil : cards[cluster.draw(cards.count)].rawValue
+    }
+
+    private func release(_ id: ReservationID) async throws {
+        let user = user
+        _ = try await client.look("the release of \(id)") { node in
+            do { try await node.tickets.reservations.release(id, by: user) } catch is DomainError {}
         }
     }
 

@@ -31,7 +31,10 @@ struct DonationLifeTests {
     func coverage() {
         var coverage = SimulationCoverage()
         for seed: UInt64 in 201...210 { coverage.add(Self.life(seed, seconds: 4).coverage) }
-        let names = ["donations", "top-ups", "refusals", "verifications", "looks at wallets", "ids"]
+        let names = [
+            "donations", "top-ups", "refusals", "verifications", "looks at wallets", "ids", "commits delayed",
+            "commits refused", "outcomes lost",
+        ]
         for name in names {
             #expect(coverage.figures.contains { $0.name == name && $0.count > 0 }, "\(name): none")
         }

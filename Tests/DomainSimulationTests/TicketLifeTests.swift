@@ -22,6 +22,11 @@ struct TicketLifeTests {
         }
     }
 
+    @Test("A read that is under way while old versions are still collected does not count as left behind")
+    func longCollection() {
+        #expect(Self.life(594, seconds: 10).violation == nil)
+    }
+
     @Test("The same seed leaves the same trace", arguments: [101, 102] as [UInt64])
     func repeats(seed: UInt64) {
         #expect(Self.life(seed, seconds: 2).traceHash == Self.life(seed, seconds: 2, keptLines: 100).traceHash)
@@ -32,7 +37,7 @@ struct TicketLifeTests {
         let names = [
             "reservations", "sales", "sales by card", "payment-declined", "payments under way", "refunds", "sold-out",
             "hold-expired", "entries of the waitlist", "offers", "scans: valid", "scans: redeemed", "scans: refunded",
-            "verifications", "events cancelled", "callbacks", "tickets",
+            "verifications", "events cancelled", "callbacks", "tickets", "holds paid and released at once",
         ]
         var coverage = SimulationCoverage()
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }

@@ -22,6 +22,9 @@ struct FaultPlan {
     var membership: Duration?
     var manners = SimulatedNetwork.Manners()
 
+    /// No faults.
+    init() {}
+
     init(_ chance: inout Chance, nodes: Int) {
         func sometimes(_ share: Int, _ seconds: ClosedRange<Int>) -> Duration? {
             guard chance.percent(share) else { return nil }

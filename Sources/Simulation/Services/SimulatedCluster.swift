@@ -13,6 +13,7 @@ public final class SimulatedCluster<Platform: Sendable>: @unchecked Sendable {
     private let executor: SimulatedExecutor
     private var chance: Chance
     private let manners: ClientManners
+    private let faults: ServiceFaults
     private var hosts: [NodeID: Host] = [:]
     /// Hosts that have died, until their last task has ended.
     private var dying: [Host] = []
@@ -43,6 +44,7 @@ public final class SimulatedCluster<Platform: Sendable>: @unchecked Sendable {
         self.world = world
         self.start = start
         manners = ClientManners(&chance)
+        faults = ServiceFaults(&chance, isStable: world.options.isStable)
         executor = SimulatedExecutor(chance.fork()) { [unowned scheduler = world.scheduler] action in
             scheduler.after(.zero, action)
         }
@@ -182,14 +184,29 @@ public final class SimulatedCluster<Platform: Sendable>: @unchecked Sendable {
     private func host(of process: SimulatedProcess) -> Host? {
         if let host = hosts[process.node], host.node.process === process { return host }
         guard !process.isDead else { return nil }
+        let isFalseLeader = faults.isFalseLeader(&chance)
         let node = SimulatedNode(process, world.scheduler, chance.fork()) { [unowned world, unowned process] in
             world.coordinatorMayDie(process)
-        } losesOutcome: { [unowned self] in
-            manners.losesOutcome(&chance, isTroubled: isOpen && isTroubled)
+        } commitFault: { [unowned self] in
+            nextCommitFault()
+        } isFalseLeader: { [unowned self] in
+            isFalseLeader && hasFaults
         }
         let host = Host(node: node, platform: start(node))
         hosts[process.node] = host
         return host
+    }
+
+    private var hasFaults: Bool { isOpen && isTroubled }
+
+    private func nextCommitFault() -> ServiceFaults.CommitFault? {
+        guard hasFaults, let fault = faults.commitFault(&chance) else { return nil }
+        switch fault {
+        case .delayed: count("commits delayed")
+        case .refused: count("commits refused")
+        case .outcomeLost: count("outcomes lost")
+        }
+        return fault
     }
 
     private func later(_ delay: Duration, _ action: @escaping (SimulatedCluster) -> Void) {
@@ -254,12 +271,10 @@ public final class SimulatedCluster<Platform: Sendable>: @unchecked Sendable {
 private struct ClientManners {
     private let lossPercent: Int
     private let doublePercent: Int
-    private let outcomeLossPercent: Int
 
     init(_ chance: inout Chance) {
         lossPercent = chance.pick([0, 0, 1, 4])
         doublePercent = chance.pick([0, 0, 2, 10])
-        outcomeLossPercent = chance.pick([0, 2, 10])
     }
 
     /// When copies of a request arrive.
@@ -269,11 +284,6 @@ private struct ClientManners {
         var found = chance.percent(lossPercent) ? [] : [usual]
         if chance.percent(doublePercent) { found.append(chance.milliseconds(0...3000)) }
         return found
-    }
-
-    /// Whether a node never learns what became of a commit, and lives on.
-    func losesOutcome(_ chance: inout Chance, isTroubled: Bool) -> Bool {
-        isTroubled && chance.percent(outcomeLossPercent)
     }
 
     /// When an answer arrives; nil where it gets lost.

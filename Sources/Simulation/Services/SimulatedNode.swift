@@ -13,7 +13,8 @@ public final class SimulatedNode: @unchecked Sendable {
     let process: SimulatedProcess
     let executor: SimulatedExecutor
     private let onCommit: () -> Void
-    private let losesOutcome: () -> Bool
+    private let commitFault: () -> ServiceFaults.CommitFault?
+    private let isFalseLeader: () -> Bool
     /// How those who wait are told that nothing will come, by their numbers.
     private var waiting: [UInt64: () -> Void] = [:]
     private var numbers: UInt64 = 0
@@ -22,18 +23,21 @@ public final class SimulatedNode: @unchecked Sendable {
 
     /// - Parameters:
     ///   - onCommit: Called before each commit.
-    ///   - losesOutcome: Whether a commit that has just taken place is `unknown` to whoever asked for it.
+    ///   - commitFault: What happens to the next commit.
+    ///   - isFalseLeader: Whether its services are told, at the moment, that it leads every partition.
     init(
         _ process: SimulatedProcess,
         _ scheduler: Scheduler,
         _ chance: Chance,
         onCommit: @escaping () -> Void,
-        losesOutcome: @escaping () -> Bool
+        commitFault: @escaping () -> ServiceFaults.CommitFault?,
+        isFalseLeader: @escaping () -> Bool
     ) {
         id = process.node
         self.process = process
         self.onCommit = onCommit
-        self.losesOutcome = losesOutcome
+        self.commitFault = commitFault
+        self.isFalseLeader = isFalseLeader
         executor = SimulatedExecutor(chance) { [unowned process, unowned scheduler] action in
             if process.isDead { scheduler.after(.zero, action) } else { process.enqueue(action) }
         }
@@ -101,17 +105,26 @@ extension SimulatedNode: LoopTransactionBackend {
         return try result.get()
     }
 
-    /// Commits by the loop, and tells that it is about to; see ``TransactionBackend/commit(_:_:patience:)``.
+    /// Commits by the loop, with the faults of the run; see ``TransactionBackend/commit(_:_:patience:)``.
     public func commit(
         _ draft: TransactionDraft,
         _ attempt: TransactionAttempt,
         patience: Duration
     ) async throws(TransactionError) -> Timestamp {
+        let fault = process.isDead ? nil : commitFault()
+        switch fault {
+        case .delayed(let delay):
+            do { try await sleep(delay) } catch { throw .unknown }
+        case .refused:
+            abandon(attempt)
+            throw .overloaded
+        case .outcomeLost, nil: break
+        }
         let timestamp = try await transacting(orElse: .unknown) { [self] loop, reply in
             onCommit()
             loop.commit(draft, attempt, patience: patience, reply: reply)
         }
-        if losesOutcome() { throw .unknown }
+        if fault == .outcomeLost { throw .unknown }
         return timestamp
     }
 
@@ -121,8 +134,11 @@ extension SimulatedNode: LoopTransactionBackend {
         process.enqueue { [process] in process.loop.map(body) }
     }
 
-    /// Reads the loop's state; false if the process is dead.
-    public func leads(_ key: [UInt8]) -> Bool { process.loop?.view.leads(key) ?? false }
+    /// Reads the loop's state, unless the node is a false leader; false if the process is dead.
+    public func leads(_ key: [UInt8]) -> Bool {
+        guard let loop = process.loop else { return false }
+        return isFalseLeader() || loop.view.leads(key)
+    }
 
     /// Reads the loop's state; nil if the process is dead.
     public func partitionRange(of key: [UInt8]) -> KeyRange? { process.loop?.view.partitionRange(of: key) }

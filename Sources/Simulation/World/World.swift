@@ -53,7 +53,7 @@ final class World {
         var chance = Chance(seed: seed)
         var options = WorldOptions(&chance, troubledSeconds: troubledSeconds)
         if services == nil { options.drawTransactions(seed: seed) } else { options.drawServices(seed: seed) }
-        plan = FaultPlan(&chance, nodes: options.nodes)
+        plan = options.isStable ? FaultPlan() : FaultPlan(&chance, nodes: options.nodes)
         trace = Trace(scheduler, keptLines: keptLines)
         let first = options.transactions == nil ? 1 : 101
         partitions = (0..<options.partitions).map { PartitionID(UInt64(first + $0)) }
@@ -155,19 +155,22 @@ final class World {
         for workload in workloads { workload.finish(self) }
         let bound = workloads.map(\.settlingTime).max() ?? .seconds(60)
         let end = scheduler.now + bound
-        var finished: MonotonicTime?
+        // Since when every look has found something held. Services go on reading, so one look may meet a request under way.
+        var heldSince: MonotonicTime?
         while violation == nil, scheduler.now < end {
             scheduler.run(until: scheduler.now + .milliseconds(100)) { violation != nil }
             guard workloads.allSatisfy({ $0.isFinished }) else { continue }
-            let since = finished ?? scheduler.now
-            finished = since
             if let left = leftBehind {
+                let since = heldSince ?? scheduler.now
+                heldSince = since
                 guard scheduler.now - since <= Self.cleanupTime else {
                     return fail("left behind by transactions: \(left)")
                 }
                 slowestCleanup = max(slowestCleanup, scheduler.now - since)
             } else if isRaised, isConverged {
                 return
+            } else {
+                heldSince = nil
             }
         }
         if violation == nil { fail("not as one \(bound) after the last fault: \(situation)") }

@@ -16,6 +16,9 @@ struct WorldOptions {
     var transactions: TransactionMix?
     /// Nil where all nodes run the newest program from the beginning.
     var upgrade: UpgradeMix?
+    /// Whether nodes, disks and the network between nodes are free of faults, so that only services and clients have any.
+    /// A cluster under faults is often unavailable, and too few requests reach a late step, such as a refund, to meet there.
+    private(set) var isStable = false
 
     init(_ chance: inout Chance, troubledSeconds: Int) {
         nodes = chance.pick([3, 3, 3, 4, 5, 5])
@@ -48,14 +51,21 @@ struct WorldOptions {
 
     /// Makes room for services, beside which there is little else.
     mutating func drawServices(seed: UInt64) {
-        take(TransactionMix(forServices: Chance(seed: seed ^ 0x7365_7276_6963_6573)))
+        var chance = Chance(seed: seed ^ 0x7365_7276_6963_6573)
+        isStable = chance.percent(40)
+        var mix = TransactionMix(forServices: chance.fork())
+        if isStable {
+            mix.coordinatorDeathPercent = 0
+            mix.oracleKill = nil
+        }
+        take(mix)
         // Services write the jobs of many donations in one commit, which must fit into a batch.
         loop.log.segmentBytes = 128 << 10
         loop.log.batchBytes = 64 << 10
         loop.store.toleratedLogBytes = 2 * loop.log.segmentBytes
         partitions = 1
         clients = 1
-        drawUpgrade(seed: seed)
+        if !isStable { drawUpgrade(seed: seed) }
     }
 
     private mutating func drawUpgrade(seed: UInt64) {
