@@ -106,6 +106,8 @@ extension DonationWorkload {
     ) async throws {
         guard let user = UserID(String(key.prefix { $0 != "-" })) else { return }
         let began = cluster.elapsed
+        // A slow opening lasts into the faults. Only the time after them is limited.
+        var calmSince = began
         while true {
             let heard = try? await cluster.ask(cluster.anyNode, patience: .seconds(6)) { node in
                 await Sending.send(planned.action, key: key, user: user, node)
@@ -116,7 +118,8 @@ extension DonationWorkload {
                 check(cluster)
                 if case .concluded = heard { return cluster.ended(.answered, since: began) }
             }
-            guard cluster.elapsed - began <= Self.bound else {
+            if cluster.isTroubled { calmSince = cluster.elapsed }
+            guard cluster.elapsed - calmSince <= Self.bound else {
                 return cluster.fail("request \(key) does not come to an end: \(heard?.brief ?? "no answer")")
             }
             try await cluster.sleep(.milliseconds(20))

@@ -22,6 +22,11 @@ struct DonationLifeTests {
         }
     }
 
+    @Test("An opening that lasts into the faults has its time after them")
+    func slowOpening() {
+        #expect(Self.life(1456, seconds: 10).violation == nil)
+    }
+
     @Test("The same seed leaves the same trace", arguments: [101, 102, 103, 104] as [UInt64])
     func repeats(seed: UInt64) {
         #expect(Self.life(seed, seconds: 2).traceHash == Self.life(seed, seconds: 2, keptLines: 100).traceHash)
