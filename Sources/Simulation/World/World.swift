@@ -28,6 +28,8 @@ final class World {
     /// The first thing that must not happen and did.
     private(set) var violation: String?
     var isTroubled = true
+    /// Whether services run on the nodes. They go on reading after their clients have ended.
+    private let hasServices: Bool
 
     /// What partitions' replicas held, wherever that was looked at.
     var checksums: [Place: PartitionChecksum] = [:]
@@ -61,6 +63,7 @@ final class World {
         registers = RegisterWorkload(options, partitions, chance.fork())
         workloads = [registers as any Workload] + (options.transactions?.workloads() ?? [])
         self.options = options
+        hasServices = services != nil
         self.chance = chance.fork()
         var receive: (StoreMessage, UInt64) -> Void = { _, _ in }
         network = SimulatedNetwork(
@@ -155,22 +158,22 @@ final class World {
         for workload in workloads { workload.finish(self) }
         let bound = workloads.map(\.settlingTime).max() ?? .seconds(60)
         let end = scheduler.now + bound
-        // Since when every look has found something held. Services go on reading, so one look may meet a request under way.
-        var heldSince: MonotonicTime?
+        var cleanupBegan: MonotonicTime?
         while violation == nil, scheduler.now < end {
             scheduler.run(until: scheduler.now + .milliseconds(100)) { violation != nil }
             guard workloads.allSatisfy({ $0.isFinished }) else { continue }
+            let since = cleanupBegan ?? scheduler.now
+            cleanupBegan = since
             if let left = leftBehind {
-                let since = heldSince ?? scheduler.now
-                heldSince = since
                 guard scheduler.now - since <= Self.cleanupTime else {
                     return fail("left behind by transactions: \(left)")
                 }
                 slowestCleanup = max(slowestCleanup, scheduler.now - since)
             } else if isRaised, isConverged {
                 return
-            } else {
-                heldSince = nil
+            } else if hasServices {
+                // What a later look finds is a new request of a service, and has its own time to end.
+                cleanupBegan = nil
             }
         }
         if violation == nil { fail("not as one \(bound) after the last fault: \(situation)") }
