@@ -1,7 +1,7 @@
 /// Faults between the services of a node and its store.
 ///
 /// Crashes and broken networks cause all of these too, but only at rare moments: a service is between its read and its
-/// commit for less than a millisecond. Here they are frequent, so that a missing check shows within a few seeds.
+/// commit only briefly. Here they are frequent, so that a missing check shows within a few seeds.
 struct ServiceFaults {
     /// What happens to one commit.
     enum CommitFault: Equatable {

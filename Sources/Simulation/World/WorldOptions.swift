@@ -16,7 +16,7 @@ struct WorldOptions {
     var transactions: TransactionMix?
     /// Nil where all nodes run the newest program from the beginning.
     var upgrade: UpgradeMix?
-    /// Whether nodes, disks and the network between nodes are free of faults, so that only services and clients have any.
+    /// Whether nodes, disks and the network between nodes are free of faults. Clocks may still jump.
     /// A cluster under faults is often unavailable, and too few requests reach a late step, such as a refund, to meet there.
     private(set) var isStable = false
 
