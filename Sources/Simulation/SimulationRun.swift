@@ -74,6 +74,7 @@ public struct SimulationCoverage: Sendable {
             tally.add(workload.tally)
             figureCounts.merge(workload.figures, uniquingKeysWith: +)
         }
+        figureCounts.merge(world.nodes.figures, uniquingKeysWith: +)
         answered = tally.answered
         unknown = tally.unknown
         refused = tally.refused
@@ -101,7 +102,7 @@ public struct SimulationCoverage: Sendable {
         zip(WorldTransactionCounts().named, transactionCounts).map { (name: $0.name, count: $1) }
     }
 
-    /// The counters of services and their clients, sorted by name. Empty if there were no services.
+    /// The counters of services, their clients and the changes of nodes, sorted by name.
     public var figures: [(name: String, count: Int)] {
         figureCounts.sorted { $0.key < $1.key }.map { (name: $0.key, count: $0.value) }
     }

@@ -51,6 +51,9 @@ struct GroupState {
             dropEntries(&live)
             doubt = nil
             summary = GroupSummary(group: summary.group)
+        case .createdGeneration(let group, let generation):
+            apply(.created(group), at: address, &live)
+            summary.generation = generation
         case .entries(let header, let placed):
             truncate(from: header.first, &live)
             insert(Locator(header, at: address), placed, &live)
@@ -83,6 +86,7 @@ struct GroupState {
     /// Adopts an authoritative summary and drops any entries that contradict it.
     mutating func take(_ authoritative: GroupSummary, _ live: inout Liveness) {
         if authoritative.lifecycle == .destroyed { dropEntries(&live) }
+        if authoritative.generation != summary.generation { dropEntries(&live) }
         if authoritative.installed != nil, authoritative.base != summary.base { truncate(from: .zero, &live) }
         removeLocators(.zero, authoritative.base.index, &live)
         truncate(from: authoritative.last.index.next, &live)

@@ -12,8 +12,8 @@ public enum ReplicaLifecycle: UInt8, Sendable, Hashable {
 /// The end that a damaged log is known to have reached.
 ///
 /// Until the lost entries are restored, the replica must not campaign, must vote only for logs at least this up to
-/// date, and must acknowledge only entries it still has. While they cannot be restored from peers, the replica does not
-/// run at all unless its state machine has applied everything. See ``ReplicaStart``.
+/// date, and must acknowledge only entries it still has. The store is stricter: unless its state machine has applied
+/// everything, the replica does not run at all, and a new generation replaces it. See ``ReplicaStart``.
 public enum LogFloor: Sendable, Hashable {
     /// The log ended here. The rest of the group's state, in particular its hard state, is up to date.
     case position(LogPosition)
@@ -34,6 +34,8 @@ public enum LogFloor: Sendable, Hashable {
 struct GroupSummary: Hashable {
     let group: PartitionID
     var lifecycle = ReplicaLifecycle.live
+    /// The generation of the replica, which is part of its id. It is kept when the replica is destroyed.
+    var generation: UInt32 = 0
     var hardState = HardState.initial
     /// The position before the first entry. Entries up to it are in the state machine.
     var base = LogPosition.origin
@@ -61,6 +63,7 @@ extension GroupSummary {
         case .position: flags |= 16
         case .unknown: flags |= 32
         }
+        if generation > 0 { flags |= 64 }
         bytes.appendNumber(group.rawValue)
         bytes.append(flags)
         hardState.encodeNumbers(into: &bytes)
@@ -68,12 +71,13 @@ extension GroupSummary {
         last.encode(into: &bytes)
         installed?.encode(into: &bytes)
         if case .position(let position) = floor { position.encode(into: &bytes) }
+        if generation > 0 { bytes.appendFixed(generation) }
     }
 
     init(from reader: inout ByteReader) throws(FormatError) {
         group = PartitionID(try reader.number())
         let flags = try reader.byte()
-        guard flags < 64, flags & 48 != 48, let lifecycle = ReplicaLifecycle(rawValue: flags & 3) else {
+        guard flags < 128, flags & 48 != 48, let lifecycle = ReplicaLifecycle(rawValue: flags & 3) else {
             throw FormatError(reason: "invalid group flags")
         }
         self.lifecycle = lifecycle
@@ -84,6 +88,7 @@ extension GroupSummary {
         installed = flags & 8 != 0 ? try Configuration(from: &reader) : nil
         if flags & 16 != 0 { floor = .position(try reader.position()) }
         if flags & 32 != 0 { floor = .unknown }
+        if flags & 64 != 0 { generation = try reader.fixed(UInt32.self) }
     }
 }
 

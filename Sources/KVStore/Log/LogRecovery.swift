@@ -34,6 +34,8 @@ public struct RecoveredGroup: Sendable, Hashable {
     public let entryBytes: Int
     /// The end that the log had before it was damaged, if entries are missing.
     public let floor: LogFloor?
+    /// The generation of the replica.
+    let generation: UInt32
 
     init(_ state: GroupState) {
         let summary = state.summary
@@ -50,5 +52,6 @@ public struct RecoveredGroup: Sendable, Hashable {
         installed = summary.installed.map { SnapshotMetadata(position: summary.base, configuration: $0) }
         entryBytes = state.payloadBytes
         floor = summary.floor
+        generation = summary.generation
     }
 }

@@ -6,6 +6,8 @@ enum StoredRecord {
     /// Live entries copied from an old segment. They do not truncate the log.
     case relocated(EntriesHeader, [PlacedConfiguration])
     case created(PartitionID)
+    /// Creates a replica of a generation above zero. Requires feature level 3.
+    case createdGeneration(PartitionID, UInt32)
     case hardState(PartitionID, HardState)
     case installed(PartitionID, SnapshotMetadata)
     case compacted(PartitionID, LogPosition)
@@ -16,7 +18,7 @@ enum StoredRecord {
         switch self {
         case .entries(let header, _), .relocated(let header, _): header.group
         case .created(let group), .hardState(let group, _), .installed(let group, _), .compacted(let group, _),
-            .destroyed(let group), .repaired(let group):
+            .destroyed(let group), .repaired(let group), .createdGeneration(let group, _):
             group
         }
     }
@@ -31,6 +33,7 @@ enum StoredRecord {
         case compacted = 6
         case destroyed = 7
         case repaired = 8
+        case createdGeneration = 9
     }
 
     /// Encodes any record other than `entries` and `relocated`.
@@ -42,6 +45,8 @@ enum StoredRecord {
             preconditionFailure("entries are encoded with their payloads")
         case .created, .destroyed, .repaired:
             break
+        case .createdGeneration(_, let generation):
+            bytes.appendFixed(generation)
         case .hardState(_, let hardState):
             bytes.append(hardState.vote == nil ? 0 : 1)
             hardState.encodeNumbers(into: &bytes)
@@ -58,6 +63,7 @@ enum StoredRecord {
         case .entries: .entries
         case .relocated: .relocated
         case .created: .created
+        case .createdGeneration: .createdGeneration
         case .hardState: .hardState
         case .installed: .installed
         case .compacted: .compacted
@@ -78,6 +84,7 @@ enum StoredRecord {
         let group = PartitionID(try reader.number())
         switch kind {
         case .created: self = .created(group)
+        case .createdGeneration: self = .createdGeneration(group, try reader.fixed(UInt32.self))
         case .destroyed: self = .destroyed(group)
         case .repaired: self = .repaired(group)
         case .compacted: self = .compacted(group, try reader.position())

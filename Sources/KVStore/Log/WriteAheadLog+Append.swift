@@ -22,6 +22,20 @@ extension WriteAheadLog {
         addChecked(record, to: group(record.group))
     }
 
+    /// Adds the creation of a replica, together with its first records, to one batch.
+    func add(creating id: PartitionID, generation: UInt32, _ records: [LogRecord]) throws(LogError) {
+        precondition(generation > 0 && level >= Topology.level, "generations must be allowed by the log's level")
+        for record in records { try options.check(record) }
+        try roster.admit([.create(id)] + records)
+        let group = group(id)
+        precondition(group.pending.lifecycle != .live, "group \(id) already has a replica here")
+        pending.beginUnit(upTo: options.storedBytes(of: [.create(id)] + records))
+        group.pending.reset(.live, to: .origin)
+        addSmall(.createdGeneration(id, generation), to: group)
+        for record in records { addChecked(record, to: group) }
+        pending.endUnit()
+    }
+
     private func group(_ id: PartitionID) -> LogGroup {
         if let known = groups[id] { return known }
         let new = LogGroup(id)

@@ -158,6 +158,18 @@ public final class WriteAheadLog {
         try add(records)
     }
 
+    /// Appends a ``LogRecord/create(_:)`` for a generation above zero, atomically with the replica's first records.
+    func append(creating group: PartitionID, generation: UInt32, _ records: [LogRecord]) throws(LogError) {
+        try checkRunning()
+        try add(creating: group, generation: generation, records)
+    }
+
+    /// The random number that the log was created with. It identifies the node's disk.
+    var identity: UInt64 { catalog.identity }
+
+    /// The sequence number of the last durable batch. It never decreases unless the disk loses synced data.
+    var syncedBatch: UInt64 { nextSequence - 1 }
+
     /// Makes all appended records durable, with one write and one fdatasync per batch.
     ///
     /// - Throws: `noSpace`, after which the unwritten records stay pending, or `disk`, which stops the log.

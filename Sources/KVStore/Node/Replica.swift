@@ -21,16 +21,19 @@ final class Replica {
     /// Keyed by read number. Iteration order must never be observable.
     var reads: [UInt64: PendingRead] = [:]
 
+    /// The ids that the core was told are silent.
+    var silentIDs: [NodeID] = []
+
     struct PendingRead {
         let token: RequestToken
         let query: ReadQuery
     }
 
-    init(_ start: ReplicaStart, machine: StateMachine, node: NodeID, options: RaftOptions, seed: UInt64) {
+    init(_ start: ReplicaStart, machine: StateMachine, id: NodeID, options: RaftOptions, seed: UInt64) {
         partition = machine.keys.partition
         self.machine = machine
         writtenHardState = start.state.hardState
-        core = RaftCore(id: node, partition: partition, options: options, restoring: start.state, seed: seed)
+        core = RaftCore(id: id, partition: partition, options: options, restoring: start.state, seed: seed)
     }
 
     /// Applies the next batch of committed entries and returns them with their outcomes.

@@ -35,8 +35,8 @@ extension Store {
             position = try replica.core.propose(bytes)
         } catch {
             switch error {
-            case .notLeader(let leader): throw .notLeader(leader)
-            case .transferring(let target): throw .transferring(to: target)
+            case .notLeader(let leader): throw .notLeader(leader?.node)
+            case .transferring(let target): throw .transferring(to: target.node)
             case .overloaded: throw .overloaded
             }
         }

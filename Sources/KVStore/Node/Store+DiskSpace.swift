@@ -26,7 +26,7 @@ extension Store {
         if shedsWrites { return false }
         if nodesWithoutRoom.isEmpty { return true }
         return replica.core.configuration.isQuorum { voter in
-            !nodesWithoutRoom.contains(voter) && !silentNodes.contains(voter)
+            !nodesWithoutRoom.contains(voter.node) && !silentNodes.contains(voter.node)
         }
     }
 

@@ -21,7 +21,7 @@ extension Store {
     }
 
     private func step(_ envelope: Envelope) {
-        guard let replica = replica(for: envelope.partition) else { return }
+        guard let replica = replica(envelope.to, of: envelope.partition) else { return }
         if room == .nothing, envelope.message.bringsData {
             drops.shed += 1
             return
@@ -35,7 +35,7 @@ extension Store {
     }
 
     private func take(_ message: SnapshotMessage) {
-        guard let replica = replica(for: message.partition) else { return }
+        guard let replica = replica(message.to, of: message.partition) else { return }
         switch message.content {
         case .chunk where spaceToLead == .nothing: drops.shed += 1
         case .chunk(let bytes): take(bytes, in: message, by: replica)
@@ -45,9 +45,9 @@ extension Store {
 
     /// Returns the addressed replica, or counts a dropped message. Messages never create replicas: recreating a
     /// destroyed one would forget its votes and acknowledgements.
-    func replica(for partition: PartitionID) -> Replica? {
-        if let replica = replicas[partition] { return replica }
-        if tombstones.contains(partition) {
+    func replica(_ id: NodeID, of partition: PartitionID) -> Replica? {
+        if let replica = replicas[partition], replica.core.id == id { return replica }
+        if tombstones.contains(partition) || id.generation < generations[partition] ?? 0 {
             drops.destroyed += 1
         } else if recovery.failures.contains(where: { $0.partition == partition }) {
             drops.notRunning += 1
@@ -79,17 +79,17 @@ extension Store {
         } else {
             silentNodes.append(other)
         }
-        forEachReplica { $0.core.nodeSilent(other) }
+        forEachReplica { $0.nodeSilent(other) }
     }
 
     /// Reports that a node is reachable again or has restarted.
     public func nodeReturned(_ other: NodeID) {
         silentNodes.removeAll { $0 == other }
-        forEachReplica { $0.core.nodeReturned(other) }
+        forEachReplica { $0.nodeReturned(other) }
     }
 
     /// Reports that a connection closed unexpectedly, which suggests that the peer has crashed.
-    public func connectionLost(to other: NodeID) { forEachReplica { $0.core.connectionLost(to: other) } }
+    public func connectionLost(to other: NodeID) { forEachReplica { $0.connectionLost(to: other) } }
 
     /// Proposes a membership change; see `RaftCore.proposeMembership`. The outcome is reported through notices.
     public func changeMembership(
@@ -101,11 +101,11 @@ extension Store {
         return try replica.core.proposeMembership(change)
     }
 
-    /// Starts a leadership transfer; see `RaftCore.transferLeadership`.
+    /// Starts a leadership transfer to a node; see `RaftCore.transferLeadership`.
     public func transferLeadership(of partition: PartitionID, to target: NodeID) throws(RaftCore.TransferRefusal) {
         guard let replica = replicas[partition] else { throw .notLeader(nil) }
         defer { touched(replica) }
-        try replica.core.transferLeadership(to: target)
+        try replica.core.transferLeadership(to: replica.core.configuration.voter(on: target))
     }
 
     private func forEachReplica(_ body: (Replica) -> Void) {

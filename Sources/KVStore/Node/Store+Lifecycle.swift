@@ -25,6 +25,7 @@ extension Store {
                 let machine = try callMachine(partition) { () throws(StateMachineError) in
                     try StateMachine(partition, in: engine, initial: configuration, versions: versions)
                 }
+                generations[partition] = 0
                 run(start, machine)
             }
         } catch {

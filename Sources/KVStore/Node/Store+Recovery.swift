@@ -20,6 +20,7 @@ extension Store {
         recovery.mayMissReplicas = found.mayMissGroups
         var starts: [(ReplicaStart, StateMachine)] = []
         for group in found.groups {
+            generations[group.group] = group.generation
             switch group.lifecycle {
             case .destroyed:
                 tombstones.insert(group.group)
@@ -52,17 +53,19 @@ extension Store {
 
     /// Adds a replica to the running set.
     func run(_ start: ReplicaStart, _ machine: StateMachine) {
-        let replica = Replica(start, machine: machine, node: node, options: options.raft, seed: random.next())
-        for silent in silentNodes { replica.core.nodeSilent(silent) }
+        let id = NodeID(node: node, generation: generations[machine.keys.partition] ?? 0)
+        let replica = Replica(start, machine: machine, id: id, options: options.raft, seed: random.next())
+        for silent in silentNodes { replica.nodeSilent(silent) }
         replicas[replica.partition] = replica
         ids.insert(replica.partition)
         touched(replica)
     }
 
     /// Removes the data that remains if a crash followed the destroy record. The removal is atomic.
-    private func finishDestruction(of partition: PartitionID) throws(StoreError) {
+    func finishDestruction(of partition: PartitionID) throws(StoreError) {
         try callMachine(partition) { () throws(StateMachineError) in
-            let left = try PartitionReader(PartitionKeys(partition), of: engine).state()
+            // Not decoded, because the replica may have been destroyed for being unreadable.
+            let left = try callEngine { () throws(EngineError) in try engine.value(of: PartitionKeys(partition).state) }
             if left != nil { try StateMachine.destroy(partition, in: engine) }
         }
     }

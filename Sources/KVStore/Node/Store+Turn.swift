@@ -74,6 +74,7 @@ extension Store {
             }
             writes.removeAll(keepingCapacity: true)
             needsSync = false
+            syncedBatch = log.syncedBatch
             phase = .idle
             try apply()
             try releaseReads()
@@ -102,6 +103,7 @@ extension Store {
 
     private func take(_ notice: Notice, of replica: Replica) {
         notices.append(StoreNotice(partition: replica.partition, notice: notice))
+        if case .configurationAdopted = notice { noteSilentMembers(of: replica) }
         guard case .steppedDown = notice else { return }
         outgoing.removeAll(of: replica.partition)
         // Committed entries are still applied and completed here. The next leader decides the rest.

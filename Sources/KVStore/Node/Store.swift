@@ -22,7 +22,7 @@ public import Raft
 ///
 /// **Write ordering.** A write's hard state precedes its entries. A snapshot is durably ingested before its install
 /// record is written; ``ReplicaStart`` recovers from a crash between the two. Creating or destroying a replica is
-/// durable in the log before it takes effect, and a destroyed replica is never recreated on this node.
+/// durable in the log before it takes effect, and a destroyed replica is never recreated under its id.
 ///
 /// **Clients.** An accepted command completes with its outcome when it is applied, or with an unknown outcome if its
 /// replica steps down first. A read is served from the state machine after a quorum has confirmed that it is up to
@@ -33,7 +33,7 @@ public import Raft
 /// The implementation is split into `Store+Recovery`, `+Lifecycle`, `+Input`, `+Clients`, `+Turn`, `+Advancing`,
 /// `+Applying`, `+Maintenance`, `+Room`, `+SendingSnapshots` and `+ReceivingSnapshots`.
 public final class Store {
-    /// The node id that all local replicas use.
+    /// The node's number, which is also the id of its replicas of generation 0.
     public let node: NodeID
     public let options: StoreOptions
     /// The problems found at startup.
@@ -54,6 +54,11 @@ public final class Store {
     var ids = SortedIDs()
     /// The destroyed replicas. Never iterated.
     var tombstones: Set<PartitionID> = []
+    /// The generation of each partition's latest replica, whether it runs, failed to start or was destroyed. Never
+    /// iterated.
+    var generations: [PartitionID: UInt32] = [:]
+    /// The log's last durable batch. Unlike the log, it may be read during a sync.
+    var syncedBatch: UInt64 = 0
     /// Replicas that may have effects.
     var ready = SortedIDs()
     /// Replicas that need ticks.
@@ -140,23 +145,25 @@ public final class Store {
         self.options = options
         random = SeededGenerator(seed: seed)
         if let found { try recover(found) }
+        syncedBatch = log.syncedBatch
     }
 
     /// The partitions with a running local replica, in ascending order.
     public var partitions: [PartitionID] { ids.ids }
 
-    /// Returns a replica's Raft status, or nil if there is no replica.
+    /// Returns a replica's Raft status, which names replicas rather than nodes, or nil if there is no replica.
     public func status(of partition: PartitionID) -> RaftStatus? { replicas[partition]?.core.status }
 
-    /// Returns the partition's leader as known to the local replica, which may be this node.
-    public func leader(of partition: PartitionID) -> NodeID? { replicas[partition]?.core.leader }
+    /// Returns the node that leads the partition as known to the local replica, which may be this node.
+    public func leader(of partition: PartitionID) -> NodeID? { replicas[partition]?.core.leader?.node }
 
     /// Returns a replica's term, or nil if there is no replica.
     func term(of partition: PartitionID) -> Term? { replicas[partition]?.core.term }
 
     /// Whether this node led the partition when `node` reported being in `term`; see ``RaftCore/isConfirmed(by:in:)``.
     func isConfirmed(_ partition: PartitionID, by node: NodeID, in term: Term) -> Bool {
-        replicas[partition]?.core.isConfirmed(by: node, in: term) ?? false
+        guard let replica = replicas[partition] else { return false }
+        return replica.core.isConfirmed(by: replica.core.configuration.voter(on: node), in: term)
     }
 
     /// Returns a reader of a replica's possibly stale applied state, or nil if there is no replica.

@@ -62,8 +62,8 @@ extension StartFailure: CustomStringConvertible {
     /// The problem and its remedy, for an operator.
     public var description: String {
         let advice =
-            "the other replicas keep running as long as they are a majority. It cannot be repaired or replaced yet; "
-            + "an older copy of the node's directory must not replace this one"
+            "from feature level 3 on, it is rebuilt from the other replicas as long as they are a majority. An older "
+            + "copy of the node's directory must not replace this one"
         return switch self {
         case .logDamaged(.position(let end)):
             "its log has lost entries that are not applied here, the last of which is entry \(end.index) of term "

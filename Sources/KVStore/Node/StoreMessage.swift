@@ -11,31 +11,31 @@ public enum StoreMessage: Hashable, Sendable {
     /// A forwarded command or request, or its result. Handled by the node's loop.
     case forwarded(ForwardedMessage)
 
-    /// The sender.
+    /// The sending node. The payload may name one of its replicas.
     public var from: NodeID {
         switch self {
-        case .raft(let envelope): envelope.from
-        case .heartbeats(let bundle): bundle.from
-        case .snapshot(let message): message.from
+        case .raft(let envelope): envelope.from.node
+        case .heartbeats(let bundle): bundle.from.node
+        case .snapshot(let message): message.from.node
         case .forwarded(let message): message.from
         }
     }
 
-    /// The recipient.
+    /// The receiving node. The payload may name one of its replicas.
     public var to: NodeID {
         switch self {
-        case .raft(let envelope): envelope.to
-        case .heartbeats(let bundle): bundle.to
-        case .snapshot(let message): message.to
+        case .raft(let envelope): envelope.to.node
+        case .heartbeats(let bundle): bundle.to.node
+        case .snapshot(let message): message.to.node
         case .forwarded(let message): message.to
         }
     }
 }
 
-/// Collects a turn's messages. Heartbeats to the same node are bundled and sent last.
+/// Collects a turn's messages. Heartbeats between the same two ids are bundled and sent last.
 struct Outbox {
     private var messages: [StoreMessage] = []
-    /// Sorted by recipient.
+    /// Sorted by recipient, then by sender.
     private var bundles: [HeartbeatBundle] = []
 
     mutating func add(_ message: StoreMessage) { messages.append(message) }
@@ -56,8 +56,8 @@ struct Outbox {
         case .heartbeat, .heartbeatReply: break
         default: return false
         }
-        let index = bundles.firstIndex { $0.to >= envelope.to } ?? bundles.count
-        if index == bundles.count || bundles[index].to != envelope.to {
+        let index = bundles.firstIndex { ($0.to, $0.from) >= (envelope.to, envelope.from) } ?? bundles.count
+        if index == bundles.count || bundles[index].to != envelope.to || bundles[index].from != envelope.from {
             bundles.insert(HeartbeatBundle(from: envelope.from, to: envelope.to), at: index)
         }
         return bundles[index].add(envelope)

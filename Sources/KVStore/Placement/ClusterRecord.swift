@@ -1,11 +1,15 @@
+internal import Raft
+
 /// The cluster-wide record in the meta partition:
 ///
 ///     "cluster"
 ///     version: 1 byte │ revision │ level │ next level, or 0 │ later fields
 ///
+///     later field 1   the nodes that an upgrade has declared lost: count │ node …
+///
 /// Numbers are varints. The record is updated by compare-and-set as a whole, and each update increments the revision. A
 /// cluster created by the first release has no record until its level is first raised.
-struct ClusterRecord: Hashable {
+struct ClusterRecord: Hashable, Sendable {
     /// The number of updates.
     let revision: UInt64
     /// The level in force, which every node must support.
@@ -35,6 +39,35 @@ struct ClusterRecord: Hashable {
     /// Returns the record that puts `level` into force.
     func raised(to level: FeatureLevel) -> ClusterRecord {
         ClusterRecord(revision: revision + 1, level: level, laterFields: laterFields)
+    }
+
+    /// The record after a change of the ``Topology``.
+    var revised: ClusterRecord {
+        ClusterRecord(revision: revision + 1, level: level, next: next, laterFields: laterFields)
+    }
+
+    /// The nodes that an upgrade does not wait for, because they are gone for good.
+    var lost: [NodeID] {
+        var fields = FieldReader(laterFields)
+        guard let field = try? fields.laterField(1) else { return [] }
+        var reader = FieldReader(field)
+        let count = (try? reader.count("lost nodes", upTo: reader.remaining)) ?? 0
+        return (0..<count).compactMap { _ in (try? reader.number("node")).map { NodeID($0) } }
+    }
+
+    /// Returns the same revision with more lost nodes.
+    func declaringLost(_ nodes: [NodeID]) -> ClusterRecord {
+        var all = lost
+        for node in nodes where !all.contains(node) { all.append(node) }
+        var field: [UInt8] = []
+        field.appendNumber(all.count)
+        for node in all { field.appendNumber(node.rawValue) }
+        var fields: [UInt8] = [1]
+        fields.appendString(field[...])
+        var others = FieldReader(laterFields)
+        if others.skip(1) { _ = try? others.string("lost nodes", upTo: others.remaining) }
+        fields += laterFields.suffix(others.remaining)
+        return ClusterRecord(revision: revision, level: level, next: next, laterFields: fields)
     }
 
     /// An operation that writes the record if none exists.

@@ -93,6 +93,14 @@ struct ClusterUpgrade {
         return isLeader && isWritten ? record.raised(to: next) : nil
     }
 
+    /// Returns the record that orders an upgrade without the lost nodes, or nil if it needs no such update.
+    func declaring(_ lost: [NodeID], ordered: FeatureLevel?) -> ClusterRecord? {
+        guard !isWriting, decodingError == nil, let ordered, ordered > record.level,
+            !lost.allSatisfy(record.lost.contains)
+        else { return nil }
+        return record.agreeing(on: record.next ?? ordered).declaringLost(lost)
+    }
+
     /// The record of a new cluster, at the newest level that all nodes seen so far support. Nodes that join later are
     /// rejected if they do not support it. Nil if this program supports only level 1.
     var firstRecord: ClusterRecord? {
@@ -108,6 +116,12 @@ public enum UpgradeObstacle: Hashable, Sendable, CustomStringConvertible {
     case down(NodeID)
     /// A node's program does not support the level.
     case outdated(NodeID, program: FeatureLevel)
+
+    var node: NodeID {
+        switch self {
+        case .down(let node), .outdated(let node, _): node
+        }
+    }
 
     /// The obstacle and its remedy.
     public var description: String {

@@ -8,6 +8,7 @@ internal import Raft
 ///     hand over           2  partition │ 0, or 1 │ node
 ///     drain               3  0 or 1
 ///     soft state          4  length │ bytes
+///     topology            5  length │ bytes
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
     case state
@@ -17,6 +18,8 @@ enum NodeRequest: Hashable, Sendable {
     case setDraining(Bool)
     /// Carries a message of ``SoftState``.
     case softState([UInt8])
+    /// Carries a topology that is newer than the receiver's.
+    case topology(Topology)
 
     fileprivate static let version: UInt8 = 1
 
@@ -30,6 +33,9 @@ enum NodeRequest: Hashable, Sendable {
             bytes.append(target == nil ? 0 : 1)
             if let target { bytes.appendNumber(target.rawValue) }
         case .setDraining(let isDraining): bytes += [3, isDraining ? 1 : 0]
+        case .topology(let topology):
+            bytes.append(5)
+            bytes.appendString(topology.encoded[...])
         case .softState(let message):
             bytes.append(4)
             bytes.appendString(message[...])
@@ -50,6 +56,7 @@ enum NodeRequest: Hashable, Sendable {
             self = .handOver(partition, to: try reader.flag("has target") ? NodeID(try reader.number("target")) : nil)
         case 3: self = .setDraining(try reader.flag("drains"))
         case 4: self = .softState(Array(try reader.string("message", upTo: WireLimits.requestBytes)))
+        case 5: self = .topology(try Topology(encoded: try reader.string("topology", upTo: WireLimits.requestBytes)))
         default: throw FieldError("kind", "is unknown in this version")
         }
         try reader.skipLaterFields()
@@ -67,6 +74,7 @@ public struct NodeState: Hashable, Sendable {
     /// Whether the node's disk space is critically low.
     public var isFull = false
     public var levels = NodeLevels.first
+    var member: MemberReport?
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
 
@@ -92,6 +100,7 @@ public enum AdminOutcome: Hashable, Sendable {
 ///     version: 1 byte │ kind │ fields │ later fields
 ///
 ///     state       1  draining + 2 × sheds writes + 4 × stopping + 8 × full       later field 1: see ``NodeLevels``
+///                                                                                later field 2: see ``MemberReport``
 ///     outcome     2  done 0, unfinished 1, not found 2, refused 3, no leader 4 │ text
 enum NodeResponse: Hashable, Sendable {
     case state(NodeState)
@@ -109,6 +118,10 @@ enum NodeResponse: Hashable, Sendable {
             ]
             bytes.append(flags.reduce(0, |))
             state.levels.encodeField(into: &bytes)
+            if let member = state.member {
+                bytes.appendNumber(2)
+                bytes.appendString(member.encoded[...])
+            }
         case .outcome(let outcome):
             let (code, text) = outcome.parts
             bytes += [2, code]
@@ -126,13 +139,15 @@ enum NodeResponse: Hashable, Sendable {
         switch try reader.byte("kind") {
         case 1:
             let flags = try reader.byte("state")
+            var later = reader
             self = .state(
                 NodeState(
                     isDraining: flags & 1 != 0,
                     shedsWrites: flags & 2 != 0,
                     isEnding: flags & 4 != 0,
                     isFull: flags & 8 != 0,
-                    levels: try reader.levelsField()
+                    levels: try reader.levelsField(),
+                    member: try later.laterField(2).map { bytes throws(FieldError) in try MemberReport(encoded: bytes) }
                 )
             )
         case 2:

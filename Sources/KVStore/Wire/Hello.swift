@@ -26,6 +26,7 @@ public enum TrafficClass: UInt8, Hashable, Sendable, CaseIterable {
 ///     later fields
 ///
 ///     later field 1   levels, see ``NodeLevels``; absent in the first release
+///     later field 2   the node's disk and what it remembers of the peer's, see ``Introduction``
 public struct Hello: Hashable, Sendable {
     /// The protocol versions that the node supports.
     public let versions: ClosedRange<UInt8>
@@ -36,6 +37,8 @@ public struct Hello: Hashable, Sendable {
     public let traffic: TrafficClass
     /// The feature levels that the node reports.
     public let levels: NodeLevels
+    /// Nil if the node does not check disks.
+    package var introduction: Introduction?
 
     /// The protocol versions that this binary supports.
     public static let knownVersions: ClosedRange<UInt8> = 1...1
@@ -65,6 +68,10 @@ public struct Hello: Hashable, Sendable {
         bytes.appendFixed(incarnation)
         bytes.append(traffic.rawValue)
         levels.encodeField(into: &bytes)
+        if let introduction {
+            bytes.appendNumber(2)
+            bytes.appendString(introduction.encoded[...])
+        }
     }
 
     init(from reader: inout FieldReader) throws(FieldError) {
@@ -81,6 +88,6 @@ public struct Hello: Hashable, Sendable {
         }
         self.traffic = traffic
         levels = try reader.levelsField()
-        try reader.skipLaterFields()
+        if let field = try reader.laterField(2) { introduction = try Introduction(encoded: field) }
     }
 }

@@ -4,8 +4,26 @@ internal import Raft
 /// A machine with a clock, at most one process, and disks that outlive the process.
 final class SimulatedMachine {
     let id: NodeID
-    let disk: SimulatedDisk
-    let engineDisk = MemoryDisk()
+    private(set) var disk: SimulatedDisk
+    var engineDisk = MemoryDisk()
+    /// The other nodes, as its settings name them.
+    var peers: [NodeID] = []
+    /// Whether the cluster began with this node.
+    var isFounder = true
+    /// Whether the machine never starts again.
+    var isRetired = false
+    /// Why its last process must not take part in the cluster.
+    var refusal: NodeRefusal?
+    /// What has happened to its disks.
+    var losses: [Casualty.Kind] = []
+    /// Whether its disk was put back at a time when its peers could not know.
+    var mayContradict = false
+    /// Whether its processes are told that all nodes start from copies.
+    var startsAsCopy = false
+    /// Its disks as an earlier process left them.
+    var copy: Copy?
+    /// The id of each partition's replica when it was last inspected. Never iterated.
+    var replicas: [PartitionID: NodeID] = [:]
     private(set) var engine: MemoryEngine?
     var process: SimulatedProcess?
     /// The newest feature level that the installed binary supports.
@@ -22,6 +40,12 @@ final class SimulatedMachine {
     /// The latency multiplier during a slow-disk fault.
     var diskSlowness = 1
     private let onFailure: (StoreError?) -> Void
+
+    struct Copy {
+        let disk: SimulatedDisk
+        let engineDisk: MemoryDisk
+        let watermark: Watermark
+    }
 
     init(
         _ id: NodeID,
@@ -55,6 +79,22 @@ final class SimulatedMachine {
         engine?.crash()
         engine = nil
         if let power { disk.losePower(power) } else { disk.kill() }
+    }
+
+    /// Copies the disks of a machine whose process has ended at the given watermark.
+    func takeCopy(at watermark: Watermark) {
+        copy = Copy(disk: disk.copy(seed: chance.bits()), engineDisk: engineDisk.copy("engine"), watermark: watermark)
+    }
+
+    func restore(_ copy: Copy?) {
+        guard let copy else { preconditionFailure("there must be a copy") }
+        disk = copy.disk.copy(seed: chance.bits())
+        engineDisk = copy.engineDisk.copy("engine")
+    }
+
+    func wipe() {
+        disk = SimulatedDisk(seed: chance.bits())
+        engineDisk = MemoryDisk()
     }
 
     /// Flushes a random part of the engine's unflushed writes, as a real engine may at any time.

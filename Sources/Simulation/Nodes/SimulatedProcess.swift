@@ -10,6 +10,8 @@ final class SimulatedProcess {
     private(set) var isDead = false
     /// The cluster's feature level, as last seen by the process.
     private(set) var level = FeatureLevel.first
+    /// The incoming connections that have passed a handshake.
+    var connections: [Connection] = []
     /// Actions deferred until the process resumes; nil while it runs.
     private var waiting: [() -> Void]?
 
@@ -24,6 +26,11 @@ final class SimulatedProcess {
     private var workerBusyUntil: [MonotonicTime]
     /// If set, the process crashes after sending this many more messages.
     private var messagesUntilDeath: Int?
+
+    struct Connection: Hashable {
+        let node: NodeID
+        let incarnation: UInt64
+    }
 
     init(_ machine: SimulatedMachine, _ scheduler: Scheduler, _ network: SimulatedNetwork, _ trace: Trace) {
         self.machine = machine
@@ -48,6 +55,7 @@ final class SimulatedProcess {
     ) throws(StoreLoopError) {
         var options = options
         options.log.newestLevel = machine.program
+        if machine.program < Topology.level { options.membership = nil }
         let environment = Environment(
             clock: self,
             calendar: self,
@@ -151,6 +159,8 @@ extension SimulatedProcess: MessageNetwork {
     func send(_ messages: [StoreMessage]) {
         for message in messages {
             if isDead { return }
+            // A node has no address for anyone else.
+            guard loop?.peers.contains(message.to) ?? true else { continue }
             if let left = messagesUntilDeath {
                 if left == 0 { return machine.processFailed(nil) }
                 messagesUntilDeath = left - 1

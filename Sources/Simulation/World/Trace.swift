@@ -19,6 +19,7 @@ final class Trace {
         case transfer, membership, destroyed, inspected
         case coordinatorKilled, oracleKilled, calendarJump, collected
         case program, finalize, raised
+        case order, casualty, refused
         case leader, phase
     }
 

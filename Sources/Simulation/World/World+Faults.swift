@@ -29,7 +29,7 @@ extension World {
             machine.disk.failSynchronization(after: chance.below(4))
         }
         every(plan.transfer) { [unowned self] in transferLeadership() }
-        every(plan.membership) { [unowned self] in changeMembership() }
+        every(ownPartitions.isEmpty ? nil : plan.membership) { [unowned self] in changeMembership() }
         every(.milliseconds(300)) { [unowned self] in anyMachine().flushSome() }
     }
 
@@ -45,9 +45,10 @@ extension World {
 
     func anyMachine() -> SimulatedMachine { chance.pick(machines) }
 
+    /// Returns two different machines, or the only one twice.
     private func twoMachines() -> (SimulatedMachine, SimulatedMachine) {
         let first = chance.below(machines.count)
-        let second = (first + 1 + chance.below(machines.count - 1)) % machines.count
+        let second = (first + 1 + chance.below(max(1, machines.count - 1))) % machines.count
         return (machines[first], machines[second])
     }
 

@@ -14,12 +14,15 @@ extension World {
         return nil
     }
 
-    var allPartitions: [PartitionID] { partitions + systemPartitions }
+    /// The partitions that the simulation creates itself, and of which the cluster has no record.
+    var ownPartitions: [PartitionID] { options.membership == nil ? partitions : [] }
+
+    var allPartitions: [PartitionID] { ownPartitions + systemPartitions }
 
     func transferLeadership() {
         let partition = chance.pick(allPartitions)
         guard let (process, status) = leader(of: partition) else { return }
-        let target = chance.pick(status.configuration.voters)
+        let target = chance.pick(status.configuration.voters).node
         trace.note(.transfer, partition.rawValue, target.rawValue, text: "partition \(partition) to \(target)")
         try? process.loop?.transferLeadership(of: partition, to: target)
     }
@@ -96,6 +99,14 @@ extension World {
     /// The status of every replica, for failure reports.
     var statusReport: String {
         var lines: [String] = ["", "workloads finished: \(workloads.map(\.isFinished))"]
+        if let topology = nodes.topology {
+            lines.append("revision \(topology.revision), casualty \(nodes.casualty.map { "\($0.machine.id)" } ?? "none")")
+            lines.append(topology.nodes.map { "\($0.id) \($0.state)" }.joined(separator: ", "))
+            for group in topology.groups {
+                let members = group.members.map { "\($0.id.node).\($0.id.generation) \($0.role) → \($0.goal)" }
+                lines.append("partition \(group.partition): \(members.joined(separator: ", "))")
+            }
+        }
         for machine in machines {
             guard let store = machine.process?.loop?.store else {
                 lines.append("\(machine.id): down")

@@ -5,13 +5,14 @@ internal import Raft
 extension World {
     /// Starts a machine's process, if there is none.
     func start(_ machine: SimulatedMachine) {
-        guard machine.process == nil else { return }
+        guard machine.process == nil, !machine.isRetired else { return }
         let process = SimulatedProcess(machine, scheduler, network, trace)
         trace.note(.started, machine.id.rawValue, text: "\(machine.id)")
         machine.process = process
         do throws(StoreLoopError) {
-            let peers = machines.map(\.id).filter { $0 != machine.id }
-            try process.start(peers: peers, options: options.loop) { [unowned self] in
+            var options = options.loop
+            options.membership?.isCopy = machine.startsAsCopy
+            try process.start(peers: machine.peers, options: options) { [unowned self] in
                 take($0, at: machine.id)
             } onLevel: { [unowned self] in
                 checkPrograms($0, at: machine.id)
@@ -19,16 +20,29 @@ extension World {
         } catch {
             return startFailed(machine, error)
         }
+        if let refusal = process.loop?.refusal { return refused(machine, refusal) }
+        process.loop?.onMembership = { [unowned self, weak process] in
+            if process?.isDead == false { take($0, at: machine) }
+        }
+        noteTopology(of: machine)
         checkPrograms(process.level, at: machine.id)
         checkLogLevel(of: machine)
+        if machine.losses.contains(.wiped), machine.isFounder { bootstrapAgain(machine) }
+        if machine.losses.contains(where: \.healsItself) { return }
         guard let store = process.loop?.store, store.recovery.failures.isEmpty, !store.recovery.mayMissReplicas else {
             return fail("\(machine.id) does not start whole: \(String(describing: process.loop?.store.recovery))")
         }
-        for partition in partitions {
+        for partition in ownPartitions {
             let replica = ReplicaID(partition: partition, node: machine.id)
             if retired.contains(replica) { destroySoon(partition, at: machine.id) }
             if destroyed.contains(replica) { checkCannotRecreate(replica) }
         }
+    }
+
+    /// Does what `--bootstrap` does on an empty disk.
+    private func bootstrapAgain(_ machine: SimulatedMachine) {
+        let voters = Configuration(voters: machine.peers + [machine.id])
+        machine.process?.loop?.create(Self.metaPartition, initial: voters) { _ in }
     }
 
     private func startFailed(_ machine: SimulatedMachine, _ error: StoreLoopError) {
@@ -81,7 +95,13 @@ extension World {
             text: "\(machine.id)\(power.map { ", the disk keeps \($0) of the unsynced data" } ?? "")"
         )
         noteCounts(of: process)
+        let watermark = process.loop?.topology == nil ? nil : process.loop?.watermark
         machine.endProcess(power: power)
+        if options.membership?.casualty != nil, machine.losses.isEmpty, machine.logLevel == .newest, let watermark,
+            machine.copy == nil || chance.percent(30)
+        {
+            machine.takeCopy(at: watermark)
+        }
         lost(process)
         for other in machines where other !== machine && chance.percent(80) {
             breakConnection(of: other, to: machine.id)
@@ -117,7 +137,9 @@ extension World {
         case .configurationSettled(let configuration):
             for id in configuration.retired {
                 let replica = ReplicaID(partition: notice.partition, node: id)
-                if retired.insert(replica).inserted { destroySoon(notice.partition, at: id) }
+                if systemPartitions.contains(notice.partition) {
+                    nodes.released.insert(replica)
+                } else if retired.insert(replica).inserted { destroySoon(notice.partition, at: id) }
             }
         default: break
         }

@@ -13,9 +13,17 @@ final class World {
     let scheduler = Scheduler()
     let trace: Trace
     var chance: Chance
+    /// The machines that may run, ascending.
     private(set) var machines: [SimulatedMachine] = []
+    /// Every machine that there has been, ascending.
+    private(set) var allMachines: [SimulatedMachine] = []
+    var nodes = NodeChanges()
+    /// Whether the operator starts the nodes that have been given a number.
+    var startsNewNodes = true
+    private let diskMicroseconds: ClosedRange<Int>
     private(set) var network: SimulatedNetwork
-    /// The register partitions, which are subject to membership changes.
+    /// The register partitions. If the nodes change, they are the cluster's own; otherwise the simulation creates them
+    /// and changes their members.
     let partitions: [PartitionID]
     /// The partitions that the cluster creates for transactions; empty if there are no transactions.
     let systemPartitions: [PartitionID]
@@ -51,17 +59,27 @@ final class World {
         let node: NodeID
     }
 
-    init(seed: UInt64, faultSeconds: Int, timelineLength: Int?, services: (any ServiceWorkload)? = nil) {
+    /// - Parameter adjust: Changes the options that the seed has drawn.
+    init(
+        seed: UInt64,
+        faultSeconds: Int,
+        timelineLength: Int?,
+        services: (any ServiceWorkload)? = nil,
+        adjust: (inout WorldOptions) -> Void = { _ in }
+    ) {
         var chance = Chance(seed: seed)
         var options = WorldOptions(&chance, faultSeconds: faultSeconds)
         if services == nil { options.drawTransactions(seed: seed) } else { options.drawServices(seed: seed) }
         let conditions = (services as? any ConditionedWorkload)?.conditions
         if let conditions { options.apply(conditions) }
+        adjust(&options)
         plan = options.isStable ? FaultPlan() : FaultPlan(&chance, nodes: options.nodes)
         trace = Trace(scheduler, timelineLength: timelineLength)
         let first = options.transactions == nil ? 1 : 101
-        partitions = (0..<options.partitions).map { PartitionID(UInt64(first + $0)) }
         systemPartitions = Self.systemPartitions(options.transactions)
+        partitions =
+            options.membership == nil
+            ? (0..<options.partitions).map { PartitionID(UInt64(first + $0)) } : Array(systemPartitions.dropFirst())
         registers = RegisterWorkload(options, partitions, chance.fork())
         workloads = [registers as any Workload] + (options.transactions?.workloads() ?? [])
         self.options = options
@@ -69,28 +87,18 @@ final class World {
         self.chance = chance.fork()
         var receive: (StoreMessage, UInt64) -> Void = { _, _ in }
         network = SimulatedNetwork(
-            nodes: options.nodes,
+            nodes: options.membership == nil ? options.nodes : NodeChanges.maxNumber,
             conditions: plan.conditions,
             scheduler,
             trace,
             chance.fork(),
             deliver: { receive($0, $1) }
         )
+        diskMicroseconds = chance.pick([20...80, 50...500, 200...5000])
         receive = { [unowned self] in deliver($0, from: $1) }
-        let diskMicroseconds = chance.pick([20...80, 50...500, 200...5000])
-        for number in 1...options.nodes {
-            let id = NodeID(UInt64(number))
-            let machine = SimulatedMachine(
-                id,
-                chance: chance.fork(),
-                clockRate: Int64(chance.from(950_000...1_050_000)),
-                diskMicroseconds: diskMicroseconds,
-                onFailure: { [unowned self] in processFailed(id, $0) }
-            )
-            if options.upgrade != nil { machine.program = .first }
-            if let conditions { machine.calendarStart = conditions.wallClock }
-            machines.append(machine)
-        }
+        let founders = (1...options.nodes).map { NodeID(UInt64($0)) }
+        for id in founders { addMachine(peers: founders.filter { $0 != id }, isFounder: true) }
+        if let conditions { for machine in machines { machine.calendarStart = conditions.wallClock } }
         if let services { workloads.append(services.clients(in: self, self.chance.fork())) }
     }
 
@@ -100,22 +108,60 @@ final class World {
         trace.note(.phase, text: "violated: \(text)")
     }
 
-    func machine(_ id: NodeID) -> SimulatedMachine { machines[Int(id.rawValue) - 1] }
+    /// Returns the machine of a node or of one of its replicas.
+    func machine(_ id: NodeID) -> SimulatedMachine { allMachines[Int(id.node.rawValue) - 1] }
+
+    /// Adds a machine with the next node number.
+    @discardableResult
+    func addMachine(peers: [NodeID], isFounder: Bool) -> SimulatedMachine {
+        let id = NodeID(UInt64(allMachines.count + 1))
+        let machine = SimulatedMachine(
+            id,
+            chance: chance.fork(),
+            clockRate: Int64(chance.from(950_000...1_050_000)),
+            diskMicroseconds: diskMicroseconds,
+            onFailure: { [unowned self] in processFailed(id, $0) }
+        )
+        machine.peers = peers
+        machine.isFounder = isFounder
+        if isFounder, options.upgrade != nil { machine.program = .first }
+        allMachines.append(machine)
+        machines.append(machine)
+        return machine
+    }
+
+    /// Stops a machine for good.
+    func retire(_ machine: SimulatedMachine) {
+        end(machine, power: nil)
+        machine.isRetired = true
+        machines.removeAll { $0 === machine }
+    }
 
     // MARK: Running
 
     /// Runs all phases of the simulation.
     func run() {
+        begin()
+        scheduler.run(until: scheduler.now + options.faultDuration) { violation != nil }
+        finish()
+    }
+
+    /// Starts the cluster, its clients and the faults.
+    func begin() {
         for machine in machines { start(machine) }
-        for (offset, partition) in partitions.enumerated() { create(partition, at: offset) }
+        for (offset, partition) in ownPartitions.enumerated() { create(partition, at: offset) }
         if !systemPartitions.isEmpty { createMetaPartition() }
         for workload in workloads { workload.begin(self) }
         if workloads.contains(where: { $0.isOpening }) { awaitOpening() }
         scheduleFaults()
         scheduleTransactionFaults()
         scheduleUpgrade()
+        scheduleMembership()
         scheduleInspections()
-        scheduler.run(until: scheduler.now + options.faultDuration) { violation != nil }
+    }
+
+    /// Ends the faults, waits for the cluster to recover, and checks the histories.
+    func finish() {
         if violation == nil { recover() }
         if violation == nil { for workload in workloads { workload.check(self) } }
     }
@@ -172,7 +218,7 @@ final class World {
                     return fail("left behind by transactions: \(left)")
                 }
                 slowestCleanup = max(slowestCleanup, scheduler.now - since)
-            } else if isRaised, isConverged {
+            } else if isRaised, hasSettledNodes, isConverged {
                 return
             } else if hasServices {
                 // State found by a later check belongs to a new service request, which gets its own cleanup time.
@@ -193,6 +239,7 @@ final class World {
         let message = options.usesWireFormat ? roundTripped(sent) : sent
         process.run {
             guard let loop = process.loop else { return }
+            if self.options.loop.membership != nil, !self.connect(message.from, incarnation, to: process) { return }
             // Only the sender's current incarnation completes a handshake; messages from older ones may still arrive.
             if let sender = self.machine(message.from).process?.loop, sender.incarnation == incarnation {
                 loop.connected(to: message.from, incarnation: incarnation, levels: sender.levels)

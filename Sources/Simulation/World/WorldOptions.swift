@@ -16,9 +16,11 @@ struct WorldOptions {
     var transactions: TransactionMix?
     /// Nil if all nodes run the newest binary from the start.
     var upgrade: UpgradeMix?
+    /// Nil if the cluster keeps the nodes that it begins with.
+    private(set) var membership: MembershipMix?
     /// Whether nodes, disks and the network between nodes are free of faults. Clocks may still jump. A faulty cluster
     /// is often unavailable, so too few requests reach late steps, such as a refund, to race there.
-    private(set) var isStable = false
+    var isStable = false
 
     init(_ chance: inout Chance, faultSeconds: Int) {
         nodes = chance.pick([3, 3, 3, 4, 5, 5])
@@ -47,6 +49,15 @@ struct WorldOptions {
         guard let mix = TransactionMix(Chance(seed: seed ^ 0x7472_616E_7361_6374)) else { return }
         take(mix)
         drawUpgrade(seed: seed)
+        if let mix = MembershipMix(Chance(seed: seed ^ 0x6D65_6D62_6572_7321)) { take(mix) }
+    }
+
+    mutating func take(_ mix: MembershipMix) {
+        membership = mix
+        nodes = mix.founders
+        loop.membership?.deadTicks = mix.deadTicks
+        // A loss takes seconds to repair, and the next one waits for that.
+        faultDuration *= 2
     }
 
     /// Draws the options for running services, and minimizes the other workloads.
@@ -72,7 +83,7 @@ struct WorldOptions {
         upgrade = UpgradeMix(Chance(seed: seed ^ 0x7570_6772_6164_6573))
     }
 
-    private mutating func take(_ mix: TransactionMix) {
+    mutating func take(_ mix: TransactionMix) {
         transactions = mix
         loop.transactions.timeToLive = mix.timeToLive
         loop.transactions.collection = mix.garbageCollection
@@ -86,6 +97,7 @@ struct WorldOptions {
         loop.log.batchBytes = 16 << 10
         loop.placement = PlacementOptions()
         loop.placement?.partitions = mix.partitions
+        loop.membership = MembershipOptions(cluster: ClusterID(1))
     }
 
     private mutating func drawStore(_ chance: inout Chance) {

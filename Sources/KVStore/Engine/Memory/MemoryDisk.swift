@@ -18,6 +18,13 @@ public final class MemoryDisk: @unchecked Sendable {
         }
     }
 
+    /// Returns an independent disk with the durable state of one directory.
+    package func copy(_ directory: String) -> MemoryDisk {
+        let twin = MemoryDisk()
+        twin.replaceState(of: directory, by: state(of: directory))
+        return twin
+    }
+
     /// Leases a directory to one engine, creating it if necessary.
     func open(_ directory: String) throws(EngineError) -> (lease: UInt64, state: SortedTree) {
         try lock.withExclusive { () throws(EngineError) in

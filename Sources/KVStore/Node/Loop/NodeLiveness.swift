@@ -33,6 +33,11 @@ struct NodeLiveness {
         self.keepaliveTicks = keepaliveTicks
     }
 
+    /// Changes the set of peers. A new one counts as just heard.
+    mutating func track(_ nodes: [NodeID]) {
+        peers = nodes.sorted().map { node in peers.first { $0.node == node } ?? Peer(node: node) }
+    }
+
     mutating func tick() -> Change {
         var change = Change()
         for index in peers.indices {

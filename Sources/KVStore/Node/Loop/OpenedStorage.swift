@@ -22,8 +22,8 @@ extension StoreLoopError: CustomStringConvertible {
         case .log(let error): "\(error)"
         case .logMissing:
             "there is data but no log: this node has lost its Raft state and must not start; restore the log "
-                + "directory exactly as the node left it, never an older copy. A node cannot be replaced yet: "
-                + "the others keep running as long as they are a majority"
+                + "directory exactly as the node left it, never an older copy, or run `galactl node replace`. "
+                + "The others keep running as long as they are a majority"
         case .engine(let error): "the engine cannot be opened: \(error)"
         case .store(let error): "the store cannot be started: \(error)"
         }

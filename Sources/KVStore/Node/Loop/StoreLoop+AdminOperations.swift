@@ -61,6 +61,9 @@ extension StoreLoop {
         let patience = options.handOverTicks
         switch request {
         case .state: reply(NodeResponse.state(ownState).encoded)
+        case .topology(let topology):
+            learn(topology)
+            reply(NodeResponse.outcome(.done).encoded)
         case .softState(let message):
             if softState?.state.merge(message) == true { reply(NodeResponse.outcome(.done).encoded) }
         case .handOver(let partition, let target):
@@ -155,4 +158,6 @@ struct AdminOperation {
     let goal: Goal
     let lastTick: Int
     let reply: (AdminOutcome) -> Void
+    /// The nodes that an upgrade declares gone for good.
+    var lost: [NodeID] = []
 }

@@ -8,7 +8,8 @@ extension StoreLoop {
             shedsWrites: store.shedsWrites,
             isEnding: isEnding,
             isFull: store.spaceToLead == .nothing,
-            levels: levels
+            levels: levels,
+            member: memberReport
         )
     }
 
@@ -18,7 +19,10 @@ extension StoreLoop {
     }
 
     func continueBalance(_ options: PlacementOptions) {
-        if placement.isStatePollDue(options, at: ticks) { requestStates(options) }
+        if placement.isStatePollDue(options, at: ticks) {
+            spreadTopology(options)
+            requestStates(options)
+        }
         store.nodesWithoutRoom = peers.filter { state(of: $0)?.shedsWrites ?? false }
         for transfer in placement.decideBalance(balanceView, at: ticks) {
             // A refusal means that this node is no longer the leader.
@@ -42,6 +46,7 @@ extension StoreLoop {
             }
             placement.note(state, of: other, at: ticks)
             learn(state.levels, of: other)
+            if let report = state.member { learn(report, of: other) }
         }
     }
 
@@ -73,7 +78,7 @@ extension StoreLoop {
     /// new leader must commit an entry before it can serve reads, which the current leader has already done.
     func quorumHasMoreSpace(_ status: RaftStatus) -> Bool {
         status.configuration.isQuorum { id in
-            id != node && !store.silentNodes.contains(id) && room(of: id) > store.spaceToLead
+            id.node != node && !store.silentNodes.contains(id.node) && room(of: id.node) > store.spaceToLead
         }
     }
 
@@ -100,14 +105,14 @@ extension StoreLoop {
         let able = status.followers.filter {
             $0.isActive && $0.mode == .replicating && status.configuration.voters.contains($0.id)
         }
-        guard options.placement != nil else { return able.max { $0.match < $1.match }?.id }
+        guard options.placement != nil else { return able.max { $0.match < $1.match }?.id.node }
         // Avoid nodes that would transfer the leadership again, unless this node is shutting down and has no other
         // choice.
-        let willing = able.filter { mayTakeOver($0.id) }
+        let willing = able.filter { mayTakeOver($0.id.node) }
         return (willing.isEmpty && isEnding ? able : willing).min { a, b in
-            (room(of: b.id), leaderships[a.id] ?? 0, b.match, a.id)
-                < (room(of: a.id), leaderships[b.id] ?? 0, a.match, b.id)
-        }?.id
+            (room(of: b.id.node), leaderships[a.id.node] ?? 0, b.match, a.id)
+                < (room(of: a.id.node), leaderships[b.id.node] ?? 0, a.match, b.id)
+        }?.id.node
     }
 }
 
@@ -117,7 +122,7 @@ extension RaftStatus {
         followers.filter { follower in
             follower.mode == .replicating && configuration.voters.contains(follower.id)
                 && last.index.rawValue - min(last.index, follower.match).rawValue <= Self.fewEntries
-        }.map(\.id)
+        }.map(\.id.node)
     }
 
     private static var fewEntries: UInt64 { 64 }

@@ -102,7 +102,11 @@ extension StoreLoop {
         case .destroy(let partition, let reply):
             try store.destroy(partition)
             reply()
+        case .add(let replica, let configuration): try store.add(replica, initial: configuration)
+        case .remove(let replica): try remove(replica)
         case .close:
+            // Losing them would only make this node slower to recognize an older copy.
+            try? membership?.takeWrite(logLevel: upgrade.log)?.perform(in: logDirectory)
             try store.close()
             finishEnding()
         }

@@ -82,7 +82,11 @@ extension StoreLoop {
         if upgrade.due != nil { maintenanceIsDue = true }
         let ordered = adminOperations.compactMap(\.goal.level).max()
         let isLeader = store.leader(of: Self.metaPartition) == node
-        guard let next = upgrade.change(ordered: ordered, isLeader: isLeader, peers: peers) else { return }
+        let lost = adminOperations.flatMap(\.lost)
+        guard
+            let next = upgrade.declaring(lost, ordered: ordered)
+                ?? upgrade.change(ordered: ordered, isLeader: isLeader, peers: peers)
+        else { return }
         let before = upgrade.record
         upgrade.isWriting = true
         execute(on: Self.metaPartition, patience: .seconds(10)) { [unowned self] _ in
@@ -99,10 +103,15 @@ extension StoreLoop {
     ///
     /// Every node is queried first. The upgrade is refused if one does not respond or does not support the level.
     public func orderUpgrade(patienceTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
+        orderUpgrade(lost: [], patienceTicks: patienceTicks, reply: reply)
+    }
+
+    /// - Parameter lost: Nodes that are down and will never return. They become gone, and are not waited for.
+    package func orderUpgrade(lost: [NodeID], patienceTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
         var waiting = peers.count + 1
         let heard = { [unowned self] in
             waiting -= 1
-            if waiting == 0 { upgradeIfReady(patienceTicks: patienceTicks, reply: reply) }
+            if waiting == 0 { upgradeIfReady(lost: lost, patienceTicks: patienceTicks, reply: reply) }
         }
         for other in peers { requestState(of: other, patienceTicks: Self.levelTicks, then: heard) }
         heard()
@@ -111,17 +120,39 @@ extension StoreLoop {
     /// The timeout for querying a node's levels, in ticks.
     private static var levelTicks: Int { 100 }
 
-    private func upgradeIfReady(patienceTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
+    private func upgradeIfReady(lost: [NodeID], patienceTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
         guard !isEnding else { return reply(.unfinished) }
+        let lost = lost.filter { !goneNodes.contains($0) }
+        if let refusal = refusal(ofDeclaringLost: lost) { return reply(refusal) }
         guard let target = possibleLevel else { return reply(.done) }
         let silent = peers.filter { placement.state(of: $0, at: ticks) == nil }.map { UpgradeObstacle.down($0) }
         let obstacles = obstacles(to: target)
-        let all = obstacles + silent.filter { !obstacles.contains($0) }
+        let all = (obstacles + silent.filter { !obstacles.contains($0) }).filter { !lost.contains($0.node) }
         guard all.isEmpty else {
             let reasons = all.map(\.description).joined(separator: "; ")
             return reply(.refused("The cluster cannot go to level \(target): \(reasons)."))
         }
         guard store.leader(of: Self.metaPartition) != nil else { return reply(.noLeader) }
-        adminOperations.append(AdminOperation(goal: .raised(to: target), lastTick: ticks + patienceTicks, reply: reply))
+        adminOperations.append(
+            AdminOperation(goal: .raised(to: target), lastTick: ticks + patienceTicks, reply: reply, lost: lost)
+        )
+    }
+
+    private func refusal(ofDeclaringLost lost: [NodeID]) -> AdminOutcome? {
+        if lost.isEmpty { return nil }
+        for id in lost {
+            guard id == node || peers.contains(id) else { return .notFound("there is no node \(id)") }
+            guard store.silentNodes.contains(id) else { return .refused("Node \(id) is running, so it is not lost.") }
+        }
+        guard membership != nil, possibleLevel != nil else {
+            return .refused("There is no upgrade to finalize. Use `galactl node replace` for a node that is lost.")
+        }
+        for partition in store.partitions {
+            guard let configuration = store.status(of: partition)?.configuration,
+                !configuration.isQuorum(where: { !lost.contains($0.node) && !goneNodes.contains($0.node) })
+            else { continue }
+            return .refused("Partition \(partition) would lose its majority.")
+        }
+        return nil
     }
 }

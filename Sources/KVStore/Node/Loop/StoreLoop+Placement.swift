@@ -18,14 +18,17 @@ extension StoreLoop {
     public var placementRecords: [PlacementRecord] { placement.records }
 
     /// The error from decoding the placement or cluster records, if any.
-    public var placementTrouble: String? { placement.decodingError ?? upgrade.decodingError }
+    public var placementTrouble: String? {
+        placement.decodingError ?? upgrade.decodingError ?? membership?.decodingError
+    }
 
     func continuePlacement() {
         guard let placement = options.placement, ticks % placement.lookTicks == 0, !isEnding else { return }
         continueUpgrade()
         if self.placement.mustRead(routing, at: ticks) { readRecords() }
         writeFirstRecords(placement)
-        makeReplicas(placement)
+        continueMembership(placement)
+        if followsPlacementRecords { makeReplicas(placement) }
         describePartitions()
         continueBalance(placement)
     }
@@ -65,7 +68,7 @@ extension StoreLoop {
     /// conditional, so a competing leader cannot overwrite it.
     private func writeFirstRecords(_ options: PlacementOptions) {
         guard placement.records.isEmpty, placement.decodingError == nil, !placement.isWriting,
-            let status = store.status(of: Self.metaPartition), status.role == .leader
+            topology == nil, let status = store.status(of: Self.metaPartition), status.role == .leader
         else { return }
         let records = PartitionLayout(partitions: options.partitions).records(replicas: status.configuration.voters)
         let cluster = upgrade.firstRecord

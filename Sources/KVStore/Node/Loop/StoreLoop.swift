@@ -15,7 +15,7 @@ public import Raft
 public final class StoreLoop {
     public let node: NodeID
     /// The other nodes of the cluster, in ascending order.
-    public let peers: [NodeID]
+    public internal(set) var peers: [NodeID]
     /// The store. Inspect it only on the loop.
     public let store: Store
     /// A random number that identifies this run of the node's process.
@@ -39,6 +39,10 @@ public final class StoreLoop {
     /// Called when ``level`` increases.
     public var onLevel: ((FeatureLevel) -> Void)?
 
+    /// Called with the events of membership that occur after the loop has started.
+    package var onMembership: ((MembershipEvent) -> Void)?
+    /// Why the loop has stopped or did not start, if this node must not take part in the cluster.
+    package internal(set) var refusal: NodeRefusal?
     /// This node's possibly stale map from keys to partitions.
     public var routing = RoutingTable() { didSet { view.set(routing) } }
     /// State for other threads.
@@ -69,6 +73,7 @@ public final class StoreLoop {
     var outboundRequests = OutboundRequests()
     var placement: Placement
     var upgrade: ClusterUpgrade
+    private(set) var membership: Membership?
     var softState: SoftStateReplication?
     /// Pending administrative operations.
     var adminOperations: [AdminOperation] = []
@@ -100,6 +105,8 @@ public final class StoreLoop {
     enum Action {
         case create(PartitionID, Configuration, (CreationRefusal?) -> Void)
         case destroy(PartitionID, () -> Void)
+        case add(ReplicaName, Configuration)
+        case remove(ReplicaName)
         case close
     }
 
@@ -145,6 +152,13 @@ public final class StoreLoop {
         upgrade = ClusterUpgrade(program: options.log.newestLevel, log: opened.log.level)
         engine = opened.engine
         logDirectory = opened.directory
+        if let options = options.membership {
+            do {
+                (membership, refusal) = try Membership.open(options, node: node, run: incarnation, storage: opened)
+            } catch {
+                throw .log(.disk(error))
+            }
+        }
         do {
             store = try Store(
                 node: node,
@@ -160,7 +174,12 @@ public final class StoreLoop {
         logBytesAtFlush = store.logBytes
         handle.loop = self
         transactions.beginServing()
+        if refusal != nil {
+            state = .over
+            return
+        }
         if options.placement != nil { readClusterRecord() }
+        updatePeers()
         scheduleTick()
     }
 
@@ -169,7 +188,7 @@ public final class StoreLoop {
     /// Processes messages in arrival order.
     public func receive(_ messages: [StoreMessage]) {
         guard state != .over else { return }
-        for message in messages {
+        for message in messages where listens(to: message.from) {
             if liveness.heard(message.from) { store.nodeReturned(message.from) }
             guard upgrade.mayTakePart else { continue }
             switch message {
@@ -186,7 +205,7 @@ public final class StoreLoop {
     ///   - incarnation: The peer's incarnation.
     ///   - levels: The levels that the peer advertised.
     public func connected(to other: NodeID, incarnation: UInt64, levels: NodeLevels = .first) {
-        guard state != .over else { return }
+        guard state != .over, !goneNodes.contains(other) else { return }
         let isBack = liveness.heard(other)
         let isNew = liveness.met(other, incarnation: incarnation)
         if isNew || isBack { store.nodeReturned(other) }
@@ -293,9 +312,10 @@ public final class StoreLoop {
         for notice in turn.notices {
             if notice.namesNewLeader { redirectExecutions(of: notice.partition) }
             transactions.take(notice)
+            noteSettlement(notice)
             onNotice(notice)
         }
-        state = .idle
+        if state == .busy { state = .idle }
         wake()
     }
 
@@ -307,7 +327,10 @@ public final class StoreLoop {
         var outcome = Result<Bool, StoreError>.success(false)
         var freeBytes: Int?
         let level = upgrade.due
+        let write = membership?.takeWrite(logLevel: upgrade.log)
+        var writeFailure: DiskError?
         environment.executor.perform(on: .log) { [store, options, logDirectory] in
+            do throws(DiskError) { try write?.perform(in: logDirectory) } catch { writeFailure = error }
             outcome = Result { () throws(StoreError) in
                 let hasMore = try store.tidyLog(maxBytes: options.maintenanceBytes)
                 if let level { try store.raiseLog(to: level) }
@@ -316,6 +339,7 @@ public final class StoreLoop {
             freeBytes = try? logDirectory.freeBytes()
         } completion: { [self] in
             store.completeMaintenance()
+            if let write { wroteMemberFile(write, failure: writeFailure) }
             if let freeBytes { noteSpace(freeBytes) }
             if store.isEngineFull { handOver(where: quorumHasMoreSpace) }
             switch outcome {
@@ -326,6 +350,7 @@ public final class StoreLoop {
             if state == .busy { state = .idle }
             turnIsNext = true
             noteLogLevel()
+            if writeFailure == nil, membership?.mustWrite == true { writeMemberFile() }
             flushIfGrown()
             wake()
         }

@@ -6,6 +6,8 @@ public struct StoreLoopOptions: Sendable, Hashable {
     public var transactions = TransactionsOptions()
     /// Placement options; nil if the caller creates all replicas itself.
     public var placement: PlacementOptions?
+    /// Nil if the peers are fixed and their disks are not checked.
+    package var membership: MembershipOptions?
     public var log = LogOptions()
     /// The duration of one tick, the unit of time for Raft groups.
     public var tick = Duration.milliseconds(10)
@@ -41,6 +43,7 @@ public struct StoreLoopOptions: Sendable, Hashable {
     func validate() {
         store.validate()
         placement?.validate()
+        precondition(membership == nil || placement != nil, "membership requires placement")
         precondition(tick > .zero && maintenanceTicks >= 1 && maintenanceBytes >= 1, "intervals must be positive")
         precondition(flushLogBytes >= 1 && noSpaceRetry > .zero && handOverTicks >= 0, "a loop's limits are positive")
         precondition(

@@ -106,9 +106,10 @@ extension Store {
         at position: LogPosition,
         to other: NodeID
     ) {
+        let own = replicaID(of: partition) ?? node
         outbox.add(
             .snapshot(
-                SnapshotMessage(partition: partition, from: node, to: other, position: position, content: content)
+                SnapshotMessage(partition: partition, from: own, to: other, position: position, content: content)
             )
         )
     }
