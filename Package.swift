@@ -202,7 +202,7 @@ let tests: [Target] = [
     .tests("Raft", ["Raft", "RaftHarness", "RaftScripts"], exclude: ["Scripts"], isCPUBound: true),
     .tests("KVStore", ["CChecksum", "CRocksDB", "KVStore", "KVStoreSamples", "Raft"], isCPUBound: true),
     .tests("TransactionExplorer", ["KVStore", "Raft", "TransactionExplorer"]),
-    .tests("Simulation", ["Simulation"], isCPUBound: true),
+    .tests("Simulation", ["KVStore", "Raft", "Simulation"], isCPUBound: true),
     .tests("CrashTrial", ["crash-trial"]),
     .tests(
         "Node",

@@ -1,10 +1,10 @@
 internal import Glibc
 
 /// Files that only their owner can read, written atomically.
-enum PrivateFile {
-    static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+package enum PrivateFile {
+    package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-    static func createDirectory(_ path: String) throws(CertificateError) {
+    package static func createDirectory(_ path: String) throws(CertificateError) {
         guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw failure("create", path) }
     }
 
@@ -22,12 +22,12 @@ enum PrivateFile {
         }
     }
 
-    static func readText(_ path: String) throws(CertificateError) -> String {
+    package static func readText(_ path: String) throws(CertificateError) -> String {
         String(decoding: try read(path), as: UTF8.self)
     }
 
     /// Writes a temporary file, syncs it, and renames it to `path`.
-    static func write(_ text: String, to path: String) throws(CertificateError) {
+    package static func write(_ text: String, to path: String) throws(CertificateError) {
         let temporary = "\(path).new"
         let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw failure("create", temporary) }

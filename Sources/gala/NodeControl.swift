@@ -6,7 +6,7 @@ import Synchronization
 
 /// Implements the operator API of a node: inspection and cluster operations.
 final class NodeControl: ClusterInspector, ClusterOperator {
-    private let node: Node
+    let node: Node
     let configuration: Configuration
     private let isDrainingForShutdown = Atomic(false)
 
@@ -23,30 +23,47 @@ final class NodeControl: ClusterInspector, ClusterOperator {
     /// Returns the cluster state as seen by this node's replicas.
     func report() async -> ClusterReport {
         let view = await node.look(within: Self.statusTimeout) { View($0) }
-        return ClusterReport(
+        let nodes = nodes(view)
+        var report = ClusterReport(
             cluster: configuration.clusterID,
             answeredBy: configuration.nodeID,
-            nodes: nodes(view),
+            nodes: nodes.filter { $0.state != .gone },
             partitions: view?.partitions ?? [],
             level: node.level.rawValue,
             upgrade: view?.upgrade
         )
+        report.goneNodes = nodes.filter { $0.state == .gone }
+        report.underWay = view?.members?.underWay
+        return report
     }
 
     private func nodes(_ view: View?) -> [ClusterReport.Node] {
-        let own = (id: configuration.nodeID, address: configuration.nodeListen)
-        let all = configuration.peers.map { (id: $0.key, address: $0.value) } + [own]
-        return all.sorted { $0.id < $1.id }.map { id, address in
+        let ids = view?.nodes ?? Array(configuration.peers.keys) + [configuration.nodeID]
+        return ids.sorted().map { id in
+            let record = view?.members?.topology.node(NodeID(id))
             let isUp = view.map { !$0.silentNodes.contains(id) } ?? false
-            let isDraining = view?.drainingNodes.contains(id) ?? false
-            return ClusterReport.Node(
+            let state: ClusterReport.Node.State =
+                switch record?.state {
+                case _ where view?.goneNodes.contains(id) == true: .gone
+                case .leaving: .leaving
+                case .joining where isUp || record?.disk == nil: .joining
+                default: !isUp ? .down : view?.drainingNodes.contains(id) == true ? .draining : .up
+                }
+            var node = ClusterReport.Node(
                 id: id,
-                address: "\(address)",
-                state: !isUp ? .down : isDraining ? .draining : .up,
+                address: address(of: id, record),
+                state: state,
                 // A node that is down may be having its binary replaced.
                 level: isUp ? view?.levels[id] : nil
             )
+            node.zone = record.flatMap { $0.location.zone.isEmpty ? nil : $0.location.zone }
+            return node
         }
+    }
+
+    private func address(of id: UInt64, _ record: NodeRecord?) -> String {
+        if id == configuration.nodeID { return "\(configuration.nodeListen)" }
+        return configuration.peers[id]?.description ?? record?.location.address ?? ""
     }
 
     /// Checks that the store is running, has complete routing and free space, and is not shutting down.
@@ -61,12 +78,16 @@ final class NodeControl: ClusterInspector, ClusterOperator {
             ReadinessCheck("disk", holds: !view.shedsWrites, detail: diskDetail),
             ReadinessCheck("replicas", holds: view.failures == 0, detail: "\(view.failures) do not run"),
             ReadinessCheck("routing", holds: view.knowsRouting, detail: view.trouble ?? ""),
-        ]
+        ] + (view.members?.readiness(of: NodeID(configuration.nodeID)) ?? [])
     }
 
     /// A snapshot of the store loop's state.
     private struct View: Sendable {
         let partitions: [ClusterReport.Partition]
+        /// Including those that are gone.
+        let nodes: [UInt64]
+        let goneNodes: [UInt64]
+        let members: MembersView?
         let silentNodes: [UInt64]
         let drainingNodes: [UInt64]
         let shedsWrites: Bool
@@ -81,10 +102,13 @@ final class NodeControl: ClusterInspector, ClusterOperator {
             let store = loop.store
             let elsewhere = loop.placementRecords.filter { store.appliedPosition(of: $0.descriptor.id) == nil }
             partitions =
-                (store.partitions.compactMap { Self.partition($0, loop) } + elsewhere.map { Self.partition($0) })
+                (store.partitions.compactMap { Self.partition($0, loop) } + elsewhere.map { Self.partition($0, loop) })
                 .sorted { $0.id < $1.id }
             silentNodes = store.silentNodes.map(\.rawValue)
             let nodes = [loop.node] + loop.peers
+            goneNodes = loop.goneNodes.map(\.rawValue)
+            self.nodes = nodes.map(\.rawValue) + goneNodes
+            members = MembersView(loop)
             drainingNodes = nodes.filter { loop.state(of: $0)?.isDraining ?? false }.map(\.rawValue)
             shedsWrites = store.shedsWrites
             knowsRouting = loop.routing.isComplete
@@ -103,20 +127,24 @@ final class NodeControl: ClusterInspector, ClusterOperator {
         private static func partition(_ id: PartitionID, _ loop: StoreLoop) -> ClusterReport.Partition? {
             guard let status = loop.store.status(of: id) else { return nil }
             let descriptor = loop.routing.descriptor(ofPartition: id)
-            return ClusterReport.Partition(
+            let configuration = status.configuration
+            var partition = ClusterReport.Partition(
                 id: id.rawValue,
                 keys: descriptor.map { .init(lower: $0.range.lower, upper: $0.range.upper, epoch: $0.epoch) },
-                replicas: status.configuration.members.map(\.rawValue),
-                leader: status.leader?.rawValue,
+                replicas: configuration.members.filter(configuration.isVoter).map(\.node.rawValue).sorted(),
+                leader: status.leader?.node.rawValue,
                 term: status.term.rawValue,
                 committedIndex: status.committed.rawValue,
                 appliedIndex: status.applied.rawValue
             )
+            partition.learners = configuration.learners.map(\.id.node.rawValue).sorted()
+            return partition
         }
 
         /// Reports a partition that has no local replica.
-        private static func partition(_ record: PlacementRecord) -> ClusterReport.Partition {
+        private static func partition(_ record: PlacementRecord, _ loop: StoreLoop) -> ClusterReport.Partition {
             let descriptor = record.descriptor
+            let voters = loop.topology?.group(descriptor.id)?.members.filter { $0.role == .voter }.map(\.id.node)
             return ClusterReport.Partition(
                 id: descriptor.id.rawValue,
                 keys: .init(
@@ -124,7 +152,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
                     upper: descriptor.range.upper,
                     epoch: descriptor.epoch
                 ),
-                replicas: record.replicas.map(\.rawValue),
+                replicas: (voters ?? record.replicas).map(\.rawValue).sorted(),
                 leader: nil,
                 term: 0,
                 committedIndex: 0,
@@ -165,10 +193,19 @@ final class NodeControl: ClusterInspector, ClusterOperator {
         try await order { loop, reply in loop.orderUpgrade(patienceTicks: Self.upgradeTicks, reply: reply) }
     }
 
+    func finalizeUpgrade(lost: [UInt64]) async throws(ClusterOperationError) {
+        try await order { loop, reply in
+            loop.orderUpgrade(lost: lost.map { NodeID($0) }, patienceTicks: Self.upgradeTicks, reply: reply)
+        }
+    }
+
     /// Prepares for shutdown: fails readiness and transfers leaderships on a best-effort basis.
     func retreat() async {
         isDrainingForShutdown.store(true, ordering: .relaxed)
-        if configuration.peers.isEmpty { return }
+        let isSoleVoter = try? await node.withLoop { loop in
+            loop.store.status(of: StoreLoop.metaPartition)?.configuration.voters.count == 1
+        }
+        if isSoleVoter == true { return }
         try? await setDraining(true, node: configuration.nodeID)
     }
 
@@ -181,12 +218,19 @@ final class NodeControl: ClusterInspector, ClusterOperator {
         } catch {
             throw .refused("the node is shutting down")
         }
+        if let error = ClusterOperationError(outcome) { throw error }
+    }
+}
+
+extension ClusterOperationError {
+    /// Returns nil for a success.
+    init?(_ outcome: AdminOutcome) {
         switch outcome {
-        case .done: return
-        case .unfinished: throw .outcomeUnknown
-        case .notFound(let what): throw .notFound(what)
-        case .refused(let why): throw .refused(why)
-        case .noLeader: throw .noLeader
+        case .done: return nil
+        case .unfinished: self = .outcomeUnknown
+        case .notFound(let what): self = .notFound(what)
+        case .refused(let why): self = .refused(why)
+        case .noLeader: self = .noLeader
         }
     }
 }
@@ -236,12 +280,14 @@ extension NodeControl {
         let transactions: TransactionCounts
         let entries: Int
         let damagedReplicas: Int
+        let underreplicated: Int
         let shedsWrites: Bool
 
         init(_ loop: StoreLoop) {
             transactions = loop.transactionCounts
             entries = loop.store.appliedEntries
             damagedReplicas = loop.store.recovery.failures.count
+            underreplicated = MembersView(loop)?.underreplicated.count ?? 0
             shedsWrites = loop.store.shedsWrites
         }
     }
@@ -259,6 +305,12 @@ extension NodeControl {
                 .gauge,
                 help: "Replicas on this node that are stopped because their files are corrupt.",
                 value: Double(loopMetrics.damagedReplicas)
+            ),
+            MetricFamily(
+                "gala_partitions_underreplicated",
+                .gauge,
+                help: "Partitions with fewer working voters than they should have.",
+                value: Double(loopMetrics.underreplicated)
             ),
             MetricFamily(
                 "gala_disk_full",

@@ -31,6 +31,10 @@ struct Serve: AsyncParsableCommand {
     var nodeId: String?
     @Option(help: ArgumentHelp("The listen address for peer connections.", valueName: "host:port"))
     var nodeListen: String?
+    @Option(help: ArgumentHelp("This node's failure domain, such as a data center.", valueName: "name"))
+    var nodeZone: String?
+    @Option(help: ArgumentHelp("true for a node from `galactl node join` or `replace`.", valueName: "word"))
+    var nodeJoin: String?
     @Option(help: ArgumentHelp("The certificate presented to peers.", valueName: "file"))
     var nodeCertificate: String?
     @Option(help: ArgumentHelp("The private key of that certificate.", valueName: "file"))
@@ -57,6 +61,8 @@ struct Serve: AsyncParsableCommand {
     var storePartitions: String?
     @Option(help: ArgumentHelp("How long old versions stay readable.", valueName: "seconds"))
     var storeRetentionSeconds: String?
+    @Option(help: ArgumentHelp("The silence after which a node's votes go to others.", valueName: "seconds"))
+    var placementDeadSeconds: String?
     @Option(help: ArgumentHelp("The operator accounts file.", valueName: "file"))
     var securityAccounts: String?
     @Option(help: ArgumentHelp("The token signing keys file.", valueName: "file"))
@@ -183,7 +189,7 @@ struct Serve: AsyncParsableCommand {
             .httpListen: httpListen, .httpCertificate: httpCertificate, .httpKey: httpKey,
             .httpConnections: httpConnections, .httpUserRequestsPerSecond: httpUserRequestsPerSecond,
             .httpSignUpsPerMinute: httpSignUpsPerMinute, .httpTrustedProxies: httpTrustedProxies,
-            .dataDirectory: dataDirectory, .storeRetentionSeconds: storeRetentionSeconds,
+            .dataDirectory: dataDirectory, .nodeZone: nodeZone, .nodeJoin: nodeJoin, .placementDeadSeconds: placementDeadSeconds, .storeRetentionSeconds: storeRetentionSeconds,
             .storePartitions: storePartitions, .securityAccounts: securityAccounts,
             .securityTokenKeys: securityTokenKeys, .securityTokenSeconds: securityTokenSeconds, .logLevel: logLevel,
             .siteURL: siteUrl, .mailURL: mailUrl, .mailTLS: mailTls, .mailAuthority: mailAuthority,

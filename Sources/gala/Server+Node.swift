@@ -13,9 +13,11 @@ extension Server {
     func openNode(_ logger: Logger) async throws -> NodeParts {
         let node: Node
         do {
-            node = try await Node.start(try configuration.node, logger: logger)
+            var options = try configuration.node
+            options.loop.membership?.isCopy = holdsEffects
+            node = try await Node.start(options, logger: logger)
         } catch let error as NodeStartFailure {
-            throw StartFailure("\(error)", code: error.isOutdated ? Node.outdatedCode : 1)
+            throw StartFailure("\(error)", code: error.exitCode)
         }
         do {
             try await bootstrap(node, logger)
@@ -39,23 +41,30 @@ extension Server {
     ///
     /// A node that lost its disk must not bootstrap on its own: it has forgotten its votes and acknowledged entries.
     private func bootstrap(_ node: Node, _ logger: Logger) async throws {
-        let known = try await node.withLoop { $0.store.partitions.count + $0.store.recovery.failures.count }
-        if known > 0 { return }
+        // Such a node gets its replicas from the cluster, which also refuses it if it has lost any.
+        if configuration.isJoining { return }
+        let hasData = try await node.withLoop { loop in
+            !loop.store.partitions.isEmpty || !loop.store.recovery.failures.isEmpty
+                || loop.topology?.node(loop.node)?.disk != nil
+        }
+        if hasData { return }
         guard isBootstrapping else {
             throw StartFailure(
                 """
                 \(configuration.dataDirectory) holds no replica. If this is a new cluster, start all its nodes once \
                 with --bootstrap. Otherwise the data was lost: restore the directory exactly as the node left it, \
-                never an older copy. A node that has lost its data cannot be replaced yet; the others continue as long \
-                as they form a majority.
-                """
+                never an older copy, or run `galactl node replace \(configuration.nodeID)` and start the new node that it \
+                prepares. The others continue as long as they form a majority.
+                """,
+                code: Node.refusedCode
             )
         }
         let voters = configuration.voters
         let refusal: CreationRefusal? = try await node.asking { loop, reply in
             loop.create(StoreLoop.metaPartition, initial: Raft.Configuration(voters: voters), reply: reply)
         }
-        if let refusal { throw StartFailure("the meta partition cannot be created: \(refusal)") }
+        // A node that starts after the others may have created the replica from their records.
+        if let refusal, refusal != .exists { throw StartFailure("the meta partition cannot be created: \(refusal)") }
         logger.notice("a new cluster begins", metadata: ["nodes": "\(voters.map(\.rawValue))"])
     }
 }
@@ -63,6 +72,14 @@ extension Server {
 extension Configuration {
     /// All nodes, ascending.
     fileprivate var voters: [NodeID] { ([nodeID] + peers.keys).sorted().map { NodeID($0) } }
+
+    private func membership(tick: Duration) -> MembershipOptions {
+        var options = MembershipOptions(cluster: ClusterID(clusterNumber))
+        options.location = NodeLocation(address: ownAddress?.description ?? "", http: "\(httpListen)", zone: zone ?? "")
+        for (id, address) in peers { options.addresses[NodeID(id)] = address.description }
+        options.deadTicks = Int(Duration.seconds(deadSeconds) / tick)
+        return options
+    }
 
     fileprivate var node: NodeConfiguration {
         get throws {
@@ -92,8 +109,19 @@ extension Configuration {
             )
             configuration.loop.placement = PlacementOptions()
             configuration.loop.placement?.partitions = partitions
+            configuration.loop.membership = membership(tick: configuration.loop.tick)
             configuration.loop.transactions.collection.retention = .seconds(retentionSeconds)
             return configuration
+        }
+    }
+}
+
+extension NodeStartFailure {
+    /// 2 if starting again with the same program, settings and data cannot help.
+    fileprivate var exitCode: Int32 {
+        switch self {
+        case .configuration, .store(.logMissing): Node.refusedCode
+        default: isOutdated ? Node.outdatedCode : 1
         }
     }
 }

@@ -76,6 +76,31 @@ import Testing
         }
     }
 
+    @Test func nodesAreAddedAndRemoved() async throws {
+        let server = try await TestServer()
+        try await server.test { client in
+            func join(_ address: String, key: String) async throws -> (status: Int, text: String) {
+                let body = #"{"address": "\#(address)", "http": "0.0.0.0:7001"}"#
+                let headers: HTTPFields = [.authorization: "Bearer \(client.token)", .idempotencyKey: key]
+                let response = try await client.send(.post, "/v1/cluster/nodes", headers, body: Array(body.utf8))
+                return (response.status, response.text)
+            }
+            #expect(try await join("c.example.org:7101", key: "a").text.contains(#""node":"3""#))
+            #expect(try await join("c.example.org:7101", key: "a").status == 200)
+            #expect(try await join("c.example.org:7101", key: "b").status == 200)
+            for bad in ["7101", "c:0", "::1:7101", "c d:7101"] { #expect(try await join(bad, key: "c").status == 422) }
+            let tickets = server.cluster.state.withLockedValue { $0.tickets }
+            #expect(tickets.count == 3 && tickets[0] == tickets[1] && tickets[1] != tickets[2])
+            #expect(try await client.send(.post, "/v1/cluster/nodes/2/replace").status == 200)
+            #expect(try await client.send(.post, "/v1/cluster/nodes/2/decommission").status == 204)
+            #expect(try await client.send(.post, "/v1/cluster/nodes/2/recommission").status == 204)
+            #expect(try await client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,3").status == 204)
+            #expect(try await client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,").status >= 400)
+            let orders = server.cluster.state.withLockedValue { $0.orders.dropFirst(3) }
+            #expect(orders == ["add replacing(2)", "decommission 2", "recommission 2", "finalize without [2, 3]"])
+        }
+    }
+
     @Test(arguments: [
         (ClusterOperationError.notFound("There is no node 9."), 404, "not-found"),
         (.refused("It is the last."), 409, "refused"),

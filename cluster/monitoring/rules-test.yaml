@@ -12,6 +12,7 @@ tests:
       - {series: 'gala_partitions_leaderless{job="gala", instance="b"}', values: '17x300'}
       - {series: 'gala_verification_breaches{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_verification_timestamp_seconds{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.065536"}', values: '0+1000x300'}
@@ -37,6 +38,7 @@ tests:
       - {eval_time: 2h, alertname: GalaNoLeader}
       - {eval_time: 2h, alertname: GalaNodeNotReady}
       - {eval_time: 2h, alertname: GalaNodesDown}
+      - {eval_time: 2h, alertname: GalaPartitionsUnderreplicated}
       - {eval_time: 2h, alertname: GalaReplicasDamaged}
       - {eval_time: 2h, alertname: GalaDiskFull}
       - {eval_time: 2h, alertname: GalaSlowDisk}
@@ -61,6 +63,7 @@ tests:
       - {series: 'gala_partitions_leaderless{job="gala", instance="a"}', values: '3x300'}
       - {series: 'gala_partitions_leaderless{job="gala", instance="b"}', values: '17x300'}
       - {series: 'gala_verification_breaches{job="gala", instance="a"}', values: '0x10 4x300'}
+      - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '5x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.262144"}', values: '0+900x300'}
@@ -101,6 +104,11 @@ tests:
         exp_alerts:
           - exp_labels: {job: gala, severity: warning}
             exp_annotations: {summary: 2 nodes of gala are down}
+      - eval_time: 2h
+        alertname: GalaPartitionsUnderreplicated
+        exp_alerts:
+          - exp_labels: {job: gala, severity: warning}
+            exp_annotations: {summary: 5 partitions of gala have too few working voters}
       - eval_time: 2h
         alertname: GalaReplicasDamaged
         exp_alerts:

@@ -39,6 +39,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} nodes of {{ $labels.job }} are down"
+      - alert: GalaPartitionsUnderreplicated
+        expr: max by (job) (gala_partitions_underreplicated) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.job }} have too few working voters"
       - alert: GalaReplicasDamaged
         expr: gala_replicas_damaged > 0
         labels: {severity: critical}

@@ -45,6 +45,9 @@ public final class Node: Sendable {
     public static let failureCode: Int32 = 70
     /// The exit code of a process whose binary is too old for the cluster's feature level.
     public static let outdatedCode: Int32 = 2
+    /// The exit code of a process whose node is gone, or does not have the data that its number belongs to.
+    package static let refusedCode: Int32 = 2
+
     private static let maxRecentFailures = 32
 
     /// Starts a node.
@@ -75,13 +78,18 @@ public final class Node: Sendable {
         logger[metadataKey: "node"] = "\(configuration.node)"
         let components = Components(configuration, logger)
         let incarnation: UInt64
+        let refusal: NodeRefusal?
         do throws(StoreLoopError) {
-            incarnation = try await components.openStore(storage, terminate: terminate)
+            (incarnation, refusal) = try await components.openStore(storage, terminate: terminate)
         } catch {
             await components.end()
             throw .store(error)
         }
         do throws(NodeStartFailure) {
+            if let refusal {
+                let advice = refusal.advice(for: configuration.node)
+                throw .configuration(field: configuration.directory, rule: "cannot be used: \(advice)")
+            }
             let address = try await components.transport.start(
                 configuration.listen,
                 incarnation: incarnation,
@@ -187,12 +195,14 @@ public final class Node: Sendable {
             )
         }
 
+        typealias Opened = (incarnation: UInt64, refusal: NodeRefusal?)
+
         /// Opens the store on the loop's thread, to which it is confined.
         func openStore(
             _ storage: @escaping @Sendable (NodeCounters) -> any NodeStorage,
             terminate: @escaping @Sendable (Int32) -> Void
-        ) async throws(StoreLoopError) -> UInt64 {
-            let result: Result<UInt64, StoreLoopError> = await withCheckedContinuation { continuation in
+        ) async throws(StoreLoopError) -> Opened {
+            let result: Result<Opened, StoreLoopError> = await withCheckedContinuation { continuation in
                 thread.enqueue {
                     continuation.resume(
                         returning: Result { () throws(StoreLoopError) in
@@ -207,7 +217,7 @@ public final class Node: Sendable {
         private func openLoop(
             on storage: any NodeStorage,
             terminate: @escaping @Sendable (Int32) -> Void
-        ) throws(StoreLoopError) -> UInt64 {
+        ) throws(StoreLoopError) -> Opened {
             let start = monotonicNanoseconds()
             let environment = Environment(
                 clock: SystemClock(),
@@ -240,9 +250,32 @@ public final class Node: Sendable {
                 transport.levelRose()
                 logger.notice("the cluster has a new feature level", metadata: ["featureLevel": "\(level)"])
             }
+            loop.onMembership = { take($0, terminate: terminate) }
             holder.attach(loop)
+            if loop.topology != nil || !loop.goneNodes.isEmpty { take(.topologyChanged, terminate: terminate) }
             logRecovery(loop, took: .nanoseconds(Int64(monotonicNanoseconds() - start)))
-            return loop.incarnation
+            return (loop.incarnation, loop.refusal)
+        }
+
+        private func take(_ event: MembershipEvent, terminate: @Sendable (Int32) -> Void) {
+            switch event {
+            case .topologyChanged:
+                guard let loop = holder.loop else { return }
+                let addresses = loop.peers.map { peer in
+                    (peer, loop.topology?.node(peer).flatMap { NodeAddress($0.location.address) })
+                }
+                transport.setPeers(Dictionary(uniqueKeysWithValues: addresses))
+            case .disconnect(let peer): transport.disconnect(peer)
+            case .peerRefused(let peer, let reason):
+                logger.error("a peer is refused", metadata: ["peer": "\(peer)", "why": "\(reason.advice(for: peer))"])
+            case .refused(let reason):
+                logger.critical(
+                    "this node must not take part in the cluster, the process ends",
+                    metadata: ["why": "\(reason.advice(for: configuration.node))"]
+                )
+                terminate(Node.refusedCode)
+                holder.detach()
+            }
         }
 
         private func logRecovery(_ loop: StoreLoop, took time: Duration) {
@@ -281,6 +314,11 @@ public final class Node: Sendable {
                 if case .handshake(.outdated(let cluster, _)) = reason { holder.loop?.turnedAway(cluster: cluster) }
             } levels: { [holder] in
                 holder.loop?.levels ?? .first
+            } introduction: { [holder] peer in
+                holder.loop?.introduction(to: peer)
+            } admit: { [holder] peer in
+                guard configuration.loop.membership != nil else { return nil }
+                return holder.loop?.admit(peer.node, incarnation: peer.incarnation, peer.introduction) ?? .stranger
             }
         }
 
@@ -311,7 +349,9 @@ extension StoreError {
         let advice =
             switch self {
             case .log: "check the disk of the data directory, then start the node again: it recovers all durable data"
-            case .stateMachine: "start the node again; if it fails again, leave it stopped and keep its data"
+            case .stateMachine, .engine(.corruption):
+                "start the node again. If it fails again and the other nodes are healthy, move the engine directory "
+                    + "out of its data directory and start it: its replicas are rebuilt from the others"
             case .engine: "check the disk and its free space, then start the node again: the log has everything"
             case .outdated: "start the node again with the program that the others run"
             }

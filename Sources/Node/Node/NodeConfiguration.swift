@@ -51,6 +51,9 @@ public struct NodeConfiguration: Sendable {
 
     func validate() throws(NodeStartFailure) {
         if peers[node] != nil { throw .configuration(field: "peers", rule: "must not contain the node itself") }
+        if ([node] + peers.keys).contains(where: { $0.generation != 0 }) {
+            throw .configuration(field: "node", rule: "and its peers must be at most \(UInt32.max)")
+        }
         if directory.isEmpty { throw .configuration(field: "directory", rule: "must not be empty") }
         if !(0...65_535).contains(listen.port) {
             throw .configuration(field: "listen", rule: "must have a port up to 65535")

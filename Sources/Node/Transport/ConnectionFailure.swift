@@ -11,7 +11,7 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
     case notTrusted(String)
     /// The peer's certificate does not match its claimed node ID.
     case otherCertificate(names: [String], node: NodeID)
-    /// The other node is not a configured peer.
+    /// The other node is not a peer, or does not have the disk that its number belongs to.
     case stranger(NodeID)
     /// The protocol handshake failed.
     case handshake(HandshakeError)

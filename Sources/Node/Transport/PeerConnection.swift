@@ -236,11 +236,13 @@ final class PeerConnection: ChannelInboundHandler {
     private func beginHandshake() {
         guard case .outgoing(let node, let traffic) = role else { return }
         guard names(node) else { return fail(.otherCertificate(names: peerNames, node: node)) }
-        sendHello(traffic)
+        sendHello(traffic, owner.introduction(to: node))
     }
 
-    private func sendHello(_ traffic: TrafficClass) {
-        encoder.append(identity.hello(traffic, owner.levels))
+    private func sendHello(_ traffic: TrafficClass, _ introduction: Introduction? = nil) {
+        var hello = identity.hello(traffic, owner.levels)
+        hello.introduction = introduction
+        encoder.append(hello)
         channel?.writeAndFlush(ByteBuffer(bytes: encoder.takeBytes()), promise: nil)
     }
 
@@ -251,6 +253,7 @@ final class PeerConnection: ChannelInboundHandler {
             case .outgoing(let node, let traffic):
                 var handshake = Handshake(identity.hello(traffic, owner.levels), expecting: node)
                 agreement = try handshake.receive(frame)
+                guard owner.admit(agreement.peer) == .admitted else { return fail(.stranger(node)) }
             case .incoming:
                 guard case .hello(let peer) = frame else {
                     var handshake = Handshake(identity.hello(.consensus, owner.levels), expecting: nil)
@@ -263,8 +266,11 @@ final class PeerConnection: ChannelInboundHandler {
                 var handshake = Handshake(identity.hello(peer.traffic, levels), expecting: nil)
                 agreement = try handshake.receive(frame)
                 guard names(peer.node) else { return fail(.otherCertificate(names: peerNames, node: peer.node)) }
-                guard owner.knows(peer.node) else { return fail(.stranger(peer.node)) }
-                sendHello(peer.traffic)
+                let introduction = owner.introduction(to: peer.node)
+                let admission = owner.admit(peer)
+                // A refused peer learns from this hello what is wrong with its disk, and exits.
+                if admission != .stranger { sendHello(peer.traffic, introduction) }
+                guard admission == .admitted else { return fail(.stranger(peer.node)) }
             }
             decoder.accept(version: agreement.version)
             encoder = FrameEncoder(version: agreement.version)
@@ -349,8 +355,10 @@ struct NodeIdentity: Sendable {
 
 /// The transport, as seen by a connection.
 protocol PeerConnectionOwner: AnyObject {
-    /// Returns whether `node` is a configured peer.
-    func knows(_ node: NodeID) -> Bool
+    /// Judges the hello of a peer whose certificate is in order.
+    func admit(_ peer: Hello) -> Admission
+    /// Returns what this node says about disks in a handshake with the given peer.
+    func introduction(to peer: NodeID) -> Introduction?
     /// This node's current feature levels.
     var levels: NodeLevels { get }
     /// Called when the handshake completes.

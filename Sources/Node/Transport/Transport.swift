@@ -82,6 +82,14 @@ final class Transport: MessageNetwork, Sendable {
         core.eventLoop.execute { [core] in core.setAddress(address, of: peer) }
     }
 
+    /// Changes the set of peers. Must be called on the event loop.
+    ///
+    /// - Parameter recorded: Each peer's address according to the cluster. A configured address takes precedence.
+    func setPeers(_ recorded: [NodeID: NodeAddress?]) { core.setPeers(recorded) }
+
+    /// Closes all connections to a peer. Must be called on the event loop.
+    func disconnect(_ peer: NodeID) { core.disconnect(peer) }
+
     /// Reports that the cluster's feature level has risen. Must be called on the event loop.
     func levelRose() { core.levelRose() }
 
@@ -102,7 +110,7 @@ final class Transport: MessageNetwork, Sendable {
         limit.cancel()
     }
 
-    /// Returns the number of bytes queued for a peer.
+    /// Returns the number of bytes queued for one of the initial peers.
     func waitingBytes(_ peer: NodeID, _ traffic: TrafficClass) -> Int {
         gauges[Route(peer: peer, traffic: traffic)]?.waitingBytes ?? 0
     }
@@ -119,4 +127,8 @@ struct TransportEvents: Sendable {
     let failed: @Sendable (NodeID?, ConnectionFailure) -> Void
     /// Returns this node's current feature levels.
     let levels: @Sendable () -> NodeLevels
+    /// Returns what this node says about disks in a handshake with the given peer.
+    var introduction: @Sendable (NodeID) -> Introduction? = { _ in nil }
+    /// Judges the hello of an authenticated peer. Nil admits every peer that has an address.
+    var admit: @Sendable (Hello) -> Admission? = { _ in nil }
 }

@@ -20,9 +20,12 @@ final class TransportCore: @unchecked Sendable {
     private let logger: Logger
     private var refusals: RefusalLog
 
+    private let entropy: any EntropySource & Sendable
+    /// The addresses from this node's settings, which may differ from those that other nodes use.
+    private var configured: [NodeID: NodeAddress]
     private var addresses: [NodeID: NodeAddress]
     /// Consensus links come first.
-    private let links: [OutgoingLink]
+    private var links: [OutgoingLink]
     /// In accept order.
     private var incoming: [PeerConnection] = []
     /// The number of incoming connections that hold a file descriptor.
@@ -64,6 +67,8 @@ final class TransportCore: @unchecked Sendable {
         self.counters = counters
         self.logger = logger
         refusals = RefusalLog(logger, linesPerMinute: options.refusalLinesPerMinute)
+        self.entropy = entropy
+        configured = peers
         addresses = peers
         let routes = gauges.sorted { ($0.key.traffic.rawValue, $0.key.peer) < ($1.key.traffic.rawValue, $1.key.peer) }
         links = routes.map { route, gauge in
@@ -131,8 +136,41 @@ final class TransportCore: @unchecked Sendable {
 
     func setAddress(_ address: NodeAddress, of peer: NodeID) {
         eventLoop.preconditionInEventLoop()
+        configured[peer] = address
         addresses[peer] = address
         resetBackoff(peer)
+    }
+
+    func setPeers(_ recorded: [NodeID: NodeAddress?]) {
+        eventLoop.preconditionInEventLoop()
+        for peer in Set(links.map(\.peer)) where !recorded.keys.contains(peer) {
+            disconnect(peer)
+            for link in links where link.peer == peer { link.dropUnsent() }
+            links.removeAll { $0.peer == peer }
+            addresses[peer] = nil
+        }
+        for (peer, address) in recorded {
+            addresses[peer] = configured[peer] ?? address
+            guard link(to: peer, .consensus) == nil else { continue }
+            links += TrafficClass.allCases.map { traffic in
+                OutgoingLink(
+                    peer,
+                    traffic,
+                    on: eventLoop,
+                    gauge: QueueGauge(limit: options.queueBytes),
+                    options: options,
+                    entropy: entropy,
+                    counters: counters
+                )
+            }
+        }
+        links.sort { ($0.traffic.rawValue, $0.peer) < ($1.traffic.rawValue, $1.peer) }
+    }
+
+    func disconnect(_ peer: NodeID) {
+        eventLoop.preconditionInEventLoop()
+        for connection in incoming where connection.agreement?.peer.node == peer { connection.close() }
+        for link in links where link.peer == peer { link.connection?.close() }
     }
 
     /// Flushes queued messages and closes all connections gracefully.
@@ -377,7 +415,11 @@ final class TransportCore: @unchecked Sendable {
 }
 
 extension TransportCore: PeerConnectionOwner {
-    func knows(_ node: NodeID) -> Bool { addresses[node] != nil }
+    func admit(_ peer: Hello) -> Admission {
+        events?.admit(peer) ?? (addresses[peer.node] != nil ? .admitted : .stranger)
+    }
+
+    func introduction(to peer: NodeID) -> Introduction? { events?.introduction(peer) }
 
     var levels: NodeLevels { events?.levels() ?? .first }
 

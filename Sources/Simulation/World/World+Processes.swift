@@ -27,7 +27,7 @@ extension World {
         noteTopology(of: machine)
         checkPrograms(process.level, at: machine.id)
         checkLogLevel(of: machine)
-        if machine.losses.contains(.wiped), machine.isFounder { bootstrapAgain(machine) }
+        if machine.losses.contains(.wiped), machine.isFounder, !machine.peers.isEmpty { bootstrapAgain(machine) }
         if machine.losses.contains(where: \.healsItself) { return }
         guard let store = process.loop?.store, store.recovery.failures.isEmpty, !store.recovery.mayMissReplicas else {
             return fail("\(machine.id) does not start whole: \(String(describing: process.loop?.store.recovery))")
@@ -95,7 +95,7 @@ extension World {
             text: "\(machine.id)\(power.map { ", the disk keeps \($0) of the unsynced data" } ?? "")"
         )
         noteCounts(of: process)
-        let watermark = process.loop?.topology == nil ? nil : process.loop?.watermark
+        let watermark = process.loop.flatMap { dependsOnPeers($0) ? $0.watermark : nil }
         machine.endProcess(power: power)
         if options.membership?.casualty != nil, machine.losses.isEmpty, machine.logLevel == .newest, let watermark,
             machine.copy == nil || chance.percent(30)
@@ -106,6 +106,12 @@ extension World {
         for other in machines where other !== machine && chance.percent(80) {
             breakConnection(of: other, to: machine.id)
         }
+    }
+
+    /// False if a copy of the node's disk could be a majority by itself, in which case no peer could stop it in time.
+    private func dependsOnPeers(_ loop: StoreLoop) -> Bool {
+        guard let topology = loop.topology, topology.isSteady else { return false }
+        return topology.groups.allSatisfy { loop.store.status(of: $0.partition)?.configuration.voters.count ?? 0 >= 3 }
     }
 
     /// Breaks the connections of the clients that are waiting for a process.

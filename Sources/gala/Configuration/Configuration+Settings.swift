@@ -14,7 +14,8 @@ extension Configuration {
         if (certificate == nil) != (authority == nil) {
             check.reject(.nodeAuthority, "must be set together with node.certificate and node.key")
         }
-        let peers = check.peers(self: UInt64(nodeID))
+        var peers = check.peers(self: UInt64(nodeID))
+        let ownAddress = peers.removeValue(forKey: UInt64(nodeID)) ?? nodeListen
         let isLocal = ([nodeListen].compactMap { $0 } + peers.values).allSatisfy { $0.isLoopback }
         if certificate == nil, !isLocal {
             check.reject(.nodeCertificate, "must be set unless all nodes are on the loopback interface")
@@ -48,7 +49,11 @@ extension Configuration {
                 offerSeconds: check.int(.ticketsOfferSeconds, in: 1...2_592_000, or: 86_400) ?? 0
             ),
             policy: check.securityPolicy(),
-            localValues: check.localValues()
+            localValues: check.localValues(),
+            ownAddress: ownAddress?.isWildcard == true ? nil : ownAddress,
+            zone: check.zone(),
+            isJoining: check.flag(.nodeJoin),
+            deadSeconds: check.int(.placementDeadSeconds, in: 5...86_400, or: 300) ?? 0
         )
         if !check.violations.isEmpty { throw InvalidConfiguration(check.violations) }
     }
@@ -131,6 +136,22 @@ struct SettingsValidator {
         return text
     }
 
+    mutating func zone() -> String? {
+        guard let text = text(.nodeZone) else { return nil }
+        if text.utf8.count > 63 { reject(.nodeZone, "must be at most 63 bytes") }
+        return text
+    }
+
+    mutating func flag(_ name: SettingName) -> Bool {
+        switch settings.value(name)?.value {
+        case nil, .text("false"), .other(.boolean(false)): return false
+        case .text("true"), .other(.boolean(true)): return true
+        default:
+            reject(name, "must be true or false")
+            return false
+        }
+    }
+
     mutating func level() -> Logger.Level {
         guard let text = text(.logLevel) else { return .info }
         guard let level = Logger.Level(rawValue: text) else {
@@ -167,8 +188,7 @@ struct SettingsValidator {
             }
             peers[id] = address
         }
-        peers[node] = nil
-        if peers.count >= PlacementRecord.mostReplicas {
+        if peers.keys.count(where: { $0 != node }) >= PlacementRecord.mostReplicas {
             reject(
                 .clusterPeers,
                 "must name at most \(PlacementRecord.mostReplicas) nodes: each holds a replica of every partition"
@@ -201,5 +221,8 @@ extension Configuration.Address {
         self.init(host: String(host), port: Int(port))
     }
 
-    fileprivate var isLoopback: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") }
+    var isLoopback: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") }
+
+    /// Whether this is a listen address for all interfaces, which no other node can connect to.
+    var isWildcard: Bool { host == "0.0.0.0" || host == "::" }
 }

@@ -29,7 +29,7 @@ struct Configuration: Equatable {
     var clusterID: String
     /// The cluster ID on the wire: its bytes as one big-endian integer.
     var clusterNumber: UInt128 { clusterID.utf8.reduce(0) { $0 << 8 | UInt128($1) } }
-    /// The other nodes and their peer addresses.
+    /// Other nodes and their peer addresses. The cluster's records decide which nodes there are.
     var peers: [UInt64: Address]
     /// This node's ID, starting at 1. A data directory is permanently bound to it.
     var nodeID: UInt64
@@ -68,4 +68,11 @@ struct Configuration: Equatable {
     var policy: SecurityPolicy
     /// The values of settings that apply while the cluster has none.
     var localValues: [String: SettingValue] = [:]
+    /// The address at which other nodes reach this one; nil if the settings do not say.
+    var ownAddress: Address?
+    var zone: String?
+    /// Whether the node was added to an existing cluster. It then starts without data, and never begins a cluster.
+    var isJoining = false
+    /// The silence after which a node's votes go to other nodes.
+    var deadSeconds = 300
 }

@@ -6,8 +6,8 @@ struct Doctor: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Check every node's health, and its set-up for real payments and mail.",
         discussion: """
-            Exits with 1 if a check fails (!!). A warning marks a setting that is acceptable for a trial, but not for \
-            real money.
+            Exits with 1 if a check fails (!!), or while nodes or replicas are changing. A warning marks a setting \
+            that is acceptable for a trial, but not for real money.
 
             EXAMPLES
               galactl doctor
@@ -142,6 +142,9 @@ struct Doctor: AsyncParsableCommand {
         let down = Set(views.flatMap(\.nodes).filter { $0.state == "down" }.map(\.id)).sorted()
         for node in down {
             findings.append(Finding(subject: "node \(node)", isGood: false, text: "reported down by another node"))
+        }
+        for line in Set(views.flatMap { $0.underWay ?? [] }).sorted() {
+            findings.append(Finding(subject: "cluster", isGood: false, text: line))
         }
         for id in Set(views.flatMap(\.partitions).map(\.id)).sorted() {
             let reported = views.flatMap(\.partitions).filter { $0.id == id }

@@ -4,8 +4,8 @@ import NIOHTTP1
 struct NodeCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "node",
-        abstract: "List, drain and undrain nodes.",
-        subcommands: [List.self, Drain.self, Undrain.self]
+        abstract: "List, add, replace, remove and drain nodes.",
+        subcommands: [List.self, Join.self, Replace.self, Decommission.self, Drain.self, Undrain.self]
     )
 
     struct List: AsyncParsableCommand {

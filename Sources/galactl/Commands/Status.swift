@@ -23,6 +23,7 @@ struct Status: AsyncParsableCommand {
         if !leaderless.isEmpty {
             Console.write("\npartitions without a known leader: " + leaderless.joined(separator: ", ") + "\n")
         }
+        if let lines = view.underWay, !lines.isEmpty { Console.write("\n" + lines.map { $0 + "\n" }.joined()) }
         for line in waiting.lines { Console.write("\n\(line)\n") }
         if let upgrade = view.upgradeLine { Console.write("\n\(upgrade)\n") }
     }

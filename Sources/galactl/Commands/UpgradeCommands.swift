@@ -51,7 +51,7 @@ struct UpgradeState: Encodable, Equatable {
         // A first-release node reports no level and supports only level 1.
         level = view.level ?? 1
         upgrade = view.upgrade
-        nodes = view.nodes.map { node in
+        nodes = view.nodes.filter { $0.state != "gone" }.map { node in
             let isOld = view.level == nil && node.id == view.answeredBy
             return Node(id: node.id, address: node.address, state: node.state, level: isOld ? 1 : node.level)
         }

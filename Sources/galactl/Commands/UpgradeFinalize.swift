@@ -17,8 +17,9 @@ extension UpgradeCommands {
 
                 The command is safe to interrupt and repeat; an upgrade that has started continues on its own.
 
-                EXAMPLE
+                EXAMPLES
                   galactl upgrade status && galactl upgrade finalize
+                  galactl upgrade finalize --lost 3    # node 3 will never return
                 """
         )
 
@@ -37,6 +38,13 @@ extension UpgradeCommands {
         private static let attempts = 6
         private static let pause = Duration.milliseconds(500)
 
+        @Option(
+            help: ArgumentHelp(
+                "A node that is down for good. It becomes gone, and can never start again. May be repeated.",
+                valueName: "node"
+            )
+        )
+        var lost: [UInt64] = []
         @OptionGroup var connection: ConnectionOptions
 
         func run() async throws {
@@ -48,6 +56,10 @@ extension UpgradeCommands {
                         throw Failure.failed("no reachable node supports a newer feature level")
                     }
                     guard let upgrade = view.upgrade else {
+                        let gone = view.nodes.filter { $0.state == "gone" }.map(\.id)
+                        if let node = lost.first(where: { !gone.contains("\($0)") }) {
+                            throw Failure.failed("there is no upgrade to finalize; use `galactl node replace \(node)`")
+                        }
                         return await outcome(at: level, cluster)
                     }
                     if attempt == 0 {
@@ -106,10 +118,11 @@ extension UpgradeCommands {
         /// - Returns: Nil on success, otherwise the reason why the outcome is unknown.
         private func finalize(_ cluster: ClusterConnection) async throws -> String? {
             var reason = "no node can be reached"
+            let query = lost.isEmpty ? "" : "?lost=" + lost.map { "\($0)" }.joined(separator: ",")
             for endpoint in cluster.endpoints {
                 let response: ClusterConnection.Response
                 do {
-                    response = try await cluster.request(endpoint, .POST, "/v1/cluster/upgrade/finalize")
+                    response = try await cluster.request(endpoint, .POST, "/v1/cluster/upgrade/finalize" + query)
                 } catch {
                     reason = "\(endpoint): \(ClusterConnection.text(error))"
                     continue

@@ -8,6 +8,7 @@ struct ClusterView: Codable, Equatable {
         let state: String
         /// The highest feature level that the node's binary supports; nil if unknown.
         var level: Int?
+        var zone: String?
     }
 
     /// An available feature level upgrade.
@@ -32,6 +33,8 @@ struct ClusterView: Codable, Equatable {
         let term: String
         let committedIndex: String
         let appliedIndex: String
+        /// The nodes whose replicas do not vote.
+        var learners: [String]?
     }
 
     let cluster: String
@@ -44,6 +47,8 @@ struct ClusterView: Codable, Equatable {
     var upgrade: Upgrade?
     /// `run`, or `hold` if outbound effects are held. Fetched by a separate request.
     var effects: String?
+    /// The changes of nodes and replicas, and their problems.
+    var underWay: [String]?
 
     init(cluster: String, answeredBy: String, nodes: [Node], partitions: [Partition]) {
         self.cluster = cluster

@@ -9,6 +9,7 @@ final class FixedCluster: ClusterInspector, ClusterOperator {
         var metrics: [MetricFamily] = []
         var failure: ClusterOperationError?
         var orders: [String] = []
+        var tickets: [UInt64] = []
     }
 
     let state = NIOLockedValueBox(State())
@@ -51,6 +52,19 @@ final class FixedCluster: ClusterInspector, ClusterOperator {
     }
 
     func finalizeUpgrade() async throws(ClusterOperationError) { try note("finalize") }
+
+    func finalizeUpgrade(lost: [UInt64]) async throws(ClusterOperationError) { try note("finalize without \(lost)") }
+
+    func addNode(_ origin: NewNode.Origin, ticket: UInt64) async throws(ClusterOperationError) -> NewNode {
+        try note("add \(origin)")
+        state.withLockedValue { $0.tickets.append(ticket) }
+        let peers: [UInt64: String] = [1: "127.0.0.1:7101", 3: "127.0.0.1:7103"]
+        return NewNode(id: 3, cluster: "test", peers: peers, http: nil, zone: nil, usesCertificates: true)
+    }
+
+    func setLeaving(_ isLeaving: Bool, node: UInt64) async throws(ClusterOperationError) {
+        try note("\(isLeaving ? "decommission" : "recommission") \(node)")
+    }
 
     private func note(_ order: String) throws(ClusterOperationError) {
         let failure = state.withLockedValue { state -> ClusterOperationError? in

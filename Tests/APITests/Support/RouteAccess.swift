@@ -161,7 +161,9 @@ enum RouteAccess: Sendable {
         "GET /v1/kv-transactions/:id": .admins, "POST /v1/verify": .admins,
         "GET /v1/cluster": .admins, "POST /v1/cluster/partitions/:id/transfer-leadership": .admins,
         "POST /v1/cluster/nodes/:id/drain": .admins, "POST /v1/cluster/nodes/:id/undrain": .admins,
-        "POST /v1/cluster/upgrade/finalize": .admins,
+        "POST /v1/cluster/upgrade/finalize": .admins, "POST /v1/cluster/nodes": .admins,
+        "POST /v1/cluster/nodes/:id/replace": .admins, "POST /v1/cluster/nodes/:id/decommission": .admins,
+        "POST /v1/cluster/nodes/:id/recommission": .admins,
     ]
 
     private static let commonBodies: [String: String] = [

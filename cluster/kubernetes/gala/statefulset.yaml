@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: gala
   replicas: 3
-  # Nodes are numbered from 1: gala-1 is node 1.
+  # The pod gala-N starts from the secret gala-N. It is node N until that node is replaced.
   ordinals: {start: 1}
   # A node is ready only when a majority runs: none may wait for the one before it.
   podManagementPolicy: Parallel
@@ -111,6 +111,47 @@ spec:
                     - {key: node.key, path: 3/node.key}
                     - {key: node.pem, path: 3/node.pem}
                     - {key: token-keys.json, path: 3/token-keys.json}
+              # For nodes that join later.
+              - secret:
+                  name: gala-4
+                  optional: true
+                  items:
+                    - {key: accounts.json, path: 4/accounts.json}
+                    - {key: ca.pem, path: 4/ca.pem}
+                    - {key: node.json, path: 4/node.json}
+                    - {key: node.key, path: 4/node.key}
+                    - {key: node.pem, path: 4/node.pem}
+                    - {key: token-keys.json, path: 4/token-keys.json}
+              - secret:
+                  name: gala-5
+                  optional: true
+                  items:
+                    - {key: accounts.json, path: 5/accounts.json}
+                    - {key: ca.pem, path: 5/ca.pem}
+                    - {key: node.json, path: 5/node.json}
+                    - {key: node.key, path: 5/node.key}
+                    - {key: node.pem, path: 5/node.pem}
+                    - {key: token-keys.json, path: 5/token-keys.json}
+              - secret:
+                  name: gala-6
+                  optional: true
+                  items:
+                    - {key: accounts.json, path: 6/accounts.json}
+                    - {key: ca.pem, path: 6/ca.pem}
+                    - {key: node.json, path: 6/node.json}
+                    - {key: node.key, path: 6/node.key}
+                    - {key: node.pem, path: 6/node.pem}
+                    - {key: token-keys.json, path: 6/token-keys.json}
+              - secret:
+                  name: gala-7
+                  optional: true
+                  items:
+                    - {key: accounts.json, path: 7/accounts.json}
+                    - {key: ca.pem, path: 7/ca.pem}
+                    - {key: node.json, path: 7/node.json}
+                    - {key: node.key, path: 7/node.key}
+                    - {key: node.pem, path: 7/node.pem}
+                    - {key: token-keys.json, path: 7/token-keys.json}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

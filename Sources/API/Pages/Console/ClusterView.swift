@@ -38,6 +38,8 @@ struct ClusterView: Sendable {
     let nodes: [Node]
     let partitions: [Partition]
     let upgrade: [String]
+    /// The changes of nodes and replicas, and their problems.
+    let underWay: [String]
 
     private static let width = 960
 
@@ -58,7 +60,11 @@ struct ClusterView: Sendable {
             headline = "Node \(names) \(down.count == 1 ? "is" : "are") down, users are served"
             lead = "The others have taken over. Until it is back, no other node may stop."
         }
-        advice = down.isEmpty ? nil : "Start node \(names) again with its own command line. It catches up by itself."
+        let replacement = report.underWay == nil ? "" : " If its disk is lost, run galactl node replace."
+        advice =
+            down.isEmpty
+            ? nil : "Start node \(names) again with its own command line. It catches up by itself." + replacement
+        underWay = (report.underWay ?? []).map { CountText.capital($0) + "." }
         summary = "\(report.partitions.count) partitions on \(CountText.of(Int64(report.nodes.count), "node"))"
         let canBeDrained = down.isEmpty && withoutLeader == 0 && report.nodes.count > 1
         nodes = report.nodes.map { Node($0, report, canBeDrained: canBeDrained && $0.state == .up) }
@@ -95,10 +101,13 @@ extension ClusterView.Node {
             case .up: ("Ready", "good")
             case .down: ("Down", "bad")
             case .draining: ("Can be stopped", "wait")
+            case .joining: ("Joining", "wait")
+            case .leaving: ("Leaving", "wait")
+            case .gone: ("Gone", "bad")
             }
         let count = report.partitions.count
         lamps = report.partitions.enumerated().compactMap { number, partition in
-            guard partition.replicas.contains(node.id) else { return nil }
+            guard partition.replicas.contains(node.id) || partition.learners.contains(node.id) else { return nil }
             let (x, y) = ClusterView.position(number, of: count)
             let style = node.state == .down ? "out" : partition.leader == node.id ? "lead" : ""
             return .init(x: x, y: y, style: style)

@@ -41,6 +41,51 @@ public protocol ClusterOperator: Sendable {
     /// Irreversibly raises the cluster's feature level to the newest one. Fails unless every node is up and supports
     /// it.
     func finalizeUpgrade() async throws(ClusterOperationError)
+
+    /// Like ``finalizeUpgrade()``, but first declares nodes that are down to be gone for good.
+    func finalizeUpgrade(lost: [UInt64]) async throws(ClusterOperationError)
+
+    /// Gives a number to a new node. A repetition with the same ticket returns the same node.
+    func addNode(_ origin: NewNode.Origin, ticket: UInt64) async throws(ClusterOperationError) -> NewNode
+
+    /// Starts or cancels moving a node's replicas away, after which it is gone.
+    func setLeaving(_ isLeaving: Bool, node: UInt64) async throws(ClusterOperationError)
+}
+
+/// A node that has been given a number, and what it needs to know in order to start.
+public struct NewNode: Hashable, Sendable {
+    public enum Origin: Hashable, Sendable {
+        /// An additional node. `address` is the one that other nodes connect to, `http` a listen address.
+        case joining(address: String, http: String, zone: String?)
+        /// The successor of a node that is lost, with its addresses and zone.
+        case replacing(UInt64)
+    }
+
+    public let id: UInt64
+    public let cluster: String
+    /// The `HOST:PORT` of every node that is not gone, including the new one.
+    public let peers: [UInt64: String]
+    /// The listen address for HTTP, if known.
+    public let http: String?
+    public let zone: String?
+    /// Whether the nodes authenticate each other with certificates.
+    public let usesCertificates: Bool
+
+    public init(
+        id: UInt64,
+        cluster: String,
+        peers: [UInt64: String],
+        http: String?,
+        zone: String?,
+        usesCertificates: Bool
+    ) {
+        self.id = id
+        self.cluster = cluster
+        self.peers = peers
+        self.http = http
+        self.zone = zone
+        self.usesCertificates = usesCertificates
+    }
 }
 
 /// The failure of an administrative operation.

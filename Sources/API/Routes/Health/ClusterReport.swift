@@ -4,7 +4,7 @@ package import APIKit
 public struct ClusterReport: Hashable, Sendable {
     /// A node, as seen by the reporting node.
     public struct Node: Hashable, Sendable {
-        /// A node's liveness.
+        /// A node's liveness, or its way into or out of the cluster.
         public enum State: String, Hashable, Sendable {
             /// The node was heard from recently.
             case up
@@ -12,6 +12,12 @@ public struct ClusterReport: Hashable, Sendable {
             case down
             /// The node serves requests but gives up leadership, in preparation for stopping.
             case draining
+            /// The node has not started yet, or is receiving its replicas.
+            case joining
+            /// The node's replicas are moving away.
+            case leaving
+            /// The node was decommissioned, replaced or declared lost.
+            case gone
         }
 
         /// The node ID, at least 1.
@@ -21,6 +27,8 @@ public struct ClusterReport: Hashable, Sendable {
         public let state: State
         /// The newest feature level that the node supports. Nil if unknown, for example because the node is down.
         public let level: UInt32?
+        /// The failure domain, if the node has one.
+        package var zone: String?
 
         public init(id: UInt64, address: String, state: State, level: UInt32?) {
             self.id = id
@@ -51,8 +59,10 @@ public struct ClusterReport: Hashable, Sendable {
         public let id: UInt64
         /// The partition's range of user keys, or nil if it is empty or unknown.
         public let keys: Keys?
-        /// The nodes that hold its replicas.
+        /// The nodes whose replicas vote.
         public let replicas: [UInt64]
+        /// The nodes whose replicas do not vote.
+        package var learners: [UInt64] = []
         /// The leader's node ID, if known.
         public let leader: UInt64?
         /// The leader's term.
@@ -100,8 +110,13 @@ public struct ClusterReport: Hashable, Sendable {
     public let cluster: String
     /// The ID of the reporting node.
     public let answeredBy: UInt64
-    /// All nodes, ordered by ID.
+    /// All nodes that are not gone, ordered by ID.
     public let nodes: [Node]
+    /// The nodes that are gone, ordered by ID.
+    package var goneNodes: [Node] = []
+    /// One line for each change of nodes or replicas that is under way, and for each problem with them. Nil if the
+    /// cluster has no records of its nodes.
+    package var underWay: [String]?
     /// All partitions known to the reporting node, ordered by ID.
     public let partitions: [Partition]
     /// The cluster's feature level, as known to the reporting node.
@@ -130,7 +145,8 @@ extension ClusterReport {
     /// `{"cluster", "answeredBy", "nodes": […], "partitions": […], "level", "upgrade"}`; 64-bit numbers are strings, keys are
     /// hexadecimal.
     package func json(isTestMode: Bool, configVersion: (_ node: UInt64) -> Int) -> JSON {
-        .object([
+        let nodes = (nodes + goneNodes).sorted { $0.id < $1.id }
+        let members: [(String, JSON)] = [
             ("cluster", .string(cluster)),
             ("answeredBy", .string(String(answeredBy))),
             ("nodes", .array(nodes.map { $0.json(configVersion: configVersion($0.id)) })),
@@ -138,7 +154,9 @@ extension ClusterReport {
             ("level", .int(Int(level))),
             ("upgrade", upgrade?.json ?? .null),
             ("testMode", .bool(isTestMode)),
-        ])
+        ]
+        guard let underWay else { return .object(members) }
+        return .object(members + [("underWay", .array(underWay.map { .string($0) }))])
     }
 }
 
@@ -166,16 +184,18 @@ extension ClusterReport.Keys {
 
 extension ClusterReport.Node {
     fileprivate func json(configVersion: Int) -> JSON {
-        .object([
+        let members: [(String, JSON)] = [
             ("id", .string(String(id))), ("address", .string(address)), ("state", .string(state.rawValue)),
             ("level", level.map { .int(Int($0)) } ?? .null), ("configVersion", .int(configVersion)),
-        ])
+        ]
+        guard let zone else { return .object(members) }
+        return .object(members + [("zone", .string(zone))])
     }
 }
 
 extension ClusterReport.Partition {
     fileprivate var json: JSON {
-        .object([
+        let members: [(String, JSON)] = [
             ("id", .string(String(id))),
             ("keys", keys?.json ?? .null),
             ("replicas", .array(replicas.map { .string(String($0)) })),
@@ -183,6 +203,8 @@ extension ClusterReport.Partition {
             ("term", .string(String(term))),
             ("committedIndex", .string(String(committedIndex))),
             ("appliedIndex", .string(String(appliedIndex))),
-        ])
+        ]
+        if learners.isEmpty { return .object(members) }
+        return .object(members + [("learners", .array(learners.map { .string(String($0)) }))])
     }
 }

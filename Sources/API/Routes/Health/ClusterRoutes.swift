@@ -27,13 +27,17 @@ package struct ClusterRoutes: Sendable {
         follower = platform?.configurationFollower
     }
 
-    private static let bodyBytesLimit = 4 << 10
+    static let bodyBytesLimit = 4 << 10
 
     package func add(to router: some RouterMethods<APIContext>) {
         router.resource("/v1/cluster", [.get: status])
         router.resource("/v1/cluster/partitions/{id}/transfer-leadership", [.post: transferLeadership])
         router.resource("/v1/cluster/nodes/{id}/drain", [.post: { try await drain($0, $1, true) }])
         router.resource("/v1/cluster/nodes/{id}/undrain", [.post: { try await drain($0, $1, false) }])
+        router.resource("/v1/cluster/nodes", [.post: join])
+        router.resource("/v1/cluster/nodes/{id}/replace", [.post: replace])
+        router.resource("/v1/cluster/nodes/{id}/decommission", [.post: { try await decommission($0, $1, true) }])
+        router.resource("/v1/cluster/nodes/{id}/recommission", [.post: { try await decommission($0, $1, false) }])
         router.resource("/v1/cluster/upgrade/finalize", [.post: finalizeUpgrade])
     }
 
@@ -77,25 +81,28 @@ package struct ClusterRoutes: Sendable {
 
     /// Returns 204 once the cluster is at the newest feature level, even if it already was.
     private func finalizeUpgrade(_ request: Request, _ context: APIContext) async throws -> Response {
-        try await perform(request) { () throws(ClusterOperationError) in try await cluster.finalizeUpgrade() }
+        let lost = try Self.lostNodes(request)
+        try await perform(request) { () throws(ClusterOperationError) in
+            if lost.isEmpty { try await cluster.finalizeUpgrade() } else { try await cluster.finalizeUpgrade(lost: lost) }
+        }
         // If this fails, the first node that notices the new level does it.
         _ = try? await ledger?.adoptEarlierData()
         return Response(status: .noContent)
     }
 
-    private func id(_ context: APIContext) throws(Problem) -> UInt64 {
+    func id(_ context: APIContext) throws(Problem) -> UInt64 {
         guard let id = context.parameters.get("id").flatMap({ UInt64($0) }) else {
             throw .notFound("The id must be a number.")
         }
         return id
     }
 
-    private func perform(
+    func perform<Value>(
         _ request: Request,
-        _ operation: () async throws(ClusterOperationError) -> Void
-    ) async throws(Problem) {
+        _ operation: () async throws(ClusterOperationError) -> Value
+    ) async throws(Problem) -> Value {
         do throws(ClusterOperationError) {
-            try await operation()
+            return try await operation()
         } catch {
             switch error {
             case .notFound(let message): throw .notFound(message)

@@ -19,10 +19,8 @@ struct OperatorOperations: RouteGroup {
     }
 
     var routes: [Route] {
-        (monitoring + [cluster, transfer, drain("drain"), drain("undrain"), finalize] + (hasPlatform ? [verify] : []))
-            .map {
-                Route(described: $0)
-            }
+        let administration = [cluster, transfer, drain("drain"), drain("undrain"), finalize] + membership
+        return (monitoring + administration + (hasPlatform ? [verify] : [])).map { Route(described: $0) }
     }
 
     private var monitoring: [Operation] {
@@ -74,7 +72,12 @@ struct OperatorOperations: RouteGroup {
     private static let node = Schema.object([
         .init(name: "id", schema: .string(), isRequired: true),
         .init(name: "address", schema: .string(), isRequired: true),
-        .init(name: "state", schema: Schema.string().described("`up`, `down` or `draining`."), isRequired: true),
+        .init(
+            name: "state",
+            schema: Schema.string().described("`joining`, `up`, `draining`, `leaving`, `down` or `gone`."),
+            isRequired: true
+        ),
+        .init(name: "zone", schema: .string(), isRequired: false),
         .init(name: "level", schema: Schema.integer().orNull, isRequired: true),
         .init(
             name: "configVersion",
@@ -96,6 +99,11 @@ struct OperatorOperations: RouteGroup {
             isRequired: false
         ),
         .init(name: "testMode", schema: Schema.flag.described("Whether the money is test money."), isRequired: false),
+        .init(
+            name: "underWay",
+            schema: Schema.list(of: .string()).described("The changes of nodes and replicas, and their problems."),
+            isRequired: false
+        ),
         .init(name: "nodes", schema: .list(of: node), isRequired: true),
         .init(name: "partitions", schema: .list(of: .object([])), isRequired: true),
     ])
@@ -121,6 +129,51 @@ struct OperatorOperations: RouteGroup {
         )
     }
 
+    private var membership: [Operation] {
+        var join = newNode("/v1/cluster/nodes", "Gives a number to a new node. It gets its replicas when it starts.")
+        join.body = Operation.BodyDescription(bytesLimit: ClusterRoutes.bodyBytesLimit, isRequired: true) {
+            let address = Schema.string(length: ClusterRoutes.addressBytes)
+            let members: [Schema.Member] = [
+                .init(name: "address", schema: address.described("`HOST:PORT` for other nodes."), isRequired: true),
+                .init(name: "http", schema: address.described("The listen address for HTTP."), isRequired: true),
+                .init(name: "zone", schema: .string(length: ClusterRoutes.zoneBytes).orNull, isRequired: false),
+            ]
+            return (
+                .object(members, isClosed: true),
+                .object([
+                    .init(name: "address", value: .string("127.0.0.1:7104")),
+                    .init(name: "http", value: .string("127.0.0.1:7004")),
+                ])
+            )
+        }
+        var replace = newNode(
+            "/v1/cluster/nodes/{id}/replace",
+            "Declares a lost node gone for good, and gives a number to a new node with its addresses."
+        )
+        replace.texts = ["id": .string(pattern: "^[0-9]{1,20}$", words: "number")]
+        return [
+            join, replace,
+            command("/v1/cluster/nodes/{id}/decommission", "Starts to move a node's replicas away. It is then gone."),
+            command("/v1/cluster/nodes/{id}/recommission", "Cancels the decommissioning of a node that is not gone."),
+        ]
+    }
+
+    private func newNode(_ path: String, _ summary: String) -> Operation {
+        let node = Schema.object([
+            .init(name: "node", schema: .string(), isRequired: true),
+            .init(name: "cluster", schema: .string(), isRequired: true),
+            .init(name: "peers", schema: Schema.object([]).described("The nodes' addresses, by ID."), isRequired: true),
+            .init(name: "http", schema: Schema.string().orNull, isRequired: true),
+            .init(name: "zone", schema: Schema.string().orNull, isRequired: true),
+            .init(name: "certificates", schema: Schema.flag.described("Whether nodes use TLS."), isRequired: true),
+        ])
+        let success = ResponseDescription(status: 200, about: "The new node.", schema: node)
+        var operation = Operation(.post(path), summary, for: .admins, responses: [success])
+        operation.details = "A repetition with the same `Idempotency-Key` returns the same node."
+        operation.problems = [Self.refused]
+        return operation
+    }
+
     private var finalize: Operation {
         var operation = Operation(
             .post("/v1/cluster/upgrade/finalize"),
@@ -128,6 +181,13 @@ struct OperatorOperations: RouteGroup {
             for: .admins,
             responses: [ResponseDescription(status: 204, about: "The upgrade has finished or started.")]
         )
+        operation.query = [
+            ParameterDescription(
+                name: "lost",
+                schema: .string(pattern: "^[0-9]{1,19}(,[0-9]{1,19})*$", words: "list of node IDs"),
+                about: "Nodes that are down for good. They become `gone`."
+            )
+        ]
         operation.problems = [Self.refused]
         return operation
     }

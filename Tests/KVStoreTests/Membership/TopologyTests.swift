@@ -1,0 +1,94 @@
+import Raft
+import Testing
+
+@testable import KVStore
+
+/// The plan for replicas and votes, with leaders that follow it at once.
+@Suite struct TopologyTests {
+    private var topology: Topology
+    private var health: [NodeID: NodeHealth] = [:]
+
+    init() {
+        let founders = (1...3).map { (id: NodeID($0), address: "host-\($0):1") }
+        let partitions = (1...6).map { PartitionID($0) }
+        topology = Topology(founders: founders, partitions: partitions, cluster: ClusterRecord(revision: 1, level: 3))
+        for (id, _) in founders { health[id] = NodeHealth(isAvailable: true, disk: id.rawValue) }
+    }
+
+    private mutating func join(zone: String = "") throws {
+        let ticket = UInt64(topology.nodes.count + 1)
+        let id = try topology.apply(.join(NodeLocation(address: "host-\(ticket):1", zone: zone), ticket: ticket), heard: [])
+        health[id] = NodeHealth(isAvailable: true, disk: id.rawValue)
+    }
+
+    private mutating func settle() {
+        for _ in 0..<100 {
+            let before = topology
+            topology = topology.planned(health)
+            for group in topology.groups.indices {
+                topology.groups[group].members.removeAll { $0.goal == .absent }
+                for (index, member) in topology.groups[group].members.enumerated() {
+                    topology.groups[group].members[index].role = member.goal
+                }
+            }
+            if topology == before { return }
+        }
+        Issue.record("the plan does not converge")
+    }
+
+    private var voters: [[UInt64]] { topology.groups.map { $0.wantedVoters.map(\.node.rawValue).sorted() } }
+
+    @Test(arguments: 1...4) mutating func votesAreSpreadEvenly(added: Int) throws {
+        for _ in 0..<added { try join() }
+        settle()
+        #expect(voters.allSatisfy { $0.count == 3 })
+        #expect(topology.groups.allSatisfy { $0.members.count == 3 + added })
+        let counts = topology.nodes.map { node in voters.joined().count { $0 == node.id.rawValue } }
+        #expect(try #require(counts.max()) - #require(counts.min()) <= 1)
+    }
+
+    @Test mutating func noZoneHasAMajority() throws {
+        for id: UInt64 in 1...3 { health[NodeID(id)]?.location.zone = "a" }
+        try join(zone: "b")
+        try join(zone: "c")
+        settle()
+        #expect(voters.allSatisfy { $0.suffix(2) == [4, 5] })
+    }
+
+    @Test mutating func aLeavingNodeKeepsItsVotesUntilAnotherCanTakeThem() throws {
+        try join()
+        health[NodeID(4)]?.isAvailable = false
+        settle()
+        _ = try topology.apply(.decommission(NodeID(3)), heard: [])
+        settle()
+        #expect(voters.allSatisfy { $0 == [1, 2, 3] })
+        health[NodeID(4)]?.isAvailable = true
+        settle()
+        #expect(voters.allSatisfy { $0 == [1, 2, 4] })
+        #expect(topology.node(NodeID(3))?.state == .gone)
+    }
+
+    @Test mutating func aMajorityIsNeverGivenUp() throws {
+        for id: UInt64 in 1...3 {
+            health[NodeID(id)]?.damaged = [ReplicaName(partition: PartitionID(2), id: NodeID(id))]
+        }
+        topology = topology.planned(health)
+        #expect(voters[1] == [2, 3])
+        #expect(throws: OrderFailure.refused("Partition 2 would lose its majority without node 2.")) {
+            var copy = topology
+            _ = try copy.apply(.replace(NodeID(2), ticket: 9), heard: [])
+        }
+    }
+
+    @Test mutating func aClusterHasAtMostSevenNodes() throws {
+        for _ in 0..<4 { try join() }
+        var copy = self
+        #expect(throws: OrderFailure.refused("A cluster has at most 7 nodes. Decommission one first.")) { try copy.join() }
+    }
+
+    @Test func nodesOnDifferentMachinesMayShareAListenAddress() {
+        let first = NodeLocation(address: "a:7101", http: "0.0.0.0:7001")
+        #expect(NodeLocation(address: "b:7101", http: "0.0.0.0:7001").sharedAddress(with: first) == nil)
+        #expect(NodeLocation(address: "a:7102", http: "0.0.0.0:7001").sharedAddress(with: first) == "0.0.0.0:7001")
+    }
+}

@@ -1,0 +1,186 @@
+import Raft
+import Testing
+
+@testable import KVStore
+@testable import Simulation
+
+/// Joining, replacing and decommissioning nodes.
+@Suite struct MembershipTests {
+    @Test("A single node grows into three, and never depends on the second one alone")
+    func growth() throws {
+        let cluster = ScriptedCluster(nodes: 1)
+        #expect(try cluster.write(7, at: 1))
+        #expect(cluster.join(1) == .success(NodeID(2)))
+        cluster.settle()
+        #expect(cluster.voters == [[1], [1], [1]])
+        #expect(try cluster.value(at: 2) == 7)
+        #expect(cluster.join(2) == .success(NodeID(3)))
+        cluster.settle()
+        #expect(cluster.voters == [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
+        cluster.kill(1)
+        #expect(try cluster.write(8, at: 3))
+        cluster.finish()
+    }
+
+    @Test("A fourth and a fifth node join and take votes, and two of the first leave")
+    func joinAndLeave() throws {
+        let cluster = ScriptedCluster(nodes: 3)
+        #expect(try cluster.write(7, at: 1))
+        cluster.join(1)
+        cluster.join(2)
+        cluster.settle()
+        #expect(cluster.voters.map(\.count) == [3, 3, 3])
+        #expect(Set(cluster.voters.joined()) == [1, 2, 3, 4, 5])
+        cluster.order(.decommission(NodeID(1)), at: 1)
+        cluster.order(.decommission(NodeID(2)), at: 4)
+        cluster.finish()
+        #expect(cluster.voters == [[3, 4, 5], [3, 4, 5], [3, 4, 5]])
+        #expect([cluster[1].refusal, cluster[2].refusal] == [.gone, .gone])
+        #expect(try cluster.value(at: 5) == 7)
+    }
+
+    @Test("Two decommissions do not count on each other's node")
+    func twoDecommissions() throws {
+        let cluster = ScriptedCluster(nodes: 4)
+        var results: [Result<NodeID, OrderFailure>?] = []
+        for node: UInt64 in [1, 2] {
+            cluster.world.order(.decommission(NodeID(node)), at: cluster[node + 2]) { results.append($0) }
+        }
+        cluster.run { results.count == 2 }
+        #expect(results.compactMap(\.refusal).count == 1)
+        cluster.finish()
+        #expect(try cluster.topology.nodes.count == 4)
+    }
+
+    @Test("A learner is not destroyed while a leader with an earlier record can promote it")
+    func destroyedLearner() throws {
+        let cluster = ScriptedCluster(nodes: 3)
+        let (_, status) = try #require(cluster.world.leader(of: cluster.partition))
+        var earlier = try #require(try cluster.topology.group(cluster.partition))
+        earlier.addLearner(on: NodeID(4))
+        let learner = try #require(earlier.member(on: NodeID(4))).id
+        var later = earlier
+        later.setGoal(.absent, of: learner)
+        // The id is not in the group, yet it stays in the record, and so its node keeps the replica.
+        #expect(!later.observing(status).hasRemoved(learner))
+        let added = try status.configuration.applying(try #require(later.nextChange(status, silent: [])))
+        #expect(added.isLearner(learner))
+        // Once the group has retired it, no leader can bring it back.
+        let retired = try added.applying(MembershipChange([.remove(learner)]))
+        #expect(throws: MembershipError.retired(learner)) {
+            try retired.applying(try #require(earlier.nextChange(status, silent: [])))
+        }
+    }
+
+    @Test("A late order to destroy generation 0 does not hit its successor")
+    func lateDestruction() throws {
+        let cluster = ScriptedCluster(nodes: 3)
+        #expect(try cluster.write(7, at: 1))
+        let earlier = try cluster.topology
+        cluster.run { cluster[3].process?.loop?.store.status(of: cluster.partition)?.base.index ?? .zero > .zero }
+        cluster.world.strike(cluster[3], .lostData)
+        cluster.run { cluster.world.nodes.casualty == nil }
+        let loop = try cluster.loop(3)
+        let successor = try #require(loop.store.replicaID(of: cluster.partition))
+        #expect(successor.generation > 0)
+        loop.betweenTurns.append(.remove(ReplicaName(partition: cluster.partition, id: NodeID(3))))
+        loop.learn(earlier)
+        cluster.run(seconds: 1)
+        #expect(loop.store.replicaID(of: cluster.partition) == successor)
+        #expect(try cluster.value(at: 3) == 7)
+        cluster.finish()
+    }
+
+    @Test("Repeating an order changes nothing, and a refusal says why")
+    func orders() throws {
+        let cluster = ScriptedCluster(nodes: 3)
+        cluster.world.startsNewNodes = false
+        #expect(cluster.order(.decommission(NodeID(3))).refusal?.contains("needs 3 replicas") == true)
+        #expect(cluster.order(.replace(NodeID(3), ticket: 9)).refusal?.contains("is running") == true)
+        #expect(cluster.order(.decommission(NodeID(9))) == .failure(.init(outcome: .notFound("there is no node 9"))))
+        #expect(cluster.join(1) == .success(NodeID(4)))
+        #expect(cluster.join(1) == .success(NodeID(4)))
+        let sameAddress = MembershipOrder.join(NodeLocation(address: "host-1:1"), ticket: 2)
+        #expect(cluster.order(sameAddress).refusal?.contains("in use by node 4") == true)
+        // A node that has not started cannot take over.
+        #expect(cluster.order(.decommission(NodeID(3))).refusal != nil)
+        #expect(cluster.order(.decommission(NodeID(4))) == .success(NodeID(4)))
+        #expect(cluster.state(of: 4) == .gone)
+        #expect(cluster.order(.replace(NodeID(4), ticket: 9)).refusal?.contains("is gone") == true)
+        #expect(cluster.order(.cancelDecommission(NodeID(4))).refusal?.contains("is gone") == true)
+        #expect(cluster.order(sameAddress) == .success(NodeID(5)))
+        cluster.start(4)
+        cluster.finish()
+        #expect(cluster[4].refusal == .gone)
+    }
+
+    @Test("A decommissioning that is cancelled halfway gives the node its replicas again")
+    func cancellation() throws {
+        let cluster = ScriptedCluster(nodes: 4)
+        cluster.isolate(4)
+        cluster.run(seconds: 1)
+        cluster.order(.decommission(NodeID(4)))
+        cluster.run { cluster.world.nodes.topology?.groups.contains { $0.member(on: NodeID(4))?.goal == .absent } == true }
+        #expect(cluster.order(.cancelDecommission(NodeID(4))) == .success(NodeID(4)))
+        cluster.finish()
+        #expect(cluster.state(of: 4) == .up)
+        #expect(try cluster.topology.groups.contains { $0.member(on: NodeID(4))?.id.generation == 1 })
+    }
+
+    @Test("A node that returns after all its peers have left learns of the new ones from them")
+    func returnAmongStrangers() throws {
+        let cluster = ScriptedCluster(nodes: 3)
+        cluster.kill(3)
+        cluster.join(1)
+        cluster.join(2)
+        cluster.run { cluster.state(of: 4) == .up && cluster.state(of: 5) == .up }
+        cluster.order(.decommission(NodeID(1)), at: 4)
+        cluster.order(.decommission(NodeID(2)), at: 4)
+        cluster.run { cluster[1].refusal == .gone && cluster[2].refusal == .gone }
+        #expect(try cluster.write(7, at: 4))
+        cluster.finish()
+        #expect(try cluster.value(at: 3) == 7)
+    }
+
+    @Test("The votes of a node that stays silent go to another one")
+    func deadNode() throws {
+        let cluster = ScriptedCluster(nodes: 3) { $0.loop.membership?.deadTicks = 200 }
+        cluster.join(1)
+        cluster.settle()
+        cluster.kill(3)
+        cluster.run { cluster.voters == [[1, 2, 4], [1, 2, 4], [1, 2, 4]] }
+        cluster.settle()
+        cluster.kill(2)
+        #expect(try cluster.write(7, at: 1))
+        cluster.finish()
+    }
+
+    @Test("An upgrade is finalized without a node that is lost, and a new node takes its place")
+    func upgradeWithLostNode() throws {
+        let cluster = ScriptedCluster(nodes: 3, program: .first)
+        #expect(try cluster.write(7, at: 1))
+        cluster.world.retire(cluster[3])
+        for node: UInt64 in [1, 2] {
+            cluster.kill(node)
+            cluster[node].program = .newest
+            cluster.start(node)
+        }
+        cluster.run(seconds: 3)
+        func finalize(lost: [UInt64]) throws -> AdminOutcome? {
+            var outcome: AdminOutcome?
+            try cluster.loop(1).orderUpgrade(lost: lost.map { NodeID($0) }, patienceTicks: 1000) { outcome = $0 }
+            cluster.run { outcome != nil }
+            return outcome
+        }
+        #expect(cluster.join(1).refusal?.contains("Finalize the upgrade") == true)
+        #expect(try finalize(lost: []) == .refused("The cluster cannot go to level 3: node 3 is down: start it."))
+        #expect(try finalize(lost: [2]) == .refused("Node 2 is running, so it is not lost."))
+        #expect(try cluster.loop(1).level == .first)
+        #expect(cluster[1].disk.fileNames("log").allSatisfy { $0 != "members" })
+        #expect(try finalize(lost: [3]) == .done)
+        #expect(try finalize(lost: [3]) == .done)
+        cluster.finish()
+        #expect(cluster.state(of: 3) == .gone)
+        #expect(try cluster.value(at: 4) == 7)
+    }
+}

@@ -1,0 +1,86 @@
+import Raft
+import Testing
+
+@testable import KVStore
+@testable import Simulation
+
+/// A replica that cannot run is replaced by a new generation, without an operator.
+@Suite struct RepairTests {
+    private let cluster = ScriptedCluster(nodes: 3)
+
+    private func segments(of machine: SimulatedMachine) -> [String] {
+        machine.disk.fileNames("log").filter { $0.hasSuffix(".segment") }
+    }
+
+    private func expectRepairOfNode3() throws {
+        cluster.start(3)
+        #expect(try cluster.loop(3).store.recovery.failures.contains { $0.partition == cluster.partition })
+        #expect(try cluster.write(8, at: 1))
+        cluster.finish()
+        let store = try cluster.loop(3).store
+        #expect(store.recovery.failures.isEmpty)
+        #expect(store.replicaID(of: cluster.partition) == NodeID(node: NodeID(3), generation: 1))
+        #expect(try cluster.value(at: 3) == 8)
+        #expect(try cluster.topology.nodes.count == 3)
+    }
+
+    @Test("A hole in the log")
+    func hole() throws {
+        let needle = Array("a needle in the log".utf8)
+        var isWritten = false
+        try cluster.loop(1).execute(on: cluster.partition, patience: .seconds(5)) { _ in
+            isWritten = true
+        } operations: { _ in
+            [.put(key: [0xED], value: needle[...])]
+        }
+        let disk = cluster[3].disk
+        func find() -> (name: String, offset: Int)? {
+            guard let name = segments(of: cluster[3]).last, let bytes = disk.contents("log", name) else { return nil }
+            return bytes.firstRange(of: needle).map { (name, $0.lowerBound) }
+        }
+        cluster.run { isWritten }
+        cluster.run(seconds: 0.02)
+        cluster.kill(3)
+        let found = try #require(find())
+        cluster.lose(3, .flippedByte) { $0.disk.corrupt("log", found.name, at: found.offset, mask: 1) }
+        try expectRepairOfNode3()
+    }
+
+    @Test("A log whose old end is unknown")
+    func lostSegment() throws {
+        cluster.kill(3)
+        let name = try #require(segments(of: cluster[3]).last)
+        cluster.lose(3, .lostFile) { $0.disk.delete("log", name) }
+        try expectRepairOfNode3()
+    }
+
+    @Test("Data that is gone while the log is whole")
+    func lostData() throws {
+        cluster.run { cluster[3].process?.loop?.store.status(of: cluster.partition)?.base.index ?? .zero > .zero }
+        cluster.kill(3)
+        cluster.lose(3, .lostData) { $0.engineDisk = MemoryDisk() }
+        try expectRepairOfNode3()
+    }
+
+    @Test("A damaged replica is kept while its group has no majority without it")
+    func noMajority() throws {
+        cluster.run { cluster[3].process?.loop?.store.status(of: cluster.partition)?.base.index ?? .zero > .zero }
+        cluster.kill(2)
+        cluster.kill(3)
+        cluster.lose(3, .lostData) { $0.engineDisk = MemoryDisk() }
+        cluster.start(3)
+        cluster.run(seconds: 5)
+        #expect(try cluster.loop(3).store.replicaID(of: cluster.partition) == NodeID(3))
+        #expect(cluster.world.leader(of: cluster.partition) == nil)
+        cluster.finish()
+    }
+
+    @Test("A lost member file costs nothing")
+    func lostMemberFile() throws {
+        cluster.kill(3)
+        cluster.lose(3, .lostFile) { $0.disk.delete("log", "members") }
+        cluster.finish()
+        #expect(cluster[3].refusal == nil)
+        #expect(try cluster.loop(3).store.replicaID(of: cluster.partition) == NodeID(3))
+    }
+}
