@@ -27,6 +27,7 @@ Set = collections.namedtuple("Set", "about patches command seeds")
 SETS = {
     "raft": Set("the consensus core", "*.patch", "raft-harness --steps 2000", 3000),
     "store": Set("the store, its log and its state machine", "Store/*.patch", "galasim run", 2000),
+    "membership": Set("disk identity, changes of nodes and repair", "Membership/*.patch", "galasim run", 500),
     # All but those that begin with sim-.
     "transactions": Set(
         "the transaction protocol", "Transactions/[!s]*.patch Transactions/s[!i]*.patch",
