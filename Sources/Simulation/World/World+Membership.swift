@@ -69,7 +69,8 @@ extension World {
     // MARK: Following the cluster
 
     func noteTopology(of machine: SimulatedMachine) {
-        guard let topology = machine.process?.loop?.topology else { return }
+        // An exchanged disk may be from another cluster.
+        guard let topology = machine.process?.loop?.topology, !machine.losses.contains(.wiped) else { return }
         if let known = nodes.topology, known.revision >= topology.revision {
             if known.revision == topology.revision, known != topology {
                 fail("\(machine.id) has another topology at revision \(known.revision): \(topology), not \(known)")

@@ -68,6 +68,7 @@ import Testing
         cluster.kill(2)
         cluster.lose(2, .olderCopy) { $0.restore($0.copy) }
         // The clients' history is lost from here on: node 3 cannot know that it elects a copy.
+        cluster.world.checksums = [:]
         cluster.start(2)
         cluster.start(3)
         cluster.run { cluster[2].process?.loop?.watermark?.batch ?? 0 > original.batch + 20 }

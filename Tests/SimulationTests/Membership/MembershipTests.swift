@@ -77,7 +77,7 @@ import Testing
         let cluster = ScriptedCluster(nodes: 3)
         #expect(try cluster.write(7, at: 1))
         let earlier = try cluster.topology
-        cluster.run { cluster[3].process?.loop?.store.status(of: cluster.partition)?.base.index ?? .zero > .zero }
+        cluster.compactLog(of: 3)
         cluster.world.strike(cluster[3], .lostData)
         cluster.run { cluster.world.nodes.casualty == nil }
         let loop = try cluster.loop(3)

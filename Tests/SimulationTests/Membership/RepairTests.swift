@@ -56,7 +56,7 @@ import Testing
 
     @Test("Data that is gone while the log is whole")
     func lostData() throws {
-        cluster.run { cluster[3].process?.loop?.store.status(of: cluster.partition)?.base.index ?? .zero > .zero }
+        cluster.compactLog(of: 3)
         cluster.kill(3)
         cluster.lose(3, .lostData) { $0.engineDisk = MemoryDisk() }
         try expectRepairOfNode3()
@@ -64,7 +64,7 @@ import Testing
 
     @Test("A damaged replica is kept while its group has no majority without it")
     func noMajority() throws {
-        cluster.run { cluster[3].process?.loop?.store.status(of: cluster.partition)?.base.index ?? .zero > .zero }
+        cluster.compactLog(of: 3)
         cluster.kill(2)
         cluster.kill(3)
         cluster.lose(3, .lostData) { $0.engineDisk = MemoryDisk() }

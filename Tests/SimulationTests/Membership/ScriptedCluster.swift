@@ -100,6 +100,12 @@ final class ScriptedCluster {
         change(self[node])
     }
 
+    /// Runs until a node's log can no longer replace its data.
+    func compactLog(of node: UInt64) {
+        run { self[node].process?.loop?.store.status(of: partition)?.base.index ?? .zero > .zero }
+        run(seconds: 1)
+    }
+
     func isolate(_ node: UInt64) {
         for other in world.allMachines where other.id != NodeID(node) {
             world.network.cut(NodeID(node), other.id)
