@@ -146,7 +146,7 @@ extension ClusterReport {
     /// hexadecimal.
     package func json(isTestMode: Bool, configVersion: (_ node: UInt64) -> Int) -> JSON {
         let nodes = (nodes + goneNodes).sorted { $0.id < $1.id }
-        let members: [(String, JSON)] = [
+        let members: [(name: String, value: JSON)] = [
             ("cluster", .string(cluster)),
             ("answeredBy", .string(String(answeredBy))),
             ("nodes", .array(nodes.map { $0.json(configVersion: configVersion($0.id)) })),
@@ -184,7 +184,7 @@ extension ClusterReport.Keys {
 
 extension ClusterReport.Node {
     fileprivate func json(configVersion: Int) -> JSON {
-        let members: [(String, JSON)] = [
+        let members: [(name: String, value: JSON)] = [
             ("id", .string(String(id))), ("address", .string(address)), ("state", .string(state.rawValue)),
             ("level", level.map { .int(Int($0)) } ?? .null), ("configVersion", .int(configVersion)),
         ]
@@ -195,7 +195,7 @@ extension ClusterReport.Node {
 
 extension ClusterReport.Partition {
     fileprivate var json: JSON {
-        let members: [(String, JSON)] = [
+        let members: [(name: String, value: JSON)] = [
             ("id", .string(String(id))),
             ("keys", keys?.json ?? .null),
             ("replicas", .array(replicas.map { .string(String($0)) })),

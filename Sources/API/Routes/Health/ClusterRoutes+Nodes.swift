@@ -33,8 +33,8 @@ extension ClusterRoutes {
         let node = try await perform(request) { () throws(ClusterOperationError) in
             try await cluster.addNode(origin, ticket: ticket)
         }
-        let peers = node.peers.sorted { $0.key < $1.key }.map { (String($0.key), JSON.string($0.value)) }
-        let members: [(String, JSON)] = [
+        let peers = node.peers.sorted { $0.key < $1.key }.map { (name: String($0.key), value: JSON.string($0.value)) }
+        let members: [(name: String, value: JSON)] = [
             ("node", .string(String(node.id))), ("cluster", .string(node.cluster)), ("peers", .object(peers)),
             ("http", .optional(node.http)), ("zone", .optional(node.zone)),
             ("certificates", .bool(node.usesCertificates)),
@@ -80,7 +80,8 @@ extension ClusterRoutes {
     /// Parses `?lost=2,3`.
     @inline(never)
     static func lostNodes(_ request: Request) throws(Problem) -> [UInt64] {
-        let parts = request.uri.queryParameters["lost"]?.split(separator: ",", omittingEmptySubsequences: false) ?? []
+        guard let text = try Query(of: request).text("lost") else { return [] }
+        let parts = text.split(separator: ",", omittingEmptySubsequences: false)
         let nodes = parts.compactMap { UInt64($0) }
         guard nodes.count == parts.count else { throw .invalid(parameter: "lost", "must be node IDs, as in 2,3") }
         return nodes
