@@ -2,7 +2,7 @@ internal import Raft
 
 /// What the meta partition's leader knows of a node.
 struct NodeHealth: Hashable {
-    /// Whether the node responds, has disk space, and is not draining or shutting down.
+    /// Whether the node responds, has disk space and no damage, and is not draining or shutting down.
     var isAvailable = false
     /// Whether the node has been silent for so long that its votes should go to other nodes.
     var isDead = false
@@ -61,13 +61,27 @@ extension Topology {
         for record in nodes where record.state != .gone {
             guard let member = groups[index].member(on: record.id) else {
                 // The number belongs to one disk before it has a replica, so no second disk can create the same one.
-                if record.isStaying, record.disk != nil { groups[index].addLearner(on: record.id) }
+                let isWanted = record.isStaying || needsMetaReplica(record.id, in: index)
+                if isWanted, record.disk != nil { groups[index].addLearner(on: record.id) }
                 continue
             }
-            let hasLeft = record.state == .leaving && member.goal == .learner && member.role != .voter
+            let hasLeft =
+                record.state == .leaving && member.goal == .learner && member.role != .voter
+                && !needsMetaReplica(record.id, in: index)
             let isRenewed = isDamaged(member.id, in: index, health) && groups[index].keepsMajority(without: record.id)
             if hasLeft || isRenewed { groups[index].setGoal(.absent, of: member.id) }
         }
+    }
+
+    /// A node can lead a partition only with a meta replica, through which it gets timestamps and changes records. That
+    /// replica therefore leaves last.
+    private func needsMetaReplica(_ node: NodeID, in index: Int) -> Bool {
+        groups[index].partition == StoreLoop.metaPartition
+            && groups.contains { $0.partition != StoreLoop.metaPartition && $0.member(on: node) != nil }
+    }
+
+    private func hasMetaReplica(_ node: NodeID) -> Bool {
+        group(StoreLoop.metaPartition)?.member(on: node).map { $0.goal != .absent && $0.role != .absent } ?? false
     }
 
     private func isDamaged(_ id: NodeID, in index: Int, _ health: [NodeID: NodeHealth]) -> Bool {
@@ -84,8 +98,8 @@ extension Topology {
             }
         }
         var candidates = groups[index].members.filter { member in
-            member.goal == .learner && member.role != .absent && isStaying(member.id)
-                && health[member.id.node]?.isAvailable == true && !isDamaged(member.id, in: index, health)
+            member.goal == .learner && member.role != .absent && isStaying(member.id) && hasMetaReplica(member.id.node)
+                && health[member.id.node]?.isAvailable == true
         }.map(\.id)
         // An even number of voters needs a larger quorum without tolerating more failures.
         let possible = groups[index].wantedVoters.count(where: isStaying) + candidates.count

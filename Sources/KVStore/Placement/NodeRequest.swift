@@ -78,7 +78,7 @@ public struct NodeState: Hashable, Sendable {
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
 
-    var mayLead: Bool { !isDraining && !shedsWrites && !isEnding && !isFull }
+    var mayLead: Bool { !isDraining && !shedsWrites && !isEnding && !isFull && member?.damaged.isEmpty != false }
 }
 
 /// The outcome of an administrative operation.

@@ -82,6 +82,7 @@ extension World {
         nodes.casualty = Casualty(machine: machine, kind: kind, ticket: chance.bits())
         machine.losses.append(kind)
         if kind == .unheard { return }
+        machine.program = .newest
         end(machine, power: anyPower())
         switch kind {
         case .dead, .unheard: return retire(machine)

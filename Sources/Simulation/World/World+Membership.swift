@@ -151,13 +151,14 @@ extension World {
         guard options.loop.membership != nil else { return true }
         guard let topology = nodes.topology, topology.isSteady, nodes.casualty == nil else { return false }
         let staying = topology.nodes.filter(\.isStaying).map(\.id)
-        guard staying == machines.map(\.id), staying.count >= topology.replicationFactor,
+        let needed = options.membership == nil ? 1 : topology.replicationFactor
+        guard staying == machines.map(\.id), staying.count >= needed,
             machines.allSatisfy({ $0.process?.loop?.topology?.revision == topology.revision })
         else { return false }
         return topology.groups.allSatisfy { group in
             let voters = group.members.filter { $0.role == .voter }.map(\.id)
             guard let (_, status) = leader(of: group.partition) else { return false }
-            return group.members.map(\.id.node).sorted() == staying && voters.count >= topology.replicationFactor
+            return group.members.map(\.id.node).sorted() == staying && voters.count >= needed
                 && status.configuration.voters == voters && status.configuration.members == group.members.map(\.id)
         }
     }

@@ -26,7 +26,8 @@ extension World {
 
     private func changeProgram(of machine: SimulatedMachine, rollbackPercent: Int) {
         let program: FeatureLevel = chance.percent(rollbackPercent) ? .first : .newest
-        guard program != machine.program else { return }
+        // An empty disk cannot refuse an old program. Only a handshake does, which is not simulated.
+        guard program != machine.program, machine.isFounder, machine.losses.isEmpty else { return }
         trace.note(.program, machine.id.rawValue, UInt64(program.rawValue), text: "\(machine.id), level \(program)")
         machine.program = program
         end(machine, power: chance.percent(20) ? anyPower() : nil)

@@ -68,6 +68,20 @@ import Testing
         #expect(topology.node(NodeID(3))?.state == .gone)
     }
 
+    @Test mutating func theMetaReplicaLeavesLast() throws {
+        try join()
+        settle()
+        topology.groups[0].members = topology.groups[0].members.map { member in
+            let role: GroupRecord.Role = member.id == NodeID(3) ? .learner : .voter
+            return GroupRecord.Member(id: member.id, goal: role, role: role)
+        }
+        for id: UInt64 in [1, 2, 4] { health[NodeID(id)]?.isAvailable = false }
+        _ = try topology.apply(.decommission(NodeID(3)), heard: [])
+        settle()
+        #expect(voters.joined().contains(3))
+        #expect(topology.groups[0].member(on: NodeID(3))?.goal == .learner)
+    }
+
     @Test mutating func aMajorityIsNeverGivenUp() throws {
         for id: UInt64 in 1...3 {
             health[NodeID(id)]?.damaged = [ReplicaName(partition: PartitionID(2), id: NodeID(id))]
