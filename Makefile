@@ -26,7 +26,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	example pages-pictures pages-programs bench-http bench-donations bench-transactions bench-failover bench-profile \
 	bench-timers bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial config-trial bench-reports \
-	dispatch-trial channels-trial backup-trial bench-dispatch
+	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -264,6 +264,9 @@ bench-http: bench-programs ## benchmark puts and gets over HTTP, compared with e
 
 bench-donations: bench-programs ## benchmark donations over HTTP, compared with PostgreSQL if it is installed
 	Benchmarks/HTTP/donations.py $(OPTIONS)
+
+bench-sustained: bench-programs ## send donations for twenty minutes, and check that garbage collection keeps up
+	Benchmarks/HTTP/sustained.py $(OPTIONS)
 
 bench-reports: bench-programs ## benchmark large reports, compared with PostgreSQL's COPY if it is installed
 	Benchmarks/HTTP/reports.py $(OPTIONS)

@@ -53,7 +53,7 @@ class Figures:
 class GivingGala(peers.Gala):
     """A cluster with donors who have money, and events."""
 
-    def __init__(self, binaries, donors, events, partitions=None, allocations=None, prepared=None, reads=0):
+    def __init__(self, binaries, donors, events, partitions=None, allocations=None, prepared=None, reads=0, retention=None):
         """`events` is how many there are, `allocations` an `AllocationCounter`, `reads` how often one is read for each gift.
 
         The password hashes of many donors take longer than a run. So a cluster is kept in the directory `prepared` once
@@ -65,6 +65,7 @@ class GivingGala(peers.Gala):
         self.partition_count = partitions
         self.allocations = allocations
         self.reads = reads
+        self.retention = retention
         self.label = "gala"
         self.runs = 0
         self.answered = 0
@@ -73,6 +74,8 @@ class GivingGala(peers.Gala):
         configuration = super().configuration(node, security)
         if self.partition_count:
             configuration["store"] = {"partitions": self.partition_count}
+        if self.retention:
+            configuration.setdefault("store", {})["retentionSeconds"] = self.retention
         configuration["security"]["tokenSeconds"] = 86_400
         return configuration
 

@@ -14,6 +14,8 @@ public final class SnowflakeSource: IdentifierSource {
         public let sleep: @Sendable (Duration) async throws -> Void
         /// Unpredictable bits for ``SnowflakeSource/obscure(_:)``, or nil to leave IDs unchanged.
         package var random: (@Sendable () -> UInt16)?
+        /// The node's estimate of cluster time in milliseconds, or nil to notice a step only with the next renewal.
+        package var clusterTime: (@Sendable () -> UInt64)?
 
         public init(
             now: @escaping @Sendable () -> MonotonicTime,
@@ -37,6 +39,14 @@ public final class SnowflakeSource: IdentifierSource {
         var grantedAt: (milliseconds: UInt64, clock: MonotonicTime) = (0, .zero)
         var isRenewing = false
         var waiting: [CheckedContinuation<Void, any Error>] = []
+
+        /// Follows a step of cluster time, which ends the lease.
+        mutating func follow(_ clusterTime: UInt64?, at clock: MonotonicTime, leaseLength: Duration) {
+            guard let clusterTime, minter != nil, clusterTime > milliseconds(at: clock),
+                .milliseconds(clusterTime - milliseconds(at: clock)) > 2 * leaseLength
+            else { return }
+            grantedAt = (clusterTime, clock)
+        }
 
         /// Returns the estimated cluster time.
         func milliseconds(at clock: MonotonicTime) -> UInt64 {
@@ -84,8 +94,9 @@ public final class SnowflakeSource: IdentifierSource {
     /// Like ``mint(at:)``, but without waiting. Returns nil if a lease is needed or the millisecond is exhausted.
     public func mintNow(at homes: [Home]) -> [UInt64]? {
         precondition((1...Self.mostAtOnce).contains(homes.count), "count out of range")
-        let clock = dependencies.now()
+        let (clock, clusterTime) = (dependencies.now(), dependencies.clusterTime?())
         return state.withLock { state in
+            state.follow(clusterTime, at: clock, leaseLength: length)
             let now = state.milliseconds(at: clock)
             var ids: [UInt64] = []
             ids.reserveCapacity(homes.count)
@@ -113,8 +124,9 @@ public final class SnowflakeSource: IdentifierSource {
         into ids: inout [SnowflakeID],
         _ body: (inout SnowflakeMinter, inout [SnowflakeID], UInt64) -> SnowflakeMinter.Shortage?
     ) -> SnowflakeMinter.Shortage? {
-        let clock = dependencies.now()
+        let (clock, clusterTime) = (dependencies.now(), dependencies.clusterTime?())
         return state.withLock { state in
+            state.follow(clusterTime, at: clock, leaseLength: length)
             guard var minter = state.minter else { return .leaseIsOver }
             defer { state.minter = minter }
             return body(&minter, &ids, state.milliseconds(at: clock))

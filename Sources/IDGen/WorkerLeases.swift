@@ -50,6 +50,8 @@ public struct WorkerLeases: Sendable {
                 upTo: from + milliseconds,
                 token: start.rawValue
             )
+            // A login needs an ID.
+            transaction.allowDiskReserve()
             transaction.put(LeaseRecord(lease), at: LeaseRecord.key(of: lease.worker))
             return Grant(lease: lease, milliseconds: start.milliseconds, clock: clock)
         }.value
@@ -77,6 +79,7 @@ public struct WorkerLeases: Sendable {
             )
             var record = LeaseRecord(renewed)
             record.unknownFields = stored.record.unknownFields
+            transaction.allowDiskReserve()
             transaction.put(record, at: key)
             return Grant(lease: renewed, milliseconds: start.milliseconds, clock: clock)
         }.value

@@ -282,8 +282,12 @@ extension NodeControl {
         let damagedReplicas: Int
         let underreplicated: Int
         let shedsWrites: Bool
+        let collectionBacklog: Int
+        let clocks: [MetricFamily]
 
         init(_ loop: StoreLoop) {
+            collectionBacklog = loop.collectionBacklog
+            clocks = loop.clockReport.map { MetricFamily.ofClocks($0, at: loop.node) } ?? []
             transactions = loop.transactionCounts
             entries = loop.store.appliedEntries
             damagedReplicas = loop.store.recovery.failures.count
@@ -318,7 +322,13 @@ extension NodeControl {
                 help: "1 while this node rejects writes for lack of disk space.",
                 value: loopMetrics.shedsWrites ? 1 : 0
             ),
-        ] + MetricFamily.ofTransactions(loopMetrics.transactions)
+            MetricFamily(
+                "gala_gc_backlog_versions",
+                .gauge,
+                help: "Old versions written since the last complete garbage-collection pass began, where this node leads.",
+                value: Double(loopMetrics.collectionBacklog)
+            ),
+        ] + loopMetrics.clocks + MetricFamily.ofTransactions(loopMetrics.transactions)
     }
 
     private func syncs(_ histogram: DurationHistogram) -> MetricFamily {

@@ -61,6 +61,8 @@ struct Serve: AsyncParsableCommand {
     var storePartitions: String?
     @Option(help: ArgumentHelp("How long old versions stay readable.", valueName: "seconds"))
     var storeRetentionSeconds: String?
+    @Option(help: ArgumentHelp("The greatest clock jump that needs no confirmation.", valueName: "seconds"))
+    var storeMaxClockStepSeconds: String?
     @Option(help: ArgumentHelp("The silence after which a node's votes go to others.", valueName: "seconds"))
     var placementDeadSeconds: String?
     @Option(help: ArgumentHelp("The operator accounts file.", valueName: "file"))
@@ -189,6 +191,7 @@ struct Serve: AsyncParsableCommand {
             .httpListen: httpListen, .httpCertificate: httpCertificate, .httpKey: httpKey,
             .httpConnections: httpConnections, .httpUserRequestsPerSecond: httpUserRequestsPerSecond,
             .httpSignUpsPerMinute: httpSignUpsPerMinute, .httpTrustedProxies: httpTrustedProxies,
+            .storeMaxClockStepSeconds: storeMaxClockStepSeconds,
             .dataDirectory: dataDirectory, .nodeZone: nodeZone, .nodeJoin: nodeJoin, .placementDeadSeconds: placementDeadSeconds, .storeRetentionSeconds: storeRetentionSeconds,
             .storePartitions: storePartitions, .securityAccounts: securityAccounts,
             .securityTokenKeys: securityTokenKeys, .securityTokenSeconds: securityTokenSeconds, .logLevel: logLevel,

@@ -111,6 +111,7 @@ extension Configuration {
             configuration.loop.placement?.partitions = partitions
             configuration.loop.membership = membership(tick: configuration.loop.tick)
             configuration.loop.transactions.collection.retention = .seconds(retentionSeconds)
+            configuration.loop.transactions.maxClockStep = .seconds(maxClockStepSeconds)
             return configuration
         }
     }

@@ -25,6 +25,7 @@ extension Server {
         let clock = SystemClock()
         var dependencies = SnowflakeSource.Dependencies(now: { clock.now }, sleep: { try await Task.sleep(for: $0) })
         dependencies.random = { .random(in: .min ... .max) }
+        dependencies.clusterTime = { [database] in database.estimatedNow.milliseconds }
         let ids = SnowflakeSource(database, dependencies)
         let services = Services(database: database, ids: ids)
         let users = UserAccounts(services, policy: configuration.policy)

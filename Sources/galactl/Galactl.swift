@@ -24,7 +24,7 @@ struct Galactl: AsyncParsableCommand {
             UserCommands.self, JobCommands.self, ConfigCommands.self, CertificateCommands.self, UpgradeCommands.self,
             Doctor.self, Verify.self, LedgerCommands.self, PayoutCommands.self, DebtCommands.self, EventCommands.self,
             OrganizerCommands.self,
-            MailCommands.self, Inbound.self, BackupCommands.self,
+            MailCommands.self, Inbound.self, BackupCommands.self, ClockCommands.self,
         ]
     )
 

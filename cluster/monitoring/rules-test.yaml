@@ -15,6 +15,8 @@ tests:
       - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '0x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_clock_unconfirmed{job="gala", instance="a"}', values: '0x300'}
+      - {series: 'gala_clock_skew_seconds{job="gala", instance="a"}', values: '-3x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.065536"}', values: '0+1000x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="+Inf"}', values: '0+1001x300'}
       - {series: 'gala_jobs_dead{job="gala", instance="a"}', values: '0x300'}
@@ -41,6 +43,8 @@ tests:
       - {eval_time: 2h, alertname: GalaPartitionsUnderreplicated}
       - {eval_time: 2h, alertname: GalaReplicasDamaged}
       - {eval_time: 2h, alertname: GalaDiskFull}
+      - {eval_time: 2h, alertname: GalaClockUnconfirmed}
+      - {eval_time: 2h, alertname: GalaClockSkew}
       - {eval_time: 2h, alertname: GalaSlowDisk}
       - {eval_time: 2h, alertname: GalaJobsGivenUp}
       - {eval_time: 2h, alertname: GalaJobsWait}
@@ -66,6 +70,8 @@ tests:
       - {series: 'gala_partitions_underreplicated{job="gala", instance="a"}', values: '5x300'}
       - {series: 'gala_replicas_damaged{job="gala", instance="a"}', values: '1x300'}
       - {series: 'gala_disk_full{job="gala", instance="a"}', values: '1x300'}
+      - {series: 'gala_clock_unconfirmed{job="gala", instance="a"}', values: '1x300'}
+      - {series: 'gala_clock_skew_seconds{job="gala", instance="a"}', values: '-120x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.262144"}', values: '0+900x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="0.524288"}', values: '0+1000x300'}
       - {series: 'gala_log_sync_seconds_bucket{job="gala", instance="a", le="+Inf"}', values: '0+1000x300'}
@@ -119,6 +125,16 @@ tests:
         exp_alerts:
           - exp_labels: {job: gala, instance: a, severity: critical}
             exp_annotations: {summary: a rejects writes for lack of disk space}
+      - eval_time: 2h
+        alertname: GalaClockUnconfirmed
+        exp_alerts:
+          - exp_labels: {job: gala, severity: critical}
+            exp_annotations: {summary: "The clocks are far ahead of cluster time, and timers wait for a confirmation"}
+      - eval_time: 2h
+        alertname: GalaClockSkew
+        exp_alerts:
+          - exp_labels: {job: gala, instance: a, severity: warning}
+            exp_annotations: {summary: The clock of a differs from cluster time by 2m 0s}
       - eval_time: 2h
         alertname: GalaSlowDisk
         exp_alerts:

@@ -56,6 +56,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} rejects writes for lack of disk space"
+      - alert: GalaClockUnconfirmed
+        expr: max by (job) (gala_clock_unconfirmed) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The clocks are far ahead of cluster time, and timers wait for a confirmation
+      - alert: GalaClockSkew
+        expr: abs(gala_clock_skew_seconds) > 60
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from cluster time by {{ $value | humanizeDuration }}"
       - alert: GalaSlowDisk
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(gala_log_sync_seconds_bucket[5m]))) > 0.1
         for: 10m

@@ -61,6 +61,13 @@ public protocol Engine: EngineReader {
     /// - Throws: ``EngineError/exists(_:)`` if the directory exists. Its parent must exist.
     func checkpoint(into directory: String) throws(EngineError)
 
+    /// Returns an estimate of the disk space that a range's flushed rows take, including deleted ones.
+    func fileBytes(in range: KeyRange) throws(EngineError) -> Int
+
+    /// Starts to free the disk space of a range's rows whose deletion or replacement has been flushed, and returns
+    /// without waiting. It changes no data. If it fails, the space stays in use.
+    func reclaim(_ range: KeyRange) throws(EngineError)
+
     /// Closes the engine and releases its directory. Later calls throw ``EngineError/closed``.
     ///
     /// Unflushed writes are lost, so a clean shutdown should flush first to keep recovery short.
@@ -68,6 +75,14 @@ public protocol Engine: EngineReader {
     /// - Throws: ``EngineError/inUse`` if a snapshot, iterator or sorted file of this engine is still alive. The engine
     ///   then stays open.
     func close() throws(EngineError)
+}
+
+extension Engine {
+    /// The default implementation is for engines without files.
+    public func fileBytes(in range: KeyRange) throws(EngineError) -> Int { 0 }
+
+    /// The default implementation does nothing.
+    public func reclaim(_ range: KeyRange) throws(EngineError) {}
 }
 
 /// A consistent point-in-time view of an engine.

@@ -4,15 +4,36 @@
 ///     empty                         the beginning
 ///     escaped key                   this key
 ///     escaped key │ id: 16 bytes    this key's records, from this ID on
+///
+/// From feature level 3 on, versions and records have separate passes. Records are kept for far longer, so a pass that
+/// visited both would take longer with every commit. The key of these cursors is empty at the beginning.
+///
+///     escaped key │ 1                        versions, from this key on
+///     escaped key │ 1 │ row: 9 bytes         … and within its history, from this row on
+///     escaped key │ 2                        records, from this key on
+///     escaped key │ 2 │ id: 16 bytes         … and from this ID on
 struct GarbageCollectionCursor: Hashable {
+    /// The rows that a pass visits.
+    enum Scope: UInt8 {
+        case everything = 0
+        case versions = 1
+        case records = 2
+    }
+
     let key: [UInt8]
     let record: TransactionID?
+    let scope: Scope
+    /// The end of the engine key of a history row that was found to be garbage, as are all older ones.
+    let row: [UInt8]?
 
-    static let maxBytes = 2 * TransactionLimits.keyBytes + 2 + 16
+    static let maxBytes = 2 * TransactionLimits.keyBytes + 2 + 1 + idBytes
+    private static let idBytes = 16
 
-    init(key: [UInt8], record: TransactionID? = nil) {
+    init(key: [UInt8], record: TransactionID? = nil, scope: Scope = .everything, row: [UInt8]? = nil) {
         self.key = key
         self.record = record
+        self.scope = scope
+        self.row = row
     }
 
     init(_ bytes: [UInt8]) throws(FieldError) {
@@ -22,17 +43,34 @@ struct GarbageCollectionCursor: Hashable {
         }
         var reader = FieldReader(bytes)
         let key = try reader.escapedKey("position", upTo: TransactionLimits.keyBytes)
-        guard !key.isEmpty else { throw FieldError("position", "must have a key, or be empty") }
-        let record = reader.remaining == 0 ? nil : TransactionID(try reader.ordered("position", as: UInt128.self))
+        var scope = Scope.everything
+        if reader.remaining != 0, reader.remaining != Self.idBytes {
+            guard let named = Scope(rawValue: try reader.byte("position")), named != .everything else {
+                throw FieldError("position", "must have a known scope")
+            }
+            scope = named
+        }
+        guard !key.isEmpty || scope != .everything && reader.remaining == 0 else {
+            throw FieldError("position", "must have a key, or be empty")
+        }
+        var record: TransactionID?
+        var row: [UInt8]?
+        if reader.remaining > 0, scope == .versions {
+            row = Array(try reader.take(HistoryEntry.suffixBytes, "position"))
+        } else if reader.remaining > 0 {
+            record = TransactionID(try reader.ordered("position", as: UInt128.self))
+        }
         try reader.expectEnd("position")
-        self.init(key: key, record: record)
+        self.init(key: key, record: record, scope: scope, row: row)
     }
 
     var encoded: [UInt8] {
-        if key.isEmpty { return [] }
+        if key.isEmpty, scope == .everything { return [] }
         var bytes: [UInt8] = []
         EscapedKey.append(key[...], to: &bytes)
         EscapedKey.appendTerminator(to: &bytes)
+        if scope != .everything { bytes.append(scope.rawValue) }
+        if let row { bytes += row }
         if let record { bytes.appendOrdered(record.rawValue) }
         return bytes
     }
@@ -69,6 +107,8 @@ struct GarbageCollector {
     private(set) var removed: [[UInt8]] = []
     /// The user keys that have no rows left.
     private(set) var vanished: [[UInt8]] = []
+    /// The size of the history rows and records to delete.
+    private(set) var removedBytes = 0
 
     /// - Parameter limit: The maximum number of rows to delete plus keys and records to skip. At least 1.
     init(
@@ -88,25 +128,81 @@ struct GarbageCollector {
     /// Collects from `start` and returns the position to resume from, or nil at the end.
     mutating func run(from start: GarbageCollectionCursor) throws -> GarbageCollectionCursor? {
         try begin(start)
+        let scope = start.scope
+        if let row = start.row, try !resumeHistory(of: start.key, at: row) { return cursor(within: start.key, scope) }
         while let key = try nextKey() {
-            guard budget > 0 else { return GarbageCollectionCursor(key: key) }
-            if hasHistory, try historyKey() == key, try !collectHistory(of: key) {
-                return GarbageCollectionCursor(key: key)
+            guard budget > 0 else { return GarbageCollectionCursor(key: key, scope: scope) }
+            if hasHistory, try historyKey() == key, try !collectHistory(of: key) { return cursor(within: key, scope) }
+            if let id = try collectRecords(of: key) {
+                return GarbageCollectionCursor(key: key, record: id, scope: scope)
             }
-            if let id = try collectRecords(of: key) { return GarbageCollectionCursor(key: key, record: id) }
         }
         return nil
     }
 
     private mutating func begin(_ start: GarbageCollectionCursor) throws {
-        let inHistory = keys.escapedRange(PartitionKeys.Space.history, of: start.key)
-        guard let id = start.record else {
-            hasHistory = try history.seek(atOrAfter: inHistory.lower)
-            hasRecord = try records.seek(atOrAfter: keys.escaped(PartitionKeys.Space.records, start.key))
-            return
+        if start.scope != .records {
+            let inHistory = keys.escapedRange(PartitionKeys.Space.history, of: start.key)
+            let first = start.record == nil ? inHistory.lower + (start.row ?? []) : inHistory.upper
+            hasHistory = try history.seek(atOrAfter: first)
         }
-        hasHistory = try history.seek(atOrAfter: inHistory.upper)
-        hasRecord = try records.seek(atOrAfter: keys.record(start.key, id))
+        if start.scope != .versions {
+            let first = start.record.map { keys.record(start.key, $0) }
+            hasRecord = try records.seek(atOrAfter: first ?? keys.escaped(PartitionKeys.Space.records, start.key))
+        }
+    }
+
+    /// Returns the cursor for a history that was not finished.
+    ///
+    /// Starting the key again would pass over the engine's deletion markers of all earlier batches, and would never get
+    /// beyond a key whose versions expire as fast as they are removed.
+    private func cursor(within key: [UInt8], _ scope: GarbageCollectionCursor.Scope) -> GarbageCollectionCursor {
+        let row = scope == .versions ? Array(history.key.suffix(HistoryEntry.suffixBytes)) : nil
+        return GarbageCollectionCursor(key: key, scope: scope, row: row)
+    }
+
+    /// Removes a key's history from a row on, and its tombstone if that was all of it. Newer rows wait for the next pass.
+    ///
+    /// - Returns: False if the limit was reached first.
+    private mutating func resumeHistory(of key: [UInt8], at row: [UInt8]) throws -> Bool {
+        let range = keys.escapedRange(PartitionKeys.Space.history, of: key)
+        guard try removeHistory(in: range) else { return false }
+        guard let current = try current(key), current.kind == .tombstone, current.timestamp <= facts.safePoint else {
+            return true
+        }
+        // The iterator still sees the rows that this batch removes.
+        let hasNewerRows = try history.seek(atOrAfter: range.lower) && KeyOrder.compare(history.key, range.lower + row) < 0
+        hasHistory = try history.seek(atOrAfter: range.upper)
+        if hasNewerRows { return true }
+        removed.append(keys.current(key))
+        vanished.append(key)
+        return true
+    }
+
+    private func current(_ key: [UInt8]) throws -> CurrentVersion? {
+        let row = try engine.withValue(of: keys.current(key)) { row in
+            Result { () throws(FieldError) in try CurrentVersion(row: row) }
+        }
+        return try row?.get()
+    }
+
+    /// Removes the rest of a key's history.
+    ///
+    /// - Returns: False if the limit was reached first.
+    private mutating func removeHistory(in range: KeyRange) throws(EngineError) -> Bool {
+        while hasHistory, range.contains(history.key) {
+            guard budget > 0 else { return false }
+            budget -= 1
+            remove(at: history)
+            hasHistory = try history.next()
+        }
+        return true
+    }
+
+    private mutating func remove(at iterator: any EngineIterator) {
+        let key = iterator.key
+        removedBytes += key.count + iterator.withValue { $0.count }
+        removed.append(key)
     }
 
     private func nextKey() throws -> [UInt8]? {
@@ -125,11 +221,7 @@ struct GarbageCollector {
     /// - Returns: False if the limit was reached before the key's history was finished.
     private mutating func collectHistory(of key: [UInt8]) throws -> Bool {
         let range = keys.escapedRange(PartitionKeys.Space.history, of: key)
-        let engineKey = keys.current(key)
-        let row = try engine.withValue(of: engineKey) { row in
-            Result { () throws(FieldError) in try CurrentVersion(row: row) }
-        }
-        guard let current = try row?.get() else { throw FieldError("history", "must have a latest version") }
+        guard let current = try current(key) else { throw FieldError("history", "must have a latest version") }
         let isCounter = if case .counter = current.kind { true } else { false }
         let isCovered = current.timestamp <= facts.safePoint && !isCounter
 
@@ -140,16 +232,11 @@ struct GarbageCollector {
             kept = (history.key, try HistoryEntry(history).content == .tombstone)
             hasHistory = try history.next()
         }
-        while hasHistory, range.contains(history.key) {
-            guard budget > 0 else { return false }
-            budget -= 1
-            removed.append(history.key)
-            hasHistory = try history.next()
-        }
+        guard try removeHistory(in: range) else { return false }
         budget -= 1
         if let kept, kept.isTombstone { removed.append(kept.key) }
         if isCovered, current.kind == .tombstone {
-            removed.append(engineKey)
+            removed.append(keys.current(key))
             vanished.append(key)
         }
         return true
@@ -175,7 +262,7 @@ struct GarbageCollector {
             guard budget > 0 else { return id }
             budget -= 1
             if try TransactionRecord(row: records.value[...]).isOver(before: facts.records) {
-                removed.append(records.key)
+                remove(at: records)
             }
             hasRecord = try records.next()
         }

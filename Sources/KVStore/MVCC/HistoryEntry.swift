@@ -34,7 +34,7 @@ struct HistoryEntry: Hashable {
     }
 
     /// The length of the inverted timestamp and the kind.
-    fileprivate static let suffixBytes = 9
+    static let suffixBytes = 9
 
     init(_ content: Content, _ timestamp: Timestamp) {
         self.content = content

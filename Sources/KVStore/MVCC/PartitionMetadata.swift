@@ -4,6 +4,8 @@ internal import Raft
 ///
 ///     version: 1 byte │ safe point: 8 bytes │ records: 8 bytes │ reserved: 8 bytes
 ///     sweep: 0, or 1 and a position │ descriptor: 0, or 1 and partition, epoch, lower, upper │ later fields
+///
+///     later field 1   the position of the pass over records, if one is under way; from feature level 3 on
 public struct PartitionMetadata: Hashable, Sendable {
     /// The keys that the partition owns. Nil until assigned, which is equivalent to all keys at epoch 0.
     public internal(set) var descriptor: PartitionDescriptor?
@@ -17,6 +19,8 @@ public struct PartitionMetadata: Hashable, Sendable {
     /// The cursor at which garbage collection resumes, in the form that
     /// ``TransactionCommand/collect(safePoint:records:from:limit:)`` takes. Nil if the last pass finished.
     public internal(set) var sweep: [UInt8]?
+    /// The same for the separate pass over transaction records.
+    var recordSweep: [UInt8]?
 
     static let version: UInt8 = 1
 
@@ -46,6 +50,10 @@ public struct PartitionMetadata: Hashable, Sendable {
         bytes.appendOptionalString(sweep.map { $0[...] })
         bytes.append(descriptor == nil ? 0 : 1)
         try descriptor?.encode(into: &bytes)
+        if let recordSweep {
+            bytes.appendNumber(1)
+            bytes.appendString(recordSweep[...])
+        }
         return bytes
     }
 
@@ -57,6 +65,8 @@ public struct PartitionMetadata: Hashable, Sendable {
         reserved = try reader.timestamp("reserved")
         sweep = try reader.flag("sweep") ? try reader.garbageCollectionCursor("sweep").encoded : nil
         descriptor = try reader.flag("descriptor") ? try PartitionDescriptor(from: &reader) : nil
-        try reader.skipLaterFields()
+        recordSweep = try reader.laterField(1).map { field throws(FieldError) in
+            try GarbageCollectionCursor(Array(field)).encoded
+        }
     }
 }

@@ -15,8 +15,10 @@ extension Store {
         try guarded { () throws(StoreError) in
             let isSpaceShort = shedsWrites || log.liveBytes > options.keptLogBytes
             for id in ids.ids {
-                if let replica = replicas[id] { try compactLog(of: replica, isSpaceShort: isSpaceShort) }
+                guard let replica = replicas[id] else { continue }
+                try compactLog(of: replica, isSpaceShort: isSpaceShort || trimmedLogs.contains(id))
             }
+            trimmedLogs = []
             toleratedLogBytes = isSpaceShort ? 0 : options.toleratedLogBytes
             phase = .tidying
         }

@@ -98,6 +98,13 @@ public final class Store {
     public var room = DiskSpace.enough
     /// The other nodes that report being short of disk space.
     public var nodesWithoutRoom: [NodeID] = []
+    /// Those among them that have spent their reserve, and those that have no space at all.
+    var nodesWithoutReserve: [NodeID] = []
+    var fullNodes: [NodeID] = []
+    /// The value of ``versionBytes`` at which this node's reserve is spent.
+    var reserveEnd = 0
+    /// The partitions whose logs are next compacted as far as possible.
+    var trimmedLogs: [PartitionID] = []
     /// Whether a turn is blocked because the disk has no space even for Raft state.
     var awaitsSpace = false
     /// Whether the engine ran out of space for the last committed batch.

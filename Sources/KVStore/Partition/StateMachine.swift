@@ -29,6 +29,7 @@ public final class StateMachine {
 
     public var state: AppliedState { applier.state }
     var intents: IntentTable { applier.intents }
+    var garbage: GarbageCounts { applier.garbage }
     /// The partition's metadata.
     public var facts: PartitionMetadata { applier.facts }
     /// Collects writes for the change feed; nil while the partition has no followers.

@@ -9,6 +9,7 @@ internal import Raft
 ///     drain               3  0 or 1
 ///     soft state          4  length │ bytes
 ///     topology            5  length │ bytes
+///     confirm clocks      6  earliest │ latest
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
     case state
@@ -20,6 +21,8 @@ enum NodeRequest: Hashable, Sendable {
     case softState([UInt8])
     /// Carries a topology that is newer than the receiver's.
     case topology(Topology)
+    /// Makes the oracle follow the nodes' clocks if they are within these milliseconds since 1970.
+    case confirmClocks(within: ClosedRange<UInt64>)
 
     fileprivate static let version: UInt8 = 1
 
@@ -36,6 +39,10 @@ enum NodeRequest: Hashable, Sendable {
         case .topology(let topology):
             bytes.append(5)
             bytes.appendString(topology.encoded[...])
+        case .confirmClocks(let expected):
+            bytes.append(6)
+            bytes.appendNumber(expected.lowerBound)
+            bytes.appendNumber(expected.upperBound)
         case .softState(let message):
             bytes.append(4)
             bytes.appendString(message[...])
@@ -57,6 +64,10 @@ enum NodeRequest: Hashable, Sendable {
         case 3: self = .setDraining(try reader.flag("drains"))
         case 4: self = .softState(Array(try reader.string("message", upTo: WireLimits.requestBytes)))
         case 5: self = .topology(try Topology(encoded: try reader.string("topology", upTo: WireLimits.requestBytes)))
+        case 6:
+            let (earliest, latest) = (try reader.number("earliest"), try reader.number("latest"))
+            guard earliest <= latest else { throw FieldError("latest", "must not be before the earliest time") }
+            self = .confirmClocks(within: earliest...latest)
         default: throw FieldError("kind", "is unknown in this version")
         }
         try reader.skipLaterFields()
@@ -75,8 +86,15 @@ public struct NodeState: Hashable, Sendable {
     public var isFull = false
     public var levels = NodeLevels.first
     var member: MemberReport?
+    /// Whether the node has too little disk space even for the writes that may use the reserve.
+    var isReserveSpent = false
+    /// How far the node's clock is ahead of cluster time, in milliseconds; nil if it has no cluster time.
+    var clockSkew: Int64?
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
+
+    /// Earlier releases report only that they are full.
+    var lacksReserve: Bool { isReserveSpent || isFull }
 
     var mayLead: Bool { !isDraining && !shedsWrites && !isEnding && !isFull && member?.damaged.isEmpty != false }
 }
@@ -100,7 +118,8 @@ public enum AdminOutcome: Hashable, Sendable {
 ///     version: 1 byte │ kind │ fields │ later fields
 ///
 ///     state       1  draining + 2 × sheds writes + 4 × stopping + 8 × full       later field 1: see ``NodeLevels``
-///                                                                                later field 2: see ``MemberReport``
+///                    + 16 × reserve spent                                        later field 2: see ``MemberReport``
+///                                                                                later field 3: clock skew, 8 bytes
 ///     outcome     2  done 0, unfinished 1, not found 2, refused 3, no leader 4 │ text
 enum NodeResponse: Hashable, Sendable {
     case state(NodeState)
@@ -115,12 +134,19 @@ enum NodeResponse: Hashable, Sendable {
             bytes.append(1)
             let flags: [UInt8] = [
                 state.isDraining ? 1 : 0, state.shedsWrites ? 2 : 0, state.isEnding ? 4 : 0, state.isFull ? 8 : 0,
+                state.isReserveSpent ? 16 : 0,
             ]
             bytes.append(flags.reduce(0, |))
             state.levels.encodeField(into: &bytes)
             if let member = state.member {
                 bytes.appendNumber(2)
                 bytes.appendString(member.encoded[...])
+            }
+            if let skew = state.clockSkew {
+                var field: [UInt8] = []
+                field.appendFixed(skew)
+                bytes.appendNumber(3)
+                bytes.appendString(field[...])
             }
         case .outcome(let outcome):
             let (code, text) = outcome.parts
@@ -139,7 +165,7 @@ enum NodeResponse: Hashable, Sendable {
         switch try reader.byte("kind") {
         case 1:
             let flags = try reader.byte("state")
-            var later = reader
+            var (later, clock) = (reader, reader)
             self = .state(
                 NodeState(
                     isDraining: flags & 1 != 0,
@@ -147,7 +173,12 @@ enum NodeResponse: Hashable, Sendable {
                     isEnding: flags & 4 != 0,
                     isFull: flags & 8 != 0,
                     levels: try reader.levelsField(),
-                    member: try later.laterField(2).map { bytes throws(FieldError) in try MemberReport(encoded: bytes) }
+                    member: try later.laterField(2).map { bytes throws(FieldError) in try MemberReport(encoded: bytes) },
+                    isReserveSpent: flags & 16 != 0,
+                    clockSkew: try clock.laterField(3).map { bytes throws(FieldError) in
+                        var field = FieldReader(bytes)
+                        return try field.fixed("clock skew", as: Int64.self)
+                    }
                 )
             )
         case 2:

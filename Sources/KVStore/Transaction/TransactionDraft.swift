@@ -15,6 +15,8 @@ public struct TransactionDraft: Hashable, Sendable {
     public var changes: [Change]
     /// Set if the changes come from a backup.
     var origin: DraftOrigin?
+    /// See ``Transaction/allowDiskReserve()``. Requires feature level 3.
+    var mayUseReserve = false
 
     /// A condition on a key, evaluated at commit.
     public struct Check: Hashable, Sendable {

@@ -250,6 +250,13 @@ public final class Node: Sendable {
                 transport.levelRose()
                 logger.notice("the cluster has a new feature level", metadata: ["featureLevel": "\(level)"])
             }
+            loop.onClocks = { [logger] report in
+                guard report.needsConfirmation else { return logger.notice("cluster time follows the clocks again") }
+                logger.error(
+                    "the clocks are far ahead of cluster time, so timers and expiry wait: see `galactl doctor`",
+                    metadata: ["seconds": "\(report.medianSkew / 1_000)"]
+                )
+            }
             loop.onMembership = { take($0, terminate: terminate) }
             holder.attach(loop)
             if loop.topology != nil || !loop.goneNodes.isEmpty { take(.topologyChanged, terminate: terminate) }

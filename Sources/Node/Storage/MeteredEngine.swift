@@ -50,5 +50,9 @@ final class MeteredEngine: Engine {
 
     func checkpoint(into directory: String) throws(EngineError) { try base.checkpoint(into: directory) }
 
+    func fileBytes(in range: KeyRange) throws(EngineError) -> Int { try base.fileBytes(in: range) }
+
+    func reclaim(_ range: KeyRange) throws(EngineError) { try base.reclaim(range) }
+
     func close() throws(EngineError) { try base.close() }
 }

@@ -37,6 +37,7 @@ extension Configuration {
             dataDirectory: check.required(.dataDirectory),
             partitions: check.int(.storePartitions, in: PartitionLayout.counts, or: PartitionLayout.usualCount) ?? 0,
             retentionSeconds: check.int(.storeRetentionSeconds, in: 30...604_800, or: 3_600) ?? 0,
+            maxClockStepSeconds: check.int(.storeMaxClockStepSeconds, in: 60...31_536_000, or: 86_400) ?? 0,
             accountsFile: check.required(.securityAccounts),
             tokenKeysFile: check.required(.securityTokenKeys),
             tokenSeconds: check.int(.securityTokenSeconds, in: 60...86_400, or: 900) ?? 0,

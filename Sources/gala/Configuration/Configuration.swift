@@ -53,6 +53,8 @@ struct Configuration: Equatable {
     var partitions: Int
     /// How long old versions stay readable.
     var retentionSeconds: Int
+    /// The greatest jump of the clocks that cluster time follows without a confirmation.
+    var maxClockStepSeconds: Int
     /// The operator accounts file.
     var accountsFile: String
     /// The token signing keys file.

@@ -20,6 +20,7 @@ enum SettingName: String, CaseIterable {
     case dataDirectory = "data.directory"
     case storePartitions = "store.partitions"
     case storeRetentionSeconds = "store.retentionSeconds"
+    case storeMaxClockStepSeconds = "store.maxClockStepSeconds"
     case placementDeadSeconds = "placement.deadSeconds"
     case securityAccounts = "security.accounts"
     case securityTokenKeys = "security.tokenKeys"

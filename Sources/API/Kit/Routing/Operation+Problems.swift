@@ -35,8 +35,8 @@ extension Operation {
         // Any request can have a malformed head.
         var kinds = Set(problems + ofCaller + ofRequest + [.malformed, .internalError])
         if usesStore {
-            kinds.formUnion([.unreadable, .overloaded, .noLeader, .stopping])
-            if !isRead { kinds.formUnion([.diskFull, .outcomeUnknown]) }
+            kinds.formUnion([.unreadable, .overloaded, .noLeader, .stopping, .diskFull])
+            if !isRead { kinds.insert(.outcomeUnknown) }
         }
         return kinds.sorted { ($0.status, $0.code) < ($1.status, $1.code) }
     }
@@ -46,9 +46,9 @@ extension Operation {
         switch access {
         case .nobody: return byAddress
         // An isolated node cannot determine whether a token was revoked.
-        case .optional: return [.unauthenticated, .rateLimited, .overloaded]
-        case .sessions: return [.unauthenticated, .rateLimited, .overloaded, .noSession]
-        case .users, .admins: return [.unauthenticated, .rateLimited, .overloaded, .forbidden]
+        case .optional: return [.unauthenticated, .rateLimited, .overloaded, .diskFull]
+        case .sessions: return [.unauthenticated, .rateLimited, .overloaded, .diskFull, .noSession]
+        case .users, .admins: return [.unauthenticated, .rateLimited, .overloaded, .diskFull, .forbidden]
         }
     }
 

@@ -1,6 +1,7 @@
 internal import Domain
 internal import HTTPTypes
 package import Hummingbird
+internal import KVStore
 
 /// Requires a valid bearer token (RFC 6750) and sets the caller in the context.
 package struct Authentication: RouterMiddleware {
@@ -62,6 +63,7 @@ package struct Authentication: RouterMiddleware {
         switch await revocations?.verdict(on: caller) {
         case .holds: return caller
         case .revoked: return nil
+        case .diskFull: throw Problem(KeyValueError.diskFull, location: "")
         case .unknown, nil: throw .overloaded("This node currently cannot check for revoked tokens.")
         }
     }

@@ -1,4 +1,5 @@
 package import Domain
+internal import KVStore
 internal import Logging
 internal import NIOConcurrencyHelpers
 public import ServiceLifecycle
@@ -14,6 +15,8 @@ public final class RevocationFollower: Service {
         case revoked
         /// Neither the log nor the user's record could be read recently.
         case unknown
+        /// The same, because a majority of the disks is full.
+        case diskFull
     }
 
     private struct State {
@@ -99,10 +102,12 @@ public final class RevocationFollower: Service {
     /// Returns a token's revocation status, querying the store if the view is stale.
     func verdict(on caller: Caller) async -> Verdict {
         if let known = knownVerdict(on: caller) { return known }
-        guard let session = caller.session, let user = caller.user,
-            let holds = try? await accounts.holds(session, of: user, epoch: caller.epoch)
-        else { return .unknown }
-        return holds ? .holds : .revoked
+        guard let session = caller.session, let user = caller.user else { return .unknown }
+        do {
+            return try await accounts.holds(session, of: user, epoch: caller.epoch) ? .holds : .revoked
+        } catch {
+            return error as? TransactionError == .diskFull ? .diskFull : .unknown
+        }
     }
 
     /// Returns a token's revocation status from the view, or nil if the store must be queried.

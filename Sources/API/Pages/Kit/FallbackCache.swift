@@ -108,7 +108,7 @@ extension TransactionError {
     /// Whether the store is temporarily unavailable.
     fileprivate var isOutage: Bool {
         switch self {
-        case .noLeader, .unknown, .overloaded, .stopping: true
+        case .noLeader, .unknown, .overloaded, .stopping, .diskFull: true
         default: false
         }
     }

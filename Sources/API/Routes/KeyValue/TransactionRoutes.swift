@@ -158,6 +158,7 @@ package struct TransactionRoutes: Sendable {
                     )
                 }
             }
+            if !body.changes.isEmpty, body.changes.allSatisfy({ $0.kind == .delete }) { transaction.allowDiskReserve() }
             if let record { try transaction.insert(record.value, at: record.key) }
             return found
         }

@@ -48,6 +48,12 @@ public final class MaintenanceTasks: Service {
     /// The number of rounds to pause after a complete garbage collection pass: about ten minutes.
     private static let restingRounds = 120
     private static let backfillSteps = 10
+    /// The maximum number of garbage collection steps per round.
+    private static let collectionSteps = 500
+    /// The number of records that a step must remove for the next one to follow at once.
+    private static let productiveRemovals = 100
+    /// How long a round may go on collecting. The other tasks wait meanwhile.
+    private static let collectionTime = Duration.seconds(10)
 
     private let lease: MaintenanceLease
     private let ids: any IdentifierSource
@@ -145,7 +151,18 @@ public final class MaintenanceTasks: Service {
         }
     }
 
+    /// Goes on while the steps find much to remove, so that the pace follows the rate at which records expire.
     private func collectGarbage() async throws {
+        let end = ContinuousClock.now + Self.collectionTime
+        for _ in 0..<Self.collectionSteps {
+            guard try await collectionStep() >= Self.productiveRemovals, ContinuousClock.now < end,
+                try await lease.hold()
+            else { return }
+        }
+    }
+
+    /// - Returns: The number of records removed.
+    private func collectionStep() async throws -> Int {
         let (removed, next): (Int, CollectionPhase)
         switch state.withLockedValue({ $0.collectionPhase }) {
         case .resting(let rounds):
@@ -166,6 +183,7 @@ public final class MaintenanceTasks: Service {
             state.collectionPhase = next
             state.counts.recordsRemoved += removed
         }
+        return removed
     }
 }
 

@@ -72,6 +72,8 @@ extension Accounts {
             let now = try await transaction.now()
             let credentials = try await Self.credentials(user, transaction)
             guard credentials.passwordHash == candidate.passwordHash else { throw Self.sessionEnded }
+            // Before the second step: a wrong code must be counted whenever the right one would be accepted.
+            try await Self.allowDiskReserve(ifAdmin: user, transaction)
             let step = try await secondStep(code, of: user, transaction)
             guard step != .failed else { return nil }
             try await Self.evictSessions(user, now, transaction)
@@ -96,6 +98,7 @@ extension Accounts {
             let key = DomainKey.session(token.session, of: token.user)
             guard var family = try await transaction.record(SessionFamily.self, at: key)?.record else { return nil }
             let now = try await transaction.now()
+            try await Self.allowDiskReserve(ifAdmin: token.user, transaction)
             switch family.present(token, salt: salt, now: now, secrets) {
             case .rotated(let next):
                 transaction.put(family, at: key)
@@ -130,6 +133,7 @@ extension Accounts {
     public func endSession(_ session: SessionID, of user: UserID) async throws -> Revocation {
         let revocation = Revocation.session(session, of: user)
         _ = try await services.database.transact { transaction in
+            transaction.allowDiskReserve()
             transaction.delete(.session(session, of: user))
             try await RevocationLog.append(revocation, transaction)
         }
@@ -143,7 +147,8 @@ extension Accounts {
     public func endSessions(of user: UserID, _ actor: Actor) async throws -> Revocation {
         try actor.require(.admin)
         return try await services.database.transact { transaction in
-            try await Self.endSessions(of: user, try await Self.credentials(user, transaction), transaction)
+            transaction.allowDiskReserve()
+            return try await Self.endSessions(of: user, try await Self.credentials(user, transaction), transaction)
         }.value
     }
 
@@ -195,6 +200,12 @@ extension Accounts {
     }
 
     // MARK: Helpers
+
+    /// Admins must be able to log in to a cluster whose disks are full.
+    private static func allowDiskReserve(ifAdmin user: UserID, _ transaction: Transaction) async throws {
+        let roles = try await transaction.record(User.self, at: .user(user))?.record.roles
+        if roles?.contains(.admin) == true { transaction.allowDiskReserve() }
+    }
 
     private func grant(
         _ token: RefreshToken,

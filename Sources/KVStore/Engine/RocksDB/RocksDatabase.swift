@@ -132,6 +132,34 @@ final class RocksDatabase: @unchecked Sendable {
         }
     }
 
+    func fileBytes(in range: KeyRange) throws(EngineError) -> Int {
+        var size: UInt64 = 0
+        try rocks { error in
+            range.lower.withCharacters { lower, lowerCount in
+                range.upper.withCharacters { upper, upperCount in
+                    rocksdb_approximate_sizes(pointer, 1, [lower], [lowerCount], [upper], [upperCount], &size, error)
+                }
+            }
+        }
+        return Int(clamping: size)
+    }
+
+    /// Merges a range's files down to the last level, which drops deleted and replaced rows. Blocks until that is done
+    /// or has failed; a failure that matters is reported by the next flush.
+    func compact(_ range: KeyRange) {
+        let settings = RocksHandle(rocksdb_compactoptions_create(), destroy: rocksdb_compactoptions_destroy)
+        // Automatic compactions must go on, or writes would stall.
+        rocksdb_compactoptions_set_exclusive_manual_compaction(settings.pointer, 0)
+        // Because there is a compaction filter, the default would rewrite the whole last level once more.
+        let skip: UInt8 = 0
+        rocksdb_compactoptions_set_bottommost_level_compaction(settings.pointer, skip)
+        range.lower.withCharacters { lower, lowerCount in
+            range.upper.withCharacters { upper, upperCount in
+                rocksdb_compact_range_opt(pointer, settings.pointer, lower, lowerCount, upper, upperCount)
+            }
+        }
+    }
+
     func checkpoint(into directory: String) throws(EngineError) {
         guard !Directory.exists(directory) else { throw .exists(directory) }
         guard let created = try rocks({ rocksdb_checkpoint_object_create(pointer, $0) }) else {

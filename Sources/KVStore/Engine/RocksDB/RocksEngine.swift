@@ -12,6 +12,7 @@ public final class RocksEngine: Engine, @unchecked Sendable {
     private let history = ReadWriteLock()
     private let memtables: MemtableList
     private let flushThread: FlushThread
+    private let reclaimThread = ReclaimThread()
     private var database: RocksDatabase?
     /// Guarded by `history`.
     private var sortedFileCount = 0
@@ -42,7 +43,10 @@ public final class RocksEngine: Engine, @unchecked Sendable {
         flushThread.start(opened)
     }
 
-    deinit { flushThread.stop() }
+    deinit {
+        flushThread.stop()
+        if let database { reclaimThread.stop(database) }
+    }
 
     /// Applies a batch. Blocks during another write or ingestion, and while all write buffers are full.
     public func write(_ batch: WriteBatch) throws(EngineError) {
@@ -158,11 +162,22 @@ public final class RocksEngine: Engine, @unchecked Sendable {
         }
     }
 
+    /// Estimates from the files' indexes.
+    public func fileBytes(in range: KeyRange) throws(EngineError) -> Int {
+        try withDatabase { database throws(EngineError) in try database.fileBytes(in: range) }
+    }
+
+    /// Compacts the range in the background. RocksDB by itself compacts only as more data is written.
+    public func reclaim(_ range: KeyRange) throws(EngineError) {
+        try withDatabase { database throws(EngineError) in reclaimThread.add(range, database) }
+    }
+
     /// Closes the engine after waiting for the calls, compactions and flush in progress.
     public func close() throws(EngineError) {
         try lifetime.withExclusive { () throws(EngineError) in
             guard database != nil else { throw .closed }
             flushThread.stop()
+            if let database { reclaimThread.stop(database) }
             // No call is in progress, so any other reference is a snapshot, an iterator or a sorted file.
             guard isKnownUniquelyReferenced(&database) else {
                 if let database { flushThread.start(database) }

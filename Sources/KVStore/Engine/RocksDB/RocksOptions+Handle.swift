@@ -31,6 +31,8 @@ extension RocksOptions {
         rocksdb_options_set_max_open_files(options, Int32(openFiles))
         rocksdb_options_set_target_file_size_base(options, UInt64(tableFileBytes))
         rocksdb_options_set_max_bytes_for_level_base(options, 4 * UInt64(tableFileBytes))
+        // A compaction frees its inputs only at its end, so its size bounds the free space that it needs.
+        rocksdb_options_set_max_compaction_bytes(options, 12 * UInt64(tableFileBytes))
         rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1)
         // A level-0 compaction also rewrites the overlapping part of the next level, which is nearly all of it.
         // Doubling RocksDB's default halves that cost, and a lookup checks two more filters on average.

@@ -38,7 +38,7 @@ extension StoreLoop {
         order(other, .setDraining(isDraining), patienceTicks: patienceTicks, reply: reply)
     }
 
-    private func order(
+    func order(
         _ other: NodeID,
         _ request: NodeRequest,
         patienceTicks: Int,
@@ -64,6 +64,8 @@ extension StoreLoop {
         case .topology(let topology):
             learn(topology)
             reply(NodeResponse.outcome(.done).encoded)
+        case .confirmClocks(let expected):
+            confirmClocks(within: expected, patienceTicks: patience) { reply(NodeResponse.outcome($0).encoded) }
         case .softState(let message):
             if softState?.state.merge(message) == true { reply(NodeResponse.outcome(.done).encoded) }
         case .handOver(let partition, let target):

@@ -9,7 +9,9 @@ extension StoreLoop {
             isEnding: isEnding,
             isFull: store.spaceToLead == .nothing,
             levels: levels,
-            member: memberReport
+            member: memberReport,
+            isReserveSpent: store.shedsWrites && !store.hasReserve,
+            clockSkew: clockSkew
         )
     }
 
@@ -24,6 +26,8 @@ extension StoreLoop {
             requestStates(options)
         }
         store.nodesWithoutRoom = peers.filter { state(of: $0)?.shedsWrites ?? false }
+        store.nodesWithoutReserve = store.nodesWithoutRoom.filter { state(of: $0)?.lacksReserve ?? false }
+        store.fullNodes = store.nodesWithoutRoom.filter { state(of: $0)?.isFull ?? false }
         for transfer in placement.decideBalance(balanceView, at: ticks) {
             // A refusal means that this node is no longer the leader.
             try? store.transferLeadership(of: transfer.partition, to: transfer.target)

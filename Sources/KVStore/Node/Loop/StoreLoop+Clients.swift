@@ -20,7 +20,8 @@ extension StoreLoop {
     ) throws(RequestRefusal) {
         let bytes: [UInt8]
         do throws(FieldError) { bytes = try command.encoded() } catch { throw .invalid(error) }
-        try submit(encoded: bytes, needsSpace: command.needsSpace, to: partition, for: requester)
+        let usesReserve = store.isAnyDiskShort && command.fitsReserve && store.admitsToReserve(in: partition)
+        try submit(encoded: bytes, needsSpace: command.needsSpace && !usesReserve, to: partition, for: requester)
     }
 
     func submit(
@@ -31,6 +32,9 @@ extension StoreLoop {
     ) throws(RequestRefusal) {
         try checkServing()
         let token = lastToken + 1
+        // The cluster's own records are small, and operators change them to back up a full cluster or replace its nodes.
+        let isMetadata = partition == Self.metaPartition && options.placement != nil
+        let needsSpace = needsSpace && !(isMetadata && store.admitsToReserve(in: partition))
         try store.submit(encoded: command, needsSpace: needsSpace, to: partition, token: RequestToken(token))
         lastToken = token
         commandRequesters[token] = requester

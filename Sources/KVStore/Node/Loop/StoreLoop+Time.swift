@@ -21,6 +21,8 @@ extension StoreLoop {
         pollAdminOperations()
         continuePlacement()
         continueSoftState()
+        if ticks % options.reclaimTicks == 0 { continueReclaiming() }
+        watchClocks()
         continueEnding()
         wake()
     }
@@ -35,17 +37,36 @@ extension StoreLoop {
 
     /// Sheds writes before the disk fills up, since a full disk cannot even persist Raft state, and resumes them once
     /// space is available.
-    func noteSpace(_ freeBytes: Int) {
+    ///
+    /// - Parameter engineBytes: The size of the engine's files. Only a compaction frees them, and it writes first.
+    func noteSpace(_ freeBytes: Int, engineBytes: Int) {
+        let forCompactions = options.reservedDiskBytes > 0 ? min(engineBytes, options.compactionDiskBytes) : 0
+        let usableBytes = max(0, freeBytes - forCompactions)
+        noteReserve(freeBytes)
         if freeBytes < options.criticalDiskBytes {
             shedWrites(.nothing)
-        } else if freeBytes < options.reservedDiskBytes {
+        } else if usableBytes < options.reservedDiskBytes {
             shedWrites(.little)
-        } else if freeBytes >= options.resumeDiskBytes {
+        } else if usableBytes >= options.resumeDiskBytes {
             store.room = .enough
             mustFlush = false
         } else if store.room < .little {
             store.room = .little
         }
+    }
+
+    /// Sets how much may be deleted until the next check. The copies of deleted values must neither take the lower half
+    /// of `little`, nor, until they are collected, the space that is kept for compactions.
+    private func noteReserve(_ freeBytes: Int) {
+        let lowest = (options.criticalDiskBytes + options.reservedDiskBytes) / 2
+        let (written, retained) = (store.versionBytes, store.retainedBytes)
+        if store.room == .enough || retained < reclaiming.retainedBytes { reclaiming.retainedBytes = retained }
+        let unflushed = max(0, written - reclaiming.flushedVersionBytes)
+        let byFreeSpace = freeBytes - lowest - unflushed
+        let byCollection = options.reservedDiskBytes - lowest - (retained - reclaiming.retainedBytes)
+        store.reserveEnd = written + min(byFreeSpace, byCollection)
+        // The engine may have flushed some of them by itself.
+        if store.room == .little, byFreeSpace <= 0, unflushed > 0 { mustFlush = true }
     }
 
     /// Stops accepting writes and transfers leaderships away. The next maintenance checks the free space again.

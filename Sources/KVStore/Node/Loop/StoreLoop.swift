@@ -41,6 +41,9 @@ public final class StoreLoop {
 
     /// Called with the events of membership that occur after the loop has started.
     package var onMembership: ((MembershipEvent) -> Void)?
+    /// Called when cluster time begins or ceases to wait for a confirmation of the nodes' clocks.
+    package var onClocks: ((ClockReport) -> Void)?
+    var clocksNeedConfirmation = false
     /// Why the loop has stopped or did not start, if this node must not take part in the cluster.
     package internal(set) var refusal: NodeRefusal?
     /// This node's possibly stale map from keys to partitions.
@@ -90,6 +93,7 @@ public final class StoreLoop {
     var isFlushing = false
     /// Whether to flush the memtable as soon as possible, regardless of its size.
     var mustFlush = false
+    var reclaiming = Reclaiming()
     var ending: Ending?
 
     enum State {
@@ -326,10 +330,11 @@ public final class StoreLoop {
         try store.prepareMaintenance()
         var outcome = Result<Bool, StoreError>.success(false)
         var freeBytes: Int?
+        var engineBytes = 0
         let level = upgrade.due
         let write = membership?.takeWrite(logLevel: upgrade.log)
         var writeFailure: DiskError?
-        environment.executor.perform(on: .log) { [store, options, logDirectory] in
+        environment.executor.perform(on: .log) { [store, options, logDirectory, engine] in
             do throws(DiskError) { try write?.perform(in: logDirectory) } catch { writeFailure = error }
             outcome = Result { () throws(StoreError) in
                 let hasMore = try store.tidyLog(maxBytes: options.maintenanceBytes)
@@ -337,10 +342,13 @@ public final class StoreLoop {
                 return hasMore
             }
             freeBytes = try? logDirectory.freeBytes()
+            if let freeBytes, freeBytes < options.resumeDiskBytes + options.compactionDiskBytes {
+                engineBytes = (try? engine.fileBytes(in: KeyRange([0x00], [0xFF]))) ?? 0
+            }
         } completion: { [self] in
             store.completeMaintenance()
             if let write { wroteMemberFile(write, failure: writeFailure) }
-            if let freeBytes { noteSpace(freeBytes) }
+            if let freeBytes { noteSpace(freeBytes, engineBytes: engineBytes) }
             if store.isEngineFull { handOver(where: quorumHasMoreSpace) }
             switch outcome {
             case .success(let hasMore): maintenanceIsDue = hasMore
@@ -376,11 +384,14 @@ public final class StoreLoop {
     /// Flushes the memtable. Running out of space is not fatal, because the log still has the data.
     func flushEngine(completion: @escaping () -> Void) {
         var failure: EngineError?
+        let versionBytes = store.versionBytes
         environment.executor.perform(on: .engine) { [engine] in
             do throws(EngineError) { try engine.flush() } catch { failure = error }
         } completion: { [self] in
             switch failure {
-            case nil: completion()
+            case nil:
+                reclaiming.flushedVersionBytes = versionBytes
+                completion()
             case .noSpace:
                 shedWrites(min(store.room, .little))
                 completion()

@@ -25,6 +25,13 @@ public struct StoreLoopOptions: Sendable, Hashable {
     public var criticalDiskBytes = 64 << 20
     /// The free space at which a node that is shedding writes accepts them again.
     public var resumeDiskBytes = 320 << 20
+    /// The most space that is kept free for the engine's compactions, in addition to ``reservedDiskBytes``. They need
+    /// no more than the size of its files.
+    var compactionDiskBytes = 768 << 20
+    /// The interval at which the node looks for partitions whose deleted data is worth a compaction, in ticks.
+    var reclaimTicks = 1000
+    /// The least amount of such data in a partition.
+    var reclaimBytes = 8 << 20
     /// How long a read is retried across leader changes, in ticks.
     public var readPatienceTicks = 500
     /// The maximum number of pending executions, and separately of pending requests to other nodes.

@@ -2,6 +2,10 @@ internal import Raft
 
 /// Paces garbage collection of a locally led partition: passes over all its keys, one batch at a time. Passes over an
 /// idle partition back off exponentially.
+///
+/// **Load.** Within a pass, each row that clients write earns `rowsPerWrite` rows of collection, beyond a minimum pace.
+/// Removing a row costs at most two, so a pass always gains on the writers, and its length depends only on how much is
+/// retained. Rows that are written between passes earn nothing, which keeps the work even.
 struct GarbageCollectionSchedule {
     /// The earliest tick for the next batch.
     private var dueTick: Int
@@ -11,11 +15,42 @@ struct GarbageCollectionSchedule {
     private var lastIndex: LogIndex?
     private var batches: UInt64 = 0
     private var isUnderWay = false
+    private var isInPass = false
+    /// The rows that writes have earned and that no batch has examined yet.
+    private var credit = 0
+    /// The tick at which the last pass ended or the last batch failed.
+    private var restingSince: Int
+
+    private static let rowsPerWrite = 3
+    /// The size of the largest batch, in multiples of the usual one. A batch blocks the loop while it is applied.
+    private static let maxBatchFactor = 8
 
     /// Schedules the first pass after one delay.
     init(_ options: GarbageCollectionOptions, at tick: Int) {
         waitTicks = options.waitTicks
         dueTick = tick + options.waitTicks
+        restingSince = tick
+    }
+
+    /// Records that clients have written rows which a pass must visit.
+    mutating func wrote(_ rows: Int, _ options: GarbageCollectionOptions) {
+        guard rows > 0 else { return }
+        guard isInPass else { return hurry(toWait: options.waitTicks) }
+        credit = min(credit + Self.rowsPerWrite * rows, 2 * Self.maxBatchFactor * options.pieceRows)
+        if credit >= options.pieceRows, !isUnderWay { dueTick = 0 }
+    }
+
+    /// Shortens the current wait between passes.
+    mutating func hurry(toWait ticks: Int) {
+        if !isInPass { dueTick = min(dueTick, restingSince + ticks) }
+    }
+
+    /// Returns the number of rows for the batch that is due.
+    mutating func takeRows(_ options: GarbageCollectionOptions) -> Int {
+        let most = min(Self.maxBatchFactor * options.pieceRows, CommandLimits.operations)
+        let rows = max(options.pieceRows, min(credit, most))
+        credit = max(0, credit - rows)
+        return rows
     }
 
     /// Returns true if a batch should be proposed now. The caller must then call `failed` or `done` exactly once.
@@ -28,6 +63,7 @@ struct GarbageCollectionSchedule {
     /// Records that a batch failed or that its outcome is unknown.
     mutating func failed(_ options: GarbageCollectionOptions, at tick: Int) {
         isUnderWay = false
+        (isInPass, credit, restingSince) = (false, 0, tick)
         dueTick = tick + options.waitTicks
     }
 
@@ -39,10 +75,12 @@ struct GarbageCollectionSchedule {
     mutating func done(_ options: GarbageCollectionOptions, at tick: Int, index: LogIndex, isEnd: Bool) {
         isUnderWay = false
         batches += 1
+        isInPass = !isEnd
         guard isEnd else {
-            dueTick = tick + options.stepTicks
+            dueTick = credit >= options.pieceRows ? tick : tick + options.stepTicks
             return
         }
+        (credit, restingSince) = (0, tick)
         let isQuiet = lastIndex.map { index.rawValue <= $0.rawValue + batches } ?? false
         waitTicks = isQuiet ? min(2 * waitTicks, options.longestWaitTicks) : options.waitTicks
         dueTick = tick + waitTicks
@@ -61,10 +99,14 @@ public struct GarbageCollectionOptions: Hashable, Sendable {
     public var waitTicks = 6000
     /// The maximum delay after a pass, in ticks.
     public var longestWaitTicks = 360_000
-    /// The delay between the batches of a pass, in ticks.
+    /// The delay between the batches of a pass, in ticks. It is shorter under load.
     public var stepTicks = 20
-    /// The maximum number of rows that one batch examines.
+    /// The number of rows that one batch examines. It is up to eight times this under load.
     public var pieceRows = 250
+    /// The retention while a partition refuses writes for lack of disk space, if it is shorter than the usual one.
+    var fullDiskRetention = Duration.seconds(30)
+    /// The delay after a pass in that state, in ticks.
+    var fullDiskWaitTicks = 1000
 
     /// Creates the default options.
     public init() {}

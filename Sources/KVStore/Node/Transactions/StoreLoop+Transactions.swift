@@ -19,6 +19,8 @@ extension StoreLoop {
         guard transactions.batcher.count < transactions.options.maxTimestampCallers else {
             return reply(.failure(.overloaded))
         }
+        // The oracle cannot extend its window.
+        if store.lacksSpace(for: .upkeep, in: Self.metaPartition) { return reply(.failure(.diskFull)) }
         var waiting: ((Result<Timestamp, TransactionError>) -> Void)? = reply
         transactions.wantTimestamp { timestamp in
             waiting?(.success(timestamp))

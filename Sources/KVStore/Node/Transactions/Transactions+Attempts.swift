@@ -54,6 +54,10 @@ extension Transactions {
         do throws(FieldError) { try draft.validate() } catch { return reply(.failure(.invalid(error))) }
         guard !loop.isEnding else { return reply(.failure(.stopping)) }
         guard running.count < options.maxAttempts else { return reply(.failure(.overloaded)) }
+        if lacksSpace(for: draft, attempt) {
+            abandon(attempt)
+            return reply(.failure(.diskFull))
+        }
         counts.attempts += 1
         let lastTick = loop.ticks + max(1, patienceTicks)
         lastRunning += 1
@@ -67,6 +71,16 @@ extension Transactions {
         running[lastRunning] = execution
         nextExpiryTick = min(nextExpiryTick, execution.overdueTick, execution.cleanupDeadlineTick)
         begin(execution, draft, attempt)
+    }
+
+    /// Whether full disks are known to stand in a draft's way. Their nodes may be unable to elect a leader or to issue a
+    /// timestamp, so the attempt would not be refused but time out with an unknown outcome.
+    private func lacksSpace(for draft: TransactionDraft, _ attempt: TransactionAttempt) -> Bool {
+        guard loop.store.isAnyDiskShort else { return false }
+        if loop.store.lacksSpace(for: .upkeep, in: StoreLoop.metaPartition) { return true }
+        return (loop.routing.shares(of: draft, attempt) ?? []).contains { share in
+            loop.store.lacksSpace(for: DraftParts(share.draft).fitsReserve ? .reserve : .data, in: share.partition)
+        }
     }
 
     /// Starts the coordinator as soon as the keys' partitions and cluster time are known.

@@ -6,66 +6,82 @@ extension Transactions {
     /// Proposes the batches that are due on locally led partitions.
     func continueCollection() {
         guard clock.isSet else { return }
-        for leadership in led
-        where leadership.partition != StoreLoop.metaPartition && leadership.collection.isDue(at: loop.ticks) {
-            collect(leadership.partition)
+        recordHorizon.observe(clock.greatest, at: loop.environment.clock.now, retention: recordRetention)
+        let hasSeparatePasses = loop.level >= Self.levelOfSeparatePasses
+        for leadership in led where leadership.partition != StoreLoop.metaPartition {
+            guard let machine = loop.store.machine(of: leadership.partition) else { continue }
+            leadership.collection.note(machine.garbage, isPaced: hasSeparatePasses, options.collection)
+            if loop.store.lacksSpace(for: .data, in: leadership.partition) {
+                leadership.collection.versions.hurry(toWait: options.collection.fullDiskWaitTicks)
+            }
+            if leadership.collection.versions.isDue(at: loop.ticks) {
+                collect(hasSeparatePasses ? .versions : .everything, leadership)
+            }
+            if hasSeparatePasses, leadership.collection.records.isDue(at: loop.ticks) { collect(.records, leadership) }
         }
     }
 
-    private func collect(_ partition: PartitionID) {
-        guard let term = served[partition]?.participant.term, let contents = contents(of: partition) else { return }
+    private var recordRetention: Duration { options.collection.recordRetention }
+
+    /// Older programs cannot read a cursor that has a scope.
+    private static var levelOfSeparatePasses: FeatureLevel { 3 }
+
+    private func collect(_ scope: GarbageCollectionCursor.Scope, _ leadership: ServedPartition) {
+        let partition = leadership.partition
+        guard !leadership.isOver, let contents = contents(of: partition) else { return }
         let now = clock.greatest
-        let facts = contents.machine.facts
-        finishUnsettled(partition, contents, now)
-        guard let safePoint = loop.pinView?.safePoint(at: now, retention: options.collection.retention) else {
-            served[partition]?.collection.failed(options.collection, at: loop.ticks)
-            return
+        let from = Self.cursor(of: scope, contents.machine.facts)
+        let rows = leadership.collection.begin(scope, options.collection)
+        if scope != .versions { finishUnsettled(partition, contents, now, limit: rows) }
+        guard let safePoint = loop.pinView?.safePoint(at: now, retention: retention(of: partition)) else {
+            return leadership.collection.failed(scope, options.collection, at: loop.ticks)
         }
         let command = Command(
             id: loop.newCommandID(),
             mintedAt: .zero,
             transaction: .collect(
                 safePoint: safePoint,
-                records: now.retreated(by: options.collection.recordRetention),
-                from: facts.sweep ?? [],
-                limit: options.collection.pieceRows
+                records: recordHorizon.limit(at: loop.environment.clock.now, retention: recordRetention),
+                from: from,
+                limit: rows
             )
         )
         do throws(RequestRefusal) {
             try loop.submit(command, to: partition) { [unowned self] result in
-                guard served[partition]?.participant.term == term else { return }
+                if leadership.isOver { return }
                 guard case .decided(let outcome, let position, _) = result, outcome.step == .done,
                     let facts = self.contents(of: partition)?.machine.facts
-                else {
-                    served[partition]?.collection.failed(options.collection, at: loop.ticks)
-                    return
-                }
+                else { return leadership.collection.failed(scope, options.collection, at: loop.ticks) }
                 counts.collections += 1
-                served[partition]?.collection.done(
-                    options.collection,
-                    at: loop.ticks,
-                    index: position.index,
-                    isEnd: facts.sweep == nil
-                )
+                leadership.collection.done(scope, options.collection, at: loop.ticks, index: position.index, facts)
             }
         } catch {
-            served[partition]?.collection.failed(options.collection, at: loop.ticks)
+            leadership.collection.failed(scope, options.collection, at: loop.ticks)
         }
+    }
+
+    /// Returns where a pass continues. One that began before the level was raised continues at its key.
+    private static func cursor(of scope: GarbageCollectionCursor.Scope, _ facts: PartitionMetadata) -> [UInt8] {
+        let stored = (scope == .records ? facts.recordSweep : facts.sweep) ?? []
+        let cursor = try? GarbageCollectionCursor(stored)
+        return cursor?.scope == scope ? stored : GarbageCollectionCursor(key: cursor?.key ?? [], scope: scope).encoded
+    }
+
+    /// Deleted data is freed only after the retention, for which a full cluster cannot wait.
+    private func retention(of partition: PartitionID) -> Duration {
+        let usual = options.collection.retention
+        return loop.store.lacksSpace(for: .data, in: partition) ? min(usual, options.collection.fullDiskRetention) : usual
     }
 
     // MARK: Unsettled records
 
     /// Scans a page of records for expired, committed transactions that their coordinator never settled, and resolves
     /// them again on every participant.
-    private func finishUnsettled(_ partition: PartitionID, _ contents: AppliedContents, _ now: Timestamp) {
+    private func finishUnsettled(_ partition: PartitionID, _ contents: AppliedContents, _ now: Timestamp, limit: Int) {
         let from = served[partition]?.settling ?? GarbageCollectionCursor(key: [])
         let page: UnsettledPage
         do throws(StateMachineError) {
-            page = try contents.machine.reader.unsettled(
-                from: from,
-                before: now,
-                limit: options.collection.pieceRows
-            )
+            page = try contents.machine.reader.unsettled(from: from, before: now, limit: limit)
         } catch {
             loop.readFailed(error, of: partition)
             served[partition]?.settling = nil
@@ -95,4 +111,9 @@ extension Transactions {
         let lastTick = loop.ticks + options.owedTicks
         send(.settle(commit.id, primary: commit.primary), to: home, until: lastTick) { _, _ in }
     }
+}
+
+extension StoreLoop {
+    /// The sum of ``PartitionCollection/backlog`` over the partitions that this node leads.
+    package var collectionBacklog: Int { transactions.led.reduce(0) { $0 + $1.collection.backlog } }
 }

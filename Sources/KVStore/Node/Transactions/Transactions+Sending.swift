@@ -12,6 +12,8 @@ final class LeaderRequest {
     let isForTimestamps: Bool
     /// Whether the request is needed to finish a transaction in progress.
     let endsTransaction: Bool
+    /// Whether a client waits for the request, and would rather hear of full disks than wait for space.
+    let failsOnFullDisks: Bool
     private var content: Content
     /// Whether the requester has been given the result.
     var isOver = false
@@ -56,6 +58,11 @@ final class LeaderRequest {
         self.requester = requester
         isForTimestamps = if case .timestamps = request { true } else { false }
         endsTransaction = request.endsTransaction
+        failsOnFullDisks =
+            switch request {
+            case .read, .scan, .commitOnce, .prepare: true
+            case .timestamps, .changes, .watch, .commit, .resolve, .decide, .settle: false
+            }
         content = .request(request)
     }
 
@@ -116,6 +123,10 @@ extension Transactions {
         send.sentTo = nil
         let leader = send.hint ?? loop.store.leader(of: send.partition)
         send.hint = nil
+        // A leader may still serve reads, so it gets one try.
+        if leader == nil || send.trial > 1, send.failsOnFullDisks, loop.store.lacksSpace(for: .upkeep, in: send.partition) {
+            return finish(send, .diskFull)
+        }
         guard let leader else {
             // A notice triggers a retry as soon as there is a leader. Polling on every tick would add load when the
             // cluster can least afford it.

@@ -56,6 +56,7 @@ final class Transactions {
     var watches: [ChangesWatch: ChangesWatchers] = [:]
 
     var counts = TransactionCounts()
+    var recordHorizon = RecordHorizon()
 
     struct Alarm: Comparable {
         let tick: Int
@@ -119,12 +120,12 @@ final class Transactions {
             stepDown(partition)
             if partition == StoreLoop.metaPartition {
                 let voters = loop.store.status(of: partition)?.configuration.voters.count ?? 1
-                oracle = TimestampOracle(term: term, voters: voters)
+                oracle = TimestampOracle(term: term, voters: voters, maxStep: options.maxClockStep)
             }
             let own = ServedPartition(
                 partition,
                 Participant(term: term, options: options.participant),
-                GarbageCollectionSchedule(options.collection, at: loop.ticks)
+                PartitionCollection(options.collection, contents(of: partition)?.machine.garbage, at: loop.ticks)
             )
             served[partition] = own
             loop.view.setLeads(partition, true)
@@ -189,7 +190,7 @@ final class ServedPartition {
     /// Range watches, by number. Iterate in key order only, for determinism.
     var watchers: [UInt64: (PartitionResponse) -> Void] = [:]
     var lastFollower: UInt64 = 0
-    var collection: GarbageCollectionSchedule
+    var collection: PartitionCollection
     /// The cursor of the scan for unsettled commits.
     var settling: GarbageCollectionCursor?
 
@@ -202,7 +203,7 @@ final class ServedPartition {
         case caller((PartitionResponse) -> Void)
     }
 
-    init(_ partition: PartitionID, _ participant: Participant, _ collection: GarbageCollectionSchedule) {
+    init(_ partition: PartitionID, _ participant: Participant, _ collection: PartitionCollection) {
         self.partition = partition
         self.participant = participant
         self.collection = collection
@@ -270,6 +271,9 @@ public struct TransactionsOptions: Hashable, Sendable {
     public var recentChangesBytes = 32 << 20
     /// Maximum number of writes that one scan for the change feed returns.
     public var scannedWrites = 50_000
+    /// The greatest difference between the nodes' clocks and cluster time that is made up without an operator's
+    /// confirmation. It is half the time for which an idempotency key is kept.
+    package var maxClockStep = Duration.seconds(24 * 3600)
     /// Garbage collection options.
     public var collection = GarbageCollectionOptions()
 

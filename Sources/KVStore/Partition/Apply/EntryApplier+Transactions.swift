@@ -297,7 +297,10 @@ extension EntryApplier {
         facts.records = max(facts.records, records)
         do {
             var sweep = try GarbageCollector(keys, facts, in: engine, limit: limit)
-            facts.sweep = try sweep.run(from: try GarbageCollectionCursor(from))?.encoded
+            let start = try GarbageCollectionCursor(from)
+            let next = try sweep.run(from: start)?.encoded
+            if start.scope == .records { facts.recordSweep = next } else { facts.sweep = next }
+            garbage.collectedBytes += sweep.removedBytes
             for row in sweep.removed { batch.delete(row) }
             for key in sweep.vanished {
                 noteChange(of: key[...])

@@ -83,6 +83,7 @@ extension EntryApplier {
     ) throws(StateMachineError) {
         scratchRow.removeAll(keepingCapacity: true)
         try damaged { () throws(FieldError) in try record.encode(into: &scratchRow) }
+        garbage.records += 1
         batch.put(recordOf: id, at: key, scratchRow[...], in: keys.partition)
         noteChange(ofRecordOf: id)
     }
@@ -198,7 +199,9 @@ extension EntryApplier {
 
     /// Adds a row to a key's history.
     private mutating func put(_ entry: HistoryEntry, of key: ArraySlice<UInt8>) {
+        garbage.versions += 1
         if case .bytes(let value) = entry.content {
+            garbage.versionBytes += value.count
             batch.put(entry, value, of: key, in: keys.partition)
         } else {
             scratchRow.removeAll(keepingCapacity: true)

@@ -28,6 +28,7 @@ struct EntryApplier {
     private var isRecentRead = false
     private(set) var writtenKeys: WrittenKeys
     var emptyRanges = EmptyRanges()
+    var garbage = GarbageCounts()
     var batch = WriteBatch()
     /// A reusable buffer for encoding rows.
     var scratchRow: [UInt8] = []

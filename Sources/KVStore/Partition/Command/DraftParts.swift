@@ -7,6 +7,7 @@ struct DraftParts {
     private(set) var checks: [Check] = []
     var changes: [Footprint.Use] = []
     let origin: DraftOrigin?
+    let mayUseReserve: Bool
     /// Whether the changes' keys are strictly ascending, which rules out duplicates.
     private(set) var hasOrderedChanges = true
 
@@ -18,6 +19,7 @@ struct DraftParts {
 
     init(_ draft: TransactionDraft) {
         origin = draft.origin
+        mayUseReserve = draft.mayUseReserve
         start = draft.start
         reads = draft.reads.map { $0[...] }
         ranges = draft.ranges
@@ -32,6 +34,7 @@ struct DraftParts {
     init(from reader: inout FieldReader) throws(FieldError) {
         let limit = TransactionLimits.operations
         let bytesBefore = reader.remaining
+        mayUseReserve = reader.skip(TransactionDraft.reserveTag)
         origin = try DraftOrigin(from: &reader)
         start = try reader.flag("start") ? try reader.timestamp("start") : nil
         for _ in 0..<(try reader.count("reads", upTo: limit)) { reads.append(try reader.keyPart("reads")) }

@@ -1,5 +1,6 @@
 /// The encoding of a draft:
 ///
+///     8: only if it may use the disk reserve
 ///     origin: only in a restore; see ``DraftOrigin``
 ///     start: 0, or 1 and a timestamp │ how many reads │ key … │ how many ranges │ lower upper …
 ///     how many checks │ key condition … │ how many changes │ key change …
@@ -9,6 +10,8 @@
 ///                 5 insert, value, at a new key: see ``Change/isNew``; only in drafts
 ///     addition    delta: 8 bytes │ 1 for a floor + 2 for a ceiling │ floor: 8 bytes │ ceiling: 8 bytes
 extension TransactionDraft {
+    static let reserveTag: UInt8 = 8
+
     func encode(into bytes: inout [UInt8]) throws(FieldError) {
         try validate()
         write(into: &bytes)
@@ -16,6 +19,7 @@ extension TransactionDraft {
 
     /// Appends the encoding without validation, for a receiver that validates it while decoding.
     func write(into bytes: inout [UInt8]) {
+        if mayUseReserve { bytes.append(Self.reserveTag) }
         origin?.write(into: &bytes)
         bytes.append(start == nil ? 0 : 1)
         if let start { bytes.appendTimestamp(start) }
@@ -76,6 +80,7 @@ extension TransactionDraft {
             }
         )
         origin = parts.origin
+        mayUseReserve = parts.mayUseReserve
     }
 }
 

@@ -11,6 +11,7 @@ public final class Transaction {
     private var ranges: [KeyRange] = []
     private var checks: [TransactionDraft.Check] = []
     private var start: Timestamp?
+    private var mayUseReserve = false
     private(set) var attempt: TransactionAttempt
     /// The error of a failed locking read. The lock may or may not be held, so this attempt must not lock or commit
     /// anything more, even if the closure catches the error.
@@ -128,17 +129,23 @@ public final class Transaction {
         set(.add(TransactionDraft.Addition(sum, floor: floor, ceiling: ceiling)), at: key)
     }
 
+    /// Lets the transaction commit on disks that are too full for ordinary writes, as one that only deletes can. It is
+    /// for the few small writes that operators need in order to free space. Has no effect below feature level 3.
+    package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
+
     // MARK: Draft
 
     /// The reads, checks and changes so far.
     var draft: TransactionDraft {
-        TransactionDraft(
+        var draft = TransactionDraft(
             start: start,
             reads: reads,
             ranges: ranges,
             checks: checks,
             changes: changes.ordered
         )
+        draft.mayUseReserve = mayUseReserve
+        return draft
     }
 
     /// Returns the snapshot timestamp, fetching it if the transaction has none yet.
@@ -151,6 +158,7 @@ public final class Transaction {
 
     /// Older programs do not support ``TransactionDraft/Change/isNew``.
     private static let levelOfNewKeys: FeatureLevel = 2
+    private static let levelOfDiskReserve: FeatureLevel = 3
 
     private func set(_ kind: TransactionDraft.Change.Kind, at key: [UInt8]) {
         changes.set(TransactionDraft.Change(key: key, kind))

@@ -18,7 +18,7 @@ extension PartitionRouting {
         guard draft.origin == nil else { return nil }
         var shares: [PartitionID: Share] = [:]
         func share(_ descriptor: PartitionDescriptor, _ key: [UInt8], _ body: (inout TransactionDraft) -> Void) {
-            body(&shares[descriptor.id, default: Share(descriptor.epoch, anchor: key, start: draft.start)].draft)
+            body(&shares[descriptor.id, default: Share(descriptor.epoch, anchor: key, of: draft)].draft)
         }
         for key in draft.reads {
             guard let found = descriptor(of: key) else { return nil }
@@ -65,10 +65,11 @@ private struct Share {
     let anchor: [UInt8]
     var draft: TransactionDraft
 
-    init(_ epoch: UInt64, anchor: [UInt8], start: Timestamp?) {
+    init(_ epoch: UInt64, anchor: [UInt8], of whole: TransactionDraft) {
         self.epoch = epoch
         self.anchor = anchor
-        draft = TransactionDraft(start: start)
+        draft = TransactionDraft(start: whole.start)
+        draft.mayUseReserve = whole.mayUseReserve
     }
 
     /// The key under which the partition records the step's outcome, and where a late step looks for its tombstone.

@@ -14,6 +14,9 @@ internal import Raft
 /// **Time.** The physical part of a timestamp tracks the median of the nodes' clocks, by running at most 10% faster or
 /// slower than the local monotonic clock. It steps forward only after a full cluster restart, when no node has received
 /// a timestamp yet. A counter that overflows carries into the next millisecond.
+///
+/// **Jumps.** Timestamps never go back, so following a wrong clock cannot be undone. While the median is further from
+/// cluster time than `maxStep`, the oracle neither steps nor slews, until an operator confirms the clocks.
 struct TimestampOracle {
     /// The term of the leadership that this oracle serves.
     let term: Term
@@ -26,6 +29,7 @@ struct TimestampOracle {
     private var time = SteadyTime()
     private var clocks: [(node: NodeID, offset: Int64, hasTime: Bool)] = []
     private let voters: Int
+    private let maxStepMilliseconds: UInt64
     private var mayStep = true
     /// The time at which the persisted limit was first read.
     private var began = MonotonicTime.zero
@@ -60,10 +64,13 @@ struct TimestampOracle {
     /// The maximum number of timestamps per request.
     static let maxTimestamps = 1 << 16
 
-    /// - Parameter voters: The number of nodes whose clocks count.
-    init(term: Term, voters: Int) {
+    /// - Parameters:
+    ///   - voters: The number of nodes whose clocks count.
+    ///   - maxStep: The greatest difference from the nodes' clocks that is made up without a confirmation.
+    init(term: Term, voters: Int, maxStep: Duration = TransactionsOptions().maxClockStep) {
         self.term = term
         self.voters = voters
+        maxStepMilliseconds = UInt64(maxStep.nanoseconds / 1_000_000)
     }
 
     // MARK: Events
@@ -127,6 +134,18 @@ struct TimestampOracle {
     /// Serves waiting requests, so that none waits more than a second for other nodes' clocks.
     mutating func tick(now: MonotonicTime) -> [Action] { confirmed.isEmpty ? [] : serve(now) }
 
+    /// Handles an operator's statement that the true time is within `expected`, in milliseconds since 1970. If the
+    /// nodes' clocks agree, time steps forward to them. The step is durable once the next timestamp has been issued.
+    mutating func confirmClocks(within expected: ClosedRange<UInt64>, now: MonotonicTime) -> ClockConfirmation {
+        guard limit != nil, let offset = medianOffset(now) else { return .clocksUnknown }
+        let median = Self.reading(offset, now)
+        guard expected.contains(median), median < Self.latestMilliseconds else { return .contradicted }
+        let current = time.advance(to: now, towards: nil)
+        guard current <= median + maxStepMilliseconds else { return .inThePast }
+        time.step(to: median)
+        return .followed(Timestamp(milliseconds: median))
+    }
+
     // MARK: Minting
 
     private mutating func beginRound() -> [Action] {
@@ -143,7 +162,7 @@ struct TimestampOracle {
         stepIfAllStopped(now)
         if mayStep, now - began < Self.clockTimeout { return [] }
         mayStep = false
-        let milliseconds = time.advance(to: now, towards: medianOffset(now))
+        let milliseconds = time.advance(to: now, towards: trustedOffset(now))
         var actions: [Action] = []
         var served = 0
         for wanted in confirmed {
@@ -185,6 +204,24 @@ struct TimestampOracle {
         return clocks.map(\.offset).sorted()[(clocks.count - 1) / 2]
     }
 
+    /// Returns the median offset, unless it is too far from cluster time to be followed without a confirmation.
+    private func trustedOffset(_ now: MonotonicTime) -> Int64? {
+        medianOffset(now).flatMap { isNear(Self.reading($0, now), now) ? $0 : nil }
+    }
+
+    private func isNear(_ reading: UInt64, _ now: MonotonicTime) -> Bool {
+        let current = time.estimate(at: now)
+        return max(reading, current) - min(reading, current) <= maxStepMilliseconds
+    }
+
+    /// Returns what a clock with this offset shows, in milliseconds since 1970.
+    private static func reading(_ offset: Int64, _ now: MonotonicTime) -> UInt64 {
+        UInt64(clamping: offset &+ Int64(now.nanoseconds / 1_000_000))
+    }
+
+    /// No clock is followed beyond this time, which leaves centuries before timestamps end.
+    private static var latestMilliseconds: UInt64 { Timestamp.mintedEnd.milliseconds / 2 }
+
     /// Returns the median offset of the clocks reported so far, once the wait for a majority has timed out.
     private func lastResort(_ now: MonotonicTime) -> Int64? {
         guard now - began >= Self.clockTimeout, !clocks.isEmpty else { return nil }
@@ -196,9 +233,23 @@ struct TimestampOracle {
         if clocks.contains(where: \.hasTime) { mayStep = false }
         guard mayStep, let offset = medianOffset(now) ?? lastResort(now) else { return }
         mayStep = false
-        let median = offset &+ Int64(now.nanoseconds / 1_000_000)
-        if median > 0 { time.step(to: UInt64(median)) }
+        let median = Self.reading(offset, now)
+        // A new cluster has no time of its own to compare the clocks with.
+        let isNew = limit == .zero
+        if isNew || isNear(median, now), median < Self.latestMilliseconds { time.step(to: median) }
     }
+}
+
+/// The oracle's response to an operator's confirmation of the nodes' clocks.
+enum ClockConfirmation: Hashable {
+    /// No timestamp below this one will be issued by this oracle.
+    case followed(Timestamp)
+    /// A majority of the nodes has not reported its clocks yet.
+    case clocksUnknown
+    /// The clocks do not show the time that the operator named.
+    case contradicted
+    /// Cluster time is far ahead of the clocks, and cannot go back.
+    case inThePast
 }
 
 /// A monotonic millisecond clock that slews toward a target.
@@ -214,6 +265,11 @@ private struct SteadyTime {
     }
 
     mutating func step(to milliseconds: UInt64) { self.milliseconds = max(self.milliseconds, milliseconds) }
+
+    /// Returns the time without any adjustment since the last advance.
+    func estimate(at now: MonotonicTime) -> UInt64 {
+        now > at ? milliseconds + (now.nanoseconds - at.nanoseconds) / 1_000_000 : milliseconds
+    }
 
     /// Advances by the elapsed time, adjusted by up to 10% toward the target.
     mutating func advance(to now: MonotonicTime, towards offset: Int64?) -> UInt64 {

@@ -11,6 +11,8 @@ final class LoopCluster {
     private var actions: [(time: UInt64, number: UInt64, body: () -> Void)] = []
     private var lastAction: UInt64 = 0
     private(set) var nanoseconds: UInt64 = 1
+    /// The true time since 1970.
+    var milliseconds: UInt64 { 1_800_000_000_000 + nanoseconds / 1_000_000 }
     /// Messages for which this is true are lost.
     var loses: (StoreMessage) -> Bool = { _ in false }
 
@@ -91,6 +93,8 @@ final class LoopNode: NodeStorage, EntropySource {
     private var life: LoopLife?
     private(set) var loop: StoreLoop?
     var notices: [StoreNotice] = []
+    /// How far the machine's wall clock is wrong, in milliseconds.
+    var clockError: Int64 = 0
     /// Whether a test wants the store to fail.
     var mayFail = false
     /// What has ended its stores.
@@ -104,7 +108,7 @@ final class LoopNode: NodeStorage, EntropySource {
     }
 
     func start(_ options: StoreLoopOptions) throws {
-        let life = LoopLife(cluster)
+        let life = LoopLife(cluster, self)
         self.life = life
         let environment = Environment(
             clock: life,
@@ -162,10 +166,15 @@ private final class LoopLife: MonotonicClock, CalendarClock, LoopExecutor, Messa
     private var waiting: [() -> Void] = []
     var incarnation: UInt64 = 0
 
-    init(_ cluster: LoopCluster) { self.cluster = cluster }
+    private unowned let node: LoopNode
+
+    init(_ cluster: LoopCluster, _ node: LoopNode) {
+        self.cluster = cluster
+        self.node = node
+    }
 
     var now: MonotonicTime { MonotonicTime(nanoseconds: cluster.nanoseconds) }
-    var milliseconds: UInt64 { 1_800_000_000_000 + cluster.nanoseconds / 1_000_000 }
+    var milliseconds: UInt64 { UInt64(Int64(cluster.milliseconds) + node.clockError) }
 
     func enqueue(_ action: @escaping () -> Void) { enqueue(after: .zero, action) }
 

@@ -11,6 +11,10 @@ final class FailingEngine: Engine, @unchecked Sendable {
     var heals = false
     /// How many ingestions there were.
     private(set) var ingestions = 0
+    /// The size that it reports for any range.
+    var fileBytes = 0
+    /// The ranges that it was asked to reclaim.
+    private(set) var reclaimed: [KeyRange] = []
 
     init(_ engine: any Engine) { self.engine = engine }
 
@@ -42,6 +46,8 @@ final class FailingEngine: Engine, @unchecked Sendable {
     func flush() throws(EngineError) { try engine.flush() }
     func snapshot() throws(EngineError) -> any EngineSnapshot { try engine.snapshot() }
     func checkpoint(into directory: String) throws(EngineError) { try engine.checkpoint(into: directory) }
+    func fileBytes(in range: KeyRange) -> Int { fileBytes }
+    func reclaim(_ range: KeyRange) { reclaimed.append(range) }
     func close() throws(EngineError) { try engine.close() }
 
     func withValue<R>(of key: [UInt8], _ body: (Span<UInt8>) -> R) throws(EngineError) -> R? {

@@ -1,0 +1,96 @@
+package import Raft
+
+/// How the nodes' clocks differ from cluster time, as one node sees it.
+package struct ClockReport: Hashable, Sendable {
+    package struct Clock: Hashable, Sendable {
+        package let node: NodeID
+        /// How far the clock is ahead of cluster time, in milliseconds.
+        package let skew: Int64
+
+        package init(node: NodeID, skew: Int64) {
+            self.node = node
+            self.skew = skew
+        }
+    }
+
+    package let time: Timestamp
+    /// The clocks of this node and of those that have responded recently, ordered by node. Not empty.
+    package let clocks: [Clock]
+    /// The greatest skew that cluster time makes up by itself, in milliseconds.
+    package let maxStep: Int64
+    /// The number of nodes in the cluster.
+    package let nodes: Int
+
+    package init(time: Timestamp, clocks: [Clock], maxStep: Int64, nodes: Int) {
+        precondition(!clocks.isEmpty, "a report must have the node's own clock")
+        self.time = time
+        self.clocks = clocks
+        self.maxStep = maxStep
+        self.nodes = nodes
+    }
+
+    /// The skew of the median clock, which is the one that the oracle follows.
+    package var medianSkew: Int64 { clocks.map(\.skew).sorted()[(clocks.count - 1) / 2] }
+
+    /// Whether the clocks are so far ahead that cluster time waits for an operator's confirmation.
+    package var needsConfirmation: Bool { clocks.count > nodes / 2 && medianSkew > maxStep }
+}
+
+/// Reports clock skew, and carries an operator's confirmation to the oracle; see ``TimestampOracle``.
+extension StoreLoop {
+    /// Nil until the node has cluster time.
+    var clockSkew: Int64? {
+        guard transactions.clock.isSet else { return nil }
+        return Int64(clamping: environment.calendar.milliseconds) - Int64(clusterTime.milliseconds)
+    }
+
+    /// Nil until the node has cluster time.
+    package var clockReport: ClockReport? {
+        guard clockSkew != nil else { return nil }
+        let clocks = ([node] + peers).sorted().compactMap { id in
+            state(of: id)?.clockSkew.map { ClockReport.Clock(node: id, skew: $0) }
+        }
+        let maxStep = options.transactions.maxClockStep.nanoseconds / 1_000_000
+        return ClockReport(time: clusterTime, clocks: clocks, maxStep: maxStep, nodes: peers.count + 1)
+    }
+
+    func watchClocks() {
+        guard ticks % options.maintenanceTicks == 0, let onClocks, let report = clockReport,
+            report.needsConfirmation != clocksNeedConfirmation
+        else { return }
+        clocksNeedConfirmation = report.needsConfirmation
+        onClocks(report)
+    }
+
+    /// Makes cluster time step forward to the nodes' clocks, however far they are ahead. It can be repeated.
+    ///
+    /// - Parameter expected: Where the operator says that the true time lies, in milliseconds since 1970. The order is
+    ///   refused if the clocks are elsewhere.
+    package func orderClockConfirmation(
+        within expected: ClosedRange<UInt64>,
+        patienceTicks: Int,
+        reply: @escaping (AdminOutcome) -> Void
+    ) {
+        guard let leader = store.leader(of: Self.metaPartition) else { return reply(.noLeader) }
+        if leader == node { return confirmClocks(within: expected, patienceTicks: patienceTicks, reply: reply) }
+        order(leader, .confirmClocks(within: expected), patienceTicks: patienceTicks, reply: reply)
+    }
+
+    func confirmClocks(
+        within expected: ClosedRange<UInt64>,
+        patienceTicks: Int,
+        reply: @escaping (AdminOutcome) -> Void
+    ) {
+        switch transactions.oracle?.confirmClocks(within: expected, now: environment.clock.now) {
+        case nil, .clocksUnknown?: reply(.noLeader)
+        case .contradicted?: reply(.refused("the clocks of most nodes show another date; correct them first"))
+        case .inThePast?: reply(.refused("cluster time is ahead of the nodes' clocks, and cannot go back"))
+        case .followed(let time)?:
+            // A timestamp is issued only below a limit in the log, so one from after the step proves it durable.
+            timestamp(patience: options.tick * patienceTicks) { result in
+                guard case .success(let issued) = result, issued >= time else { return reply(.unfinished) }
+                reply(.done)
+            }
+        }
+    }
+}

@@ -1,0 +1,17 @@
+/// The operators' view of cluster time. Only a store loop has clocks.
+extension Database {
+    /// Returns nil if this node has no cluster time yet.
+    package func clockReport() async throws(TransactionError) -> ClockReport? {
+        guard let node = backend as? any LoopTransactionBackend else { return nil }
+        return try await node.transacting(orElse: .stopping) { loop, reply in reply(.success(loop.clockReport)) }
+    }
+
+    /// See ``StoreLoop/orderClockConfirmation(within:patienceTicks:reply:)``.
+    package func confirmClocks(within expected: ClosedRange<UInt64>) async throws(TransactionError) -> AdminOutcome {
+        guard let node = backend as? any LoopTransactionBackend else { return .done }
+        return try await node.transacting(orElse: .unknown) { loop, reply in
+            let patience = loop.ticks(of: .seconds(3))
+            loop.orderClockConfirmation(within: expected, patienceTicks: patience) { reply(.success($0)) }
+        }
+    }
+}

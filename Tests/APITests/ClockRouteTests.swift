@@ -1,0 +1,38 @@
+import Domain
+import KVStore
+import Raft
+import Testing
+
+@testable import APIRoutes
+
+@Suite struct ClockRouteTests {
+    private static let day: Int64 = 86_400_000
+
+    /// At noon on 15 January 2027, in cluster time.
+    private func check(_ skews: [Int64]) -> SetupCheck {
+        let clocks = skews.enumerated().map { ClockReport.Clock(node: NodeID(UInt64($0 + 1)), skew: $1) }
+        let time = Timestamp(milliseconds: 1_800_014_400_000)
+        return ClockRoutes.check(ClockReport(time: time, clocks: clocks, maxStep: Self.day, nodes: 3))
+    }
+
+    @Test func doctorFailsUntilAJumpIsConfirmed() {
+        let found = check([7 * Self.day, 7 * Self.day, 0])
+        #expect(found.status == .failed)
+        #expect(found.detail.contains("cluster time is at 2027-01-15"))
+        #expect(found.detail.hasSuffix("galactl clock confirm 2027-01-22"))
+    }
+
+    @Test func doctorWarnsOfOtherSkew() {
+        #expect(check([-3_000, 100, 20_000]).status == .ok)
+        #expect(check([0, -600_000, 0]).detail.contains("node 2 is 10 min behind"))
+        #expect(check([3_600_000, 3_600_000, 3_600_000]).detail.hasPrefix("cluster time is 60 min behind"))
+        let ahead = check([-700 * Self.day, -700 * Self.day, -700 * Self.day])
+        #expect(ahead.status == .warning && ahead.detail.contains("cannot go back"))
+    }
+
+    @Test func aDateHoldsInEveryTimeZone() throws {
+        let span = ClockRoutes.span(of: try #require(CalendarDate("2027-01-15")))
+        #expect(span == 1_800_014_400_000 - 26 * 3_600_000...1_800_014_400_000 + 24 * 3_600_000)
+        #expect(ClockRoutes.span(of: try #require(CalendarDate("0001-01-01"))) == 0...0)
+    }
+}

@@ -1,0 +1,100 @@
+import Raft
+import Testing
+
+@testable import KVStore
+
+@Suite struct ClockJumpTests {
+    private static let day = Duration.seconds(86_400)
+
+    /// Confirms the true time through a node that is not the oracle.
+    private func confirm(_ nodes: FaultCluster) throws -> AdminOutcome {
+        let now = nodes.cluster.milliseconds
+        let loop = try #require(nodes.loops.first { $0.store.leader(of: StoreLoop.metaPartition) != $0.node })
+        return try nodes.ask {
+            loop.orderClockConfirmation(within: now - 3_600_000...now + 3_600_000, patienceTicks: 300, reply: $0)
+        }
+    }
+
+    private func waiting(_ nodes: FaultCluster) -> [Bool?] { nodes.loops.map { $0.clockReport?.needsConfirmation } }
+
+    @Test func oneStartWithClocksTwoYearsAheadLeavesNoTrace() throws {
+        let nodes = try FaultCluster()
+        try nodes.restart(clockError: Self.day * 730)
+        #expect(abs(try nodes.timeError) < 30)
+        #expect(waiting(nodes) == [true, true, true])
+        #expect(try nodes.commit([.init(key: FaultCluster.keys[0], .put([1]))]) == nil)
+        #expect(try confirm(nodes) == .refused("the clocks of most nodes show another date; correct them first"))
+        try nodes.restart()
+        #expect(abs(try nodes.timeError) < 30)
+        #expect(waiting(nodes) == [false, false, false])
+    }
+
+    @Test(arguments: [730, -730]) func aRunningClusterDoesNotDriftTowardsAJump(days: Int) throws {
+        let nodes = try FaultCluster()
+        nodes.setClocks(wrongBy: Self.day * days)
+        nodes.run(seconds: 2)
+        let before = try nodes.timeError
+        nodes.run(seconds: 30)
+        #expect(abs(try nodes.timeError - before) <= 1)
+    }
+
+    @Test func aClusterThatWasOffOvernightNeedsNobody() throws {
+        let nodes = try FaultCluster()
+        try nodes.restart(after: .seconds(14 * 3_600))
+        #expect(abs(try nodes.timeError) < 10)
+        #expect(waiting(nodes) == [false, false, false])
+    }
+
+    @Test func aClusterThatWasOffForAWeekServesAndCatchesUpWhenConfirmed() throws {
+        let nodes = try FaultCluster()
+        try nodes.restart(after: Self.day * 7)
+        #expect(abs(try nodes.timeError + 7 * 86_400) < 30)
+        var changes: [Bool] = []
+        nodes.loops[0].onClocks = { changes.append($0.needsConfirmation) }
+        nodes.run(seconds: 2)
+        #expect(try confirm(nodes) == .done)
+        #expect(abs(try nodes.timeError) < 10)
+        nodes.run(seconds: 3)
+        #expect(changes == [true, false])
+        #expect(try confirm(nodes) == .done)
+        #expect(try nodes.commit(FaultCluster.keys.map { .init(key: $0, .put([1])) }, at: 2) == nil)
+        try nodes.restart()
+        #expect(abs(try nodes.timeError) < 30)
+    }
+
+    @Test func oneWrongClockIsReportedAndChangesNothing() throws {
+        let nodes = try FaultCluster()
+        nodes.setClocks(of: [2], wrongBy: Self.day * 730)
+        nodes.run(seconds: 2)
+        let report = try #require(nodes.loops[0].clockReport)
+        #expect(report.clocks.map { ($0.skew + 60_000) / 86_400_000 } == [0, 730, 0])
+        #expect(!report.needsConfirmation)
+    }
+
+    @Test func recordsOutliveAConfirmedStep() throws {
+        let nodes = try FaultCluster { options in
+            options.transactions.collection.waitTicks = 50
+            options.transactions.collection.longestWaitTicks = 50
+            options.transactions.collection.recordRetention = .seconds(15)
+            options.transactions.maxClockStep = .seconds(60)
+        }
+        let key = FaultCluster.keys[0]
+        nodes.run(seconds: 15)
+        #expect(try nodes.commit([.init(key: key, .put([1]))]) == nil)
+        nodes.setClocks(wrongBy: .seconds(3_000))
+        nodes.run(seconds: 2)
+        #expect(try confirm(nodes) == .done)
+        nodes.run(seconds: 5)
+        #expect(try nodes.rows(PartitionKeys.Space.records, near: key) == 1)
+        nodes.run(seconds: 15)
+        #expect(try nodes.rows(PartitionKeys.Space.records, near: key) == 0)
+    }
+
+    @Test func theMessagesSurviveTheirEncoding() throws {
+        let request = NodeRequest.confirmClocks(within: 5...1_800_000_000_000)
+        #expect(try NodeRequest(encoded: request.encoded) == request)
+        #expect(throws: FieldError.self) { try NodeRequest(encoded: [1, 6, 9, 8]) }
+        let state = NodeResponse.state(NodeState(shedsWrites: true, isReserveSpent: true, clockSkew: -77))
+        #expect(try NodeResponse(encoded: state.encoded) == state)
+    }
+}

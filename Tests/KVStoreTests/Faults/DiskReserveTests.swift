@@ -1,0 +1,127 @@
+import Raft
+import Testing
+
+@testable import KVStore
+
+/// Clusters whose disks are full, and how they get their space back.
+@Suite struct DiskReserveTests {
+    private let keys = FaultCluster.keys
+    private var puts: [TransactionDraft.Change] { keys.map { .init(key: $0, .put([1])) } }
+    private var deletes: [TransactionDraft.Change] { keys.map { .init(key: $0, .delete) } }
+
+    private func large(_ number: UInt8) -> [UInt8] { keys[0] + [number] }
+
+    private func writeLarge(_ count: UInt8, _ nodes: FaultCluster) throws {
+        let value = [UInt8](repeating: 7, count: 100 << 10)
+        for number in 0..<count { #expect(try nodes.commit([.init(key: large(number), .put(value))]) == nil) }
+    }
+
+    @Test(arguments: [[1, 2, 3], [2, 3]] as [[UInt64]])
+    func aFullClusterTakesDeletesAndWhatOperatorsNeed(full: [UInt64]) throws {
+        let nodes = try FaultCluster()
+        #expect(try nodes.commit(puts) == nil)
+        nodes.leave(900 << 10, on: full)
+        nodes.run(seconds: 4)
+        #expect(try nodes.commit(puts) == .diskFull)
+        #expect(try nodes.commit([deletes[0], puts[1]]) == .diskFull)
+        #expect(try nodes.commit([deletes[0]]) == nil)
+        #expect(try nodes.commit(deletes, at: 2) == nil)
+        #expect(try nodes.commit([puts[0]], mayUseReserve: true, at: 3) == nil)
+        #expect(try nodes.commit(puts, mayUseReserve: true) == nil)
+        let timestamp = try nodes.timestamp().get()
+        try nodes.ask { nodes.loops[0].pin(timestamp, reply: $0) }.get()
+    }
+
+    @Test func theLowerHalfOfTheReserveIsLeftForGarbageCollection() throws {
+        let nodes = try FaultCluster()
+        nodes.leave(500 << 10)
+        nodes.run(seconds: 3)
+        #expect(try nodes.commit(deletes) == .diskFull)
+        #expect(try nodes.commit(puts, mayUseReserve: true) == .diskFull)
+        _ = try nodes.timestamp().get()
+    }
+
+    @Test func deletesWaitForTheCollectionOfEarlierOnesWhichDoesNotWaitForTheRetention() throws {
+        let nodes = try FaultCluster { options in
+            options.transactions.collection.fullDiskRetention = .seconds(5)
+            options.transactions.collection.fullDiskWaitTicks = 100
+        }
+        try writeLarge(6, nodes)
+        nodes.leave(1_000 << 10)
+        nodes.run(seconds: 3)
+        var refusals: [TransactionError?] = []
+        for number in UInt8(0)..<5 {
+            refusals.append(try nodes.commit([.init(key: large(number), .delete)]))
+            nodes.cluster.run(milliseconds: 100)
+        }
+        #expect(refusals == [nil, nil, nil, nil, .diskFull])
+        nodes.run(seconds: 10)
+        #expect(try nodes.rows(PartitionKeys.Space.history, near: keys[0]) == 0)
+        #expect(try nodes.commit([.init(key: large(4), .delete)]) == nil)
+    }
+
+    @Test func spaceForCompactionsIsKeptFree() throws {
+        let nodes = try FaultCluster()
+        nodes.leave(4 << 20)
+        nodes.run(seconds: 2)
+        #expect(try nodes.commit(puts) == nil)
+        for id in nodes.cluster.ids { nodes.cluster.node(id.rawValue).failing?.fileBytes = 3_500 << 10 }
+        nodes.run(seconds: 3)
+        #expect(try nodes.commit(puts) == .diskFull)
+        #expect(try nodes.commit(deletes) == nil)
+    }
+
+    @Test func deletedDataIsCompactedOutOfEngineAndLogOnEveryNode() throws {
+        let nodes = try FaultCluster { options in
+            options.transactions.collection.retention = .seconds(3)
+            options.transactions.collection.waitTicks = 100
+            options.reclaimTicks = 100
+            options.reclaimBytes = 200 << 10
+        }
+        let partition = try nodes.partition(of: keys[0])
+        let engines = nodes.cluster.ids.compactMap { nodes.cluster.node($0.rawValue).failing }
+        try writeLarge(3, nodes)
+        nodes.run(seconds: 2)
+        #expect(engines.map(\.reclaimed) == [[], [], []])
+        #expect(try nodes.commit((0..<3).map { .init(key: large($0), .delete) }) == nil)
+        nodes.run(seconds: 12)
+        // Once for the overwritten values, and once for their copies in the history.
+        let range = PartitionKeys(partition).range
+        #expect(engines.map(\.reclaimed) == Array(repeating: [range, range], count: 3))
+        #expect(try nodes.rows(PartitionKeys.Space.current, near: keys[0]) == 0)
+        for loop in nodes.loops { #expect(try #require(loop.store.status(of: partition)).base.index > LogIndex(4)) }
+    }
+
+    /// - Parameter isStuck: Whether the full nodes have already failed to write their logs.
+    @Test(arguments: [[1, 2], [2, 3], [1, 2, 3]] as [[UInt64]], [false, true])
+    func aMajorityOfFullDisksIsReportedAtOnce(full: [UInt64], isStuck: Bool) throws {
+        let nodes = try FaultCluster { if isStuck { $0.criticalDiskBytes = 0 } }
+        nodes.leave(0, on: full)
+        if isStuck {
+            var random = SeededGenerator(seed: 1)
+            let value = (0..<100_000).map { _ in UInt8.random(in: 0...255, using: &random) }
+            _ = try nodes.commit([.init(key: keys[0], .put(value))])
+            #expect(nodes.loops.contains { $0.store.awaitsSpace })
+        }
+        nodes.run(seconds: 4)
+        let start = nodes.cluster.milliseconds
+        for node in UInt64(1)...3 {
+            #expect(try nodes.commit([puts[0]], at: node) == .diskFull)
+            #expect(try nodes.commit(puts, at: node) == .diskFull)
+            #expect(try nodes.commit(deletes, at: node) == .diskFull)
+            if !isStuck { #expect(try nodes.timestamp(at: node) == .failure(.diskFull)) }
+        }
+        #expect(nodes.cluster.milliseconds == start)
+        nodes.leave(nil)
+        nodes.run(seconds: 5)
+        #expect(try nodes.commit(puts) == nil)
+    }
+
+    @Test func oneFullDiskRefusesNothingEvenOnItsOwnNode() throws {
+        let nodes = try FaultCluster()
+        nodes.leave(100 << 10, on: [1])
+        nodes.run(seconds: 4)
+        #expect(try nodes.commit(puts, at: 2) == nil)
+        #expect(try nodes.commit(puts, at: 1) == nil)
+    }
+}
