@@ -100,7 +100,13 @@ import Testing
         if isStuck {
             var random = SeededGenerator(seed: 1)
             let value = (0..<100_000).map { _ in UInt8.random(in: 0...255, using: &random) }
-            _ = try nodes.commit([.init(key: keys[0], .put(value))])
+            // More than a segment of the log holds.
+            let loop = nodes.loops[0]
+            for number in UInt8(0)..<4 {
+                let draft = TransactionDraft(changes: [.init(key: large(number), .put(value))])
+                loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(1)) { _ in }
+            }
+            nodes.run(seconds: 1)
             #expect(nodes.loops.contains { $0.store.awaitsSpace })
         }
         nodes.run(seconds: 4)
@@ -111,7 +117,7 @@ import Testing
             #expect(try nodes.commit(deletes, at: node) == .diskFull)
             if !isStuck { #expect(try nodes.timestamp(at: node) == .failure(.diskFull)) }
         }
-        #expect(nodes.cluster.milliseconds == start)
+        #expect(nodes.cluster.milliseconds - start < 200)
         nodes.leave(nil)
         nodes.run(seconds: 5)
         #expect(try nodes.commit(puts) == nil)

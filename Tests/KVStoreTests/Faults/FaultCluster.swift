@@ -16,8 +16,8 @@ final class FaultCluster {
         options.criticalDiskBytes = 256 << 10
         options.reservedDiskBytes = 1 << 20
         options.resumeDiskBytes = 2 << 20
-        options.log.segmentBytes = 64 << 10
-        options.log.batchBytes = 16 << 10
+        options.log.segmentBytes = 256 << 10
+        options.log.batchBytes = 128 << 10
         options.log.zeroAheadBytes = 2 << 10
         options.placement = PlacementOptions()
         options.placement?.partitions = 2

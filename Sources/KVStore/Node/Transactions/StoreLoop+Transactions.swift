@@ -20,7 +20,7 @@ extension StoreLoop {
             return reply(.failure(.overloaded))
         }
         // The oracle cannot extend its window.
-        if store.lacksSpace(for: .upkeep, in: Self.metaPartition) { return reply(.failure(.diskFull)) }
+        if store.lacksSpace(for: .upkeep, in: Self.metaPartition) { return refuseForFullDisks(reply) }
         var waiting: ((Result<Timestamp, TransactionError>) -> Void)? = reply
         transactions.wantTimestamp { timestamp in
             waiting?(.success(timestamp))
@@ -151,6 +151,11 @@ extension StoreLoop {
 
     /// Releases an attempt's locks.
     public func abandon(_ attempt: TransactionAttempt) { transactions.abandon(attempt) }
+
+    /// Responds after a tick, so that a caller that retries without a pause cannot occupy the loop.
+    func refuseForFullDisks(_ reply: @escaping (Result<Timestamp, TransactionError>) -> Void) {
+        later(after: options.tick) { _ in reply(.failure(.diskFull)) }
+    }
 
     func ticks(of patience: Duration) -> Int {
         let nanoseconds = min(patience, TransactionLimits.longestPatience).nanoseconds

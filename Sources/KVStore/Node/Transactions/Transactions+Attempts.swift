@@ -56,7 +56,7 @@ extension Transactions {
         guard running.count < options.maxAttempts else { return reply(.failure(.overloaded)) }
         if lacksSpace(for: draft, attempt) {
             abandon(attempt)
-            return reply(.failure(.diskFull))
+            return loop.refuseForFullDisks(reply)
         }
         counts.attempts += 1
         let lastTick = loop.ticks + max(1, patienceTicks)

@@ -123,8 +123,8 @@ extension Transactions {
         send.sentTo = nil
         let leader = send.hint ?? loop.store.leader(of: send.partition)
         send.hint = nil
-        // A leader may still serve reads, so it gets one try.
-        if leader == nil || send.trial > 1, send.failsOnFullDisks, loop.store.lacksSpace(for: .upkeep, in: send.partition) {
+        // A leader may still serve reads, so every request gets one try.
+        if send.trial > 1, send.failsOnFullDisks, loop.store.lacksSpace(for: .upkeep, in: send.partition) {
             return finish(send, .diskFull)
         }
         guard let leader else {
