@@ -1,6 +1,7 @@
-import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+
+@testable import KVStore
 
 /// A store in which something else happens right before the first transaction of some kind commits.
 struct InterruptedBackend: TransactionBackend {
@@ -8,6 +9,8 @@ struct InterruptedBackend: TransactionBackend {
     /// Whether the transaction that writes these keys is the one.
     let isAwaited: @Sendable ([[UInt8]]) -> Bool
     let interruption: @Sendable () async -> Void
+    /// Whether only transactions that may use the disk reserve are committed.
+    var isFull = false
     private let hasHappened = NIOLockedValueBox(false)
 
     init(
@@ -25,6 +28,7 @@ struct InterruptedBackend: TransactionBackend {
         _ attempt: TransactionAttempt,
         patience: Duration
     ) async throws(TransactionError) -> Timestamp {
+        if isFull, !DraftParts(draft).fitsReserve { throw .diskFull }
         let isFirst =
             isAwaited(draft.changes.map(\.key))
             && hasHappened.withLockedValue { happened in

@@ -1,0 +1,27 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainAccounts
+
+@Suite struct FullDiskLoginTests {
+    @Test func onlyAdminsLogInButEverybodyLogsOut() async throws {
+        let fixture = Fixture()
+        let admin = try await fixture.user("amelie", roles: .admin).record.id
+        let donor = try await fixture.user("berta").record.id
+        let earlier = try await fixture.session("berta")
+        var backend = InterruptedBackend(fixture.backend, before: { _ in false }) {}
+        backend.isFull = true
+        let services = Services(database: Database(backend), ids: fixture.services.ids)
+        let accounts = Accounts(services, secrets: fixture.secrets)
+
+        let grant = try await accounts.openSession(accounts.loginCandidate(admin))
+        #expect(try await accounts.refresh(grant.refreshToken).session == grant.session)
+        await #expect(throws: TransactionError.diskFull) {
+            try await accounts.openSession(accounts.loginCandidate(donor))
+        }
+        try await accounts.endSession(earlier.session, of: donor)
+        #expect(try await !accounts.holds(earlier.session, of: donor, epoch: earlier.epoch))
+    }
+}
