@@ -9,7 +9,7 @@ extension MetricFamily {
                 "gala_clock_skew_seconds",
                 .gauge,
                 help: "How far this node's clock is ahead of cluster time; negative if it is behind.",
-                value: Double(report.clocks.first { $0.node == node }?.skew ?? 0) / 1_000
+                value: Double(report.clocks.first { $0.node == node.rawValue }?.skew ?? 0) / 1_000
             ),
             MetricFamily(
                 "gala_clock_unconfirmed",

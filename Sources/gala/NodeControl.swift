@@ -325,7 +325,7 @@ extension NodeControl {
             MetricFamily(
                 "gala_gc_backlog_versions",
                 .gauge,
-                help: "Old versions written since the last complete garbage-collection pass began, where this node leads.",
+                help: "Old versions written since the last complete collection pass began, where this node leads.",
                 value: Double(loopMetrics.collectionBacklog)
             ),
         ] + loopMetrics.clocks + MetricFamily.ofTransactions(loopMetrics.transactions)

@@ -1,6 +1,5 @@
 import Domain
 import KVStore
-import Raft
 import Testing
 
 @testable import APIRoutes
@@ -10,7 +9,7 @@ import Testing
 
     /// At noon on 15 January 2027, in cluster time.
     private func check(_ skews: [Int64]) -> SetupCheck {
-        let clocks = skews.enumerated().map { ClockReport.Clock(node: NodeID(UInt64($0 + 1)), skew: $1) }
+        let clocks = skews.enumerated().map { ClockReport.Clock(node: UInt64($0 + 1), skew: $1) }
         let time = Timestamp(milliseconds: 1_800_014_400_000)
         return ClockRoutes.check(ClockReport(time: time, clocks: clocks, maxStep: Self.day, nodes: 3))
     }

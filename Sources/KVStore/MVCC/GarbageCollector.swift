@@ -161,7 +161,7 @@ struct GarbageCollector {
         return GarbageCollectionCursor(key: key, scope: scope, row: row)
     }
 
-    /// Removes a key's history from a row on, and its tombstone if that was all of it. Newer rows wait for the next pass.
+    /// Removes a key's history from a row on, and its tombstone if that was all of it. Newer rows stay.
     ///
     /// - Returns: False if the limit was reached first.
     private mutating func resumeHistory(of key: [UInt8], at row: [UInt8]) throws -> Bool {

@@ -15,7 +15,7 @@ struct ClockCommands: AsyncParsableCommand {
 
     struct Confirm: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Confirm today's date, so that cluster time steps forward to the nodes' clocks. This is irreversible.",
+            abstract: "Confirm today's date, so that cluster time steps to the nodes' clocks. This is irreversible.",
             discussion: """
                 Needed after the cluster was off for longer than store.maxClockStepSeconds, a day by default. Timers \
                 that have become due then fire, and holds, sessions and idempotency keys expire. If the nodes' clocks \

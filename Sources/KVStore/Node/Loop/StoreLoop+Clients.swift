@@ -32,7 +32,7 @@ extension StoreLoop {
     ) throws(RequestRefusal) {
         try checkServing()
         let token = lastToken + 1
-        // The cluster's own records are small, and operators change them to back up a full cluster or replace its nodes.
+        // The cluster's own records are small, and needed to back up a full cluster or to replace its nodes.
         let isMetadata = partition == Self.metaPartition && options.placement != nil
         let needsSpace = needsSpace && !(isMetadata && store.admitsToReserve(in: partition))
         try store.submit(encoded: command, needsSpace: needsSpace, to: partition, token: RequestToken(token))

@@ -1,13 +1,13 @@
-package import Raft
+internal import Raft
 
 /// How the nodes' clocks differ from cluster time, as one node sees it.
 package struct ClockReport: Hashable, Sendable {
     package struct Clock: Hashable, Sendable {
-        package let node: NodeID
+        package let node: UInt64
         /// How far the clock is ahead of cluster time, in milliseconds.
         package let skew: Int64
 
-        package init(node: NodeID, skew: Int64) {
+        package init(node: UInt64, skew: Int64) {
             self.node = node
             self.skew = skew
         }
@@ -48,7 +48,7 @@ extension StoreLoop {
     package var clockReport: ClockReport? {
         guard clockSkew != nil else { return nil }
         let clocks = ([node] + peers).sorted().compactMap { id in
-            state(of: id)?.clockSkew.map { ClockReport.Clock(node: id, skew: $0) }
+            state(of: id)?.clockSkew.map { ClockReport.Clock(node: id.rawValue, skew: $0) }
         }
         let maxStep = options.transactions.maxClockStep.nanoseconds / 1_000_000
         return ClockReport(time: clusterTime, clocks: clocks, maxStep: maxStep, nodes: peers.count + 1)

@@ -73,8 +73,8 @@ extension Transactions {
         begin(execution, draft, attempt)
     }
 
-    /// Whether full disks are known to stand in a draft's way. Their nodes may be unable to elect a leader or to issue a
-    /// timestamp, so the attempt would not be refused but time out with an unknown outcome.
+    /// Whether full disks are known to stand in a draft's way. Their nodes may be unable to elect a leader or to issue
+    /// a timestamp, so the attempt would not be refused but time out with an unknown outcome.
     private func lacksSpace(for draft: TransactionDraft, _ attempt: TransactionAttempt) -> Bool {
         guard loop.store.isAnyDiskShort else { return false }
         if loop.store.lacksSpace(for: .upkeep, in: StoreLoop.metaPartition) { return true }
