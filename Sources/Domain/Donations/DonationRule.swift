@@ -11,13 +11,27 @@ struct DonationRule: VerificationRule {
             let donation: Donation = try item.record()
             try item.require(DonationKeys.donation(donation.id, of: donation.donor))
             report.counts.donations += 1
-            return Self.of(donation)
-        case .donors: return [Self.donation(DonationID(try reader.number()), of: try item.record(DonorOf.self).donor)]
+            guard let links = item.links else { return Self.of(donation) }
+            for leg in donation.legs { links.add(LegLink(leg, of: donation, at: item.keyBytes)) }
+            let indexKey = DonationKeys.donor(of: donation.id).bytes
+            links.add(DonorLink(donationKey: item.keyBytes, indexKey: indexKey, donor: donation.donor))
+            return []
+        case .donors:
+            let (id, donor) = (DonationID(try reader.number()), try item.record(DonorOf.self).donor)
+            guard let links = item.links else { return [Self.donation(id, of: donor)] }
+            let key = DonationKeys.donation(id, of: donor).bytes
+            links.subtract(DonorLink(donationKey: key, indexKey: item.keyBytes, donor: donor))
+            return []
         case .outbox:
             let entry: OutboxEntry = try item.record()
             try item.require(entry.place)
             return [Self.donation(DonationID(entry.reference), of: entry.user)]
-        case .transfers: return Self.donation(of: try item.record(Transfer.self))
+        case .transfers:
+            let transfer: Transfer = try item.record()
+            guard transfer.kind == .donation else { return [] }
+            guard let links = item.links else { return Self.donation(of: transfer) }
+            links.subtract(LegLink(transfer, at: item.keyBytes))
+            return []
         case .payments: return Self.donation(of: try item.record(Payment.self))
         default: return []
         }
@@ -49,7 +63,6 @@ struct DonationRule: VerificationRule {
     }
 
     private static func donation(of transfer: Transfer) -> [Expectation] {
-        guard transfer.kind == .donation else { return [] }
         let key = DonationKeys.donation(DonationID(transfer.reference), of: transfer.referenceOwner)
         return [
             Expectation("donation", key, "the donation of transfer \(transfer.id)") { (donation: Donation) in
@@ -71,6 +84,53 @@ struct DonationRule: VerificationRule {
                     && donation.total == payment.money && donation.refunded == payment.refunded
             }
         ]
+    }
+}
+
+/// Links a donation to its entry in the index by id.
+private struct DonorLink: Hashable {
+    let donationKey: [UInt8]
+    let indexKey: [UInt8]
+    let donor: UserID
+}
+
+/// Links a leg of a donation to its transfer, with all that ``DonationRule`` compares in either direction.
+private struct LegLink: Hashable {
+    let donationKey: [UInt8]
+    let transferKey: [UInt8]
+    let donation: UInt64
+    let transfer: TransferID
+    let payer: UserID?
+    let credit: LedgerAccount
+    let home: Home?
+    let money: Money
+    let state: Transfer.State
+    let isAnonymous: Bool
+
+    init(_ leg: Donation.Leg, of donation: Donation, at key: [UInt8]) {
+        donationKey = key
+        transferKey = LedgerKeys.transfer(leg.transfer, in: leg.home).bytes
+        self.donation = donation.id.rawValue
+        transfer = leg.transfer
+        payer = donation.donor
+        credit = .cause(leg.event)
+        home = leg.home
+        money = Money(leg.amount, donation.currency)
+        state = donation.transferState
+        isAnonymous = donation.isAnonymous
+    }
+
+    init(_ transfer: Transfer, at key: [UInt8]) {
+        donationKey = DonationKeys.donation(DonationID(transfer.reference), of: transfer.referenceOwner).bytes
+        transferKey = key
+        donation = transfer.reference
+        self.transfer = transfer.id
+        payer = transfer.payer
+        credit = transfer.credit
+        home = transfer.causeHome
+        money = transfer.money
+        state = transfer.state
+        isAnonymous = transfer.isAnonymous
     }
 }
 

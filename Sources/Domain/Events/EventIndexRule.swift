@@ -2,7 +2,7 @@ internal import DomainCore
 internal import KVStore
 
 /// Checks that each index entry matches its event, and that a complete index lacks no event.
-struct EventIndexRule: VerificationRule {
+struct EventIndexRule: GlobalVerificationRule {
     /// Collects the results of lookups, which may precede the progress record in the scan.
     private final class Gaps {
         var count = 0
@@ -36,7 +36,12 @@ struct EventIndexRule: VerificationRule {
         }
     }
 
-    func finish(_ report: inout VerificationReport) {
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        isComplete = isComplete || later.isComplete
+        (gaps.count, gaps.first) = (gaps.count + later.gaps.count, gaps.first ?? later.gaps.first)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         guard isComplete, let first = gaps.first else { return }
         report.breach("event-index", "the indexes of events lack \(gaps.count) entries, the first for event \(first)")
     }

@@ -3,7 +3,7 @@ internal import KVStore
 
 /// Checks each account's entries against its counter at the end of each bucket, and the totals of each currency at the
 /// end of the scan.
-struct AccountSums: VerificationRule {
+struct AccountSums: GlobalVerificationRule {
     private struct Balance: Hashable {
         let account: LedgerAccount
         let currency: Currency
@@ -54,8 +54,21 @@ struct AccountSums: VerificationRule {
         return []
     }
 
-    mutating func finish(_ report: inout VerificationReport) {
-        compare(&report)
+    mutating func finish(_ report: inout VerificationReport) { compare(&report) }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        currencies.merge(later.currencies) { first, second in
+            var sum = first
+            sum.debits += second.debits
+            sum.credits += second.credits
+            sum.pendingDebits += second.pendingDebits
+            sum.pendingCredits += second.pendingCredits
+            sum.balances += second.balances
+            return sum
+        }
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         report.sums = currencies.sorted { $0.key < $1.key }.map(\.value)
         for sum in report.sums {
             if sum.debits != sum.credits {

@@ -3,27 +3,54 @@ internal import DomainCore
 /// Checks that each transfer has exactly the entries or holds that its state implies, and that each of these belongs to
 /// a transfer.
 struct TransferRule: VerificationRule {
+    /// Links a posted transfer to one of its entries. The entry's key has its id and the account's bucket.
+    private struct Link: Hashable {
+        let transferKey: [UInt8]
+        let entryKey: [UInt8]
+        let account: LedgerAccount
+        let side: LedgerEntry.Side
+    }
+
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         let home = Home(of: item.bucket)
         switch try LedgerRecord(item) {
         case .entry(let account, let id, let entry):
+            if let links = item.links {
+                let key = LedgerKeys.transfer(entry.transfer(of: id), in: entry.transferHome).bytes
+                links.subtract(Link(transferKey: key, entryKey: item.keyBytes, account: account, side: entry.side))
+                return []
+            }
             return [Self.side(account, home, entry.transfer(of: id), entry) { $0.state == .posted && $0.entry == id }]
         case .hold(let account, let id, let entry):
             return [Self.side(account, home, id, entry) { $0.state == .pending }]
         case .transfer(let transfer):
             report.counts.transfers += 1
-            return Self.sides(transfer)
+            guard let links = item.links, transfer.state == .posted else { return Self.sides(transfer) }
+            return Self.link(transfer, at: item.keyBytes, links)
         case .balance, nil: return []
         }
+    }
+
+    /// Links a posted transfer to its entries, and expects that it has no holds.
+    private static func link(_ transfer: Transfer, at key: [UInt8], _ links: LinkChecksum) -> [Expectation] {
+        let id = transfer.id
+        return entries(of: transfer).map { account, entry in
+            let listed = LedgerKeys.entry(of: account, transfer.entry, in: transfer.causeHome)
+            links.add(Link(transferKey: key, entryKey: listed.bytes, account: account, side: entry.side))
+            return Expectation("transfer-has-sides", LedgerKeys.hold(at: account, id, in: transfer.causeHome)) {
+                $0 == nil ? nil : "the hold of transfer \(id) at \(account) should not exist"
+            }
+        }
+    }
+
+    private static func entries(of transfer: Transfer) -> [(LedgerAccount, LedgerEntry)] {
+        [(transfer.debit, LedgerEntry(debitOf: transfer)), (transfer.credit, LedgerEntry(creditOf: transfer))]
     }
 
     /// A transfer has both sides as entries if it is posted, as holds if it is pending, and otherwise not at all.
     private static func sides(_ transfer: Transfer) -> [Expectation] {
         let id = transfer.id
-        let sides = [
-            (transfer.debit, LedgerEntry(debitOf: transfer)), (transfer.credit, LedgerEntry(creditOf: transfer)),
-        ]
-        return sides.flatMap { account, entry in
+        return entries(of: transfer).flatMap { account, entry in
             let listed = LedgerKeys.entry(of: account, transfer.entry, in: transfer.causeHome)
             let held = LedgerKeys.hold(at: account, id, in: transfer.causeHome)
             return [
@@ -67,10 +94,31 @@ struct TransferRule: VerificationRule {
 }
 
 extension LedgerEntry {
-    /// Returns whether both are the same side of the same transfer, ignoring the message.
-    fileprivate func isSame(as other: LedgerEntry) -> Bool {
-        money == other.money && kind == other.kind && counterpart == other.counterpart
-            && reference == other.reference && isAnonymous == other.isAnonymous && giver == other.giver
-            && label == other.label && mayOverdraw == other.mayOverdraw
+    /// What an entry or a hold repeats of its transfer.
+    fileprivate struct Side: Hashable {
+        let money: Money
+        let kind: Transfer.Kind
+        let counterpart: LedgerAccount
+        let reference: UInt64
+        let isAnonymous: Bool
+        let giver: UserID?
+        let label: Transfer.Label?
+        let mayOverdraw: Bool
     }
+
+    fileprivate var side: Side {
+        Side(
+            money: money,
+            kind: kind,
+            counterpart: counterpart,
+            reference: reference,
+            isAnonymous: isAnonymous,
+            giver: giver,
+            label: label,
+            mayOverdraw: mayOverdraw
+        )
+    }
+
+    /// Returns whether both are the same side of the same transfer, ignoring the message.
+    fileprivate func isSame(as other: LedgerEntry) -> Bool { side == other.side }
 }

@@ -4,7 +4,7 @@ internal import KVStore
 
 /// Checks that files are whole, that a slot has one report, that each recipient has one notification, and that the
 /// indexes and queues match the records.
-struct ReportRule: VerificationRule {
+struct ReportRule: GlobalVerificationRule {
     private struct Notified: Hashable, Comparable {
         let report: ReportID
         let user: UserID
@@ -60,10 +60,19 @@ struct ReportRule: VerificationRule {
 
     mutating func finish(_ result: inout VerificationReport) {
         finishFiles(&result)
+        result.counts.additional["reports"] = count
+    }
+
+    mutating func merge(_ later: Self, _ result: inout VerificationReport) {
+        expected.formUnion(later.expected)
+        erased.formUnion(later.erased)
+        for notified in later.found.sorted() { note(notified, &result) }
+    }
+
+    func conclude(_ result: inout VerificationReport) {
         for missing in expected.subtracting(found).sorted() where !erased.contains(missing.user) {
             result.breach("report-notice", "user \(missing.user) has no notification of report \(missing.report)")
         }
-        result.counts.additional["reports"] = count
     }
 
     private mutating func check(report entry: ScannedEntry) throws -> [Expectation] {
@@ -117,7 +126,10 @@ struct ReportRule: VerificationRule {
         guard
             notification.notice == Notices.reportReady.rawValue || notification.notice == Notices.reportFailed.rawValue
         else { return }
-        let notified = Notified(report: ReportID(notification.subject.id), user: notification.user)
+        note(Notified(report: ReportID(notification.subject.id), user: notification.user), &result)
+    }
+
+    private mutating func note(_ notified: Notified, _ result: inout VerificationReport) {
         if !found.insert(notified).inserted {
             result.breach("report-notice", "user \(notified.user) is notified twice of report \(notified.report)")
         }

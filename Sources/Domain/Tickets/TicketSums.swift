@@ -5,7 +5,7 @@ internal import KVStore
 ///
 /// Reservations are stored with their users and counters with their events, so the sums per type and event are kept
 /// until the end. Per-user sums are kept only until the end of the user's bucket.
-struct TicketSums: VerificationRule {
+struct TicketSums: GlobalVerificationRule {
     private struct Places {
         var size = TicketSales.unlimited
         var blocked: Int64 = 0
@@ -16,6 +16,18 @@ struct TicketSums: VerificationRule {
         var hasWaitlist: Bool?
 
         subscript(_ count: PlaceCount) -> Int64 { counters[count.rawValue] ?? 0 }
+
+        /// Only the side that has seen the event's own bucket has a size, counters and a waitlist.
+        func adding(_ other: Places) -> Places {
+            var sum = self
+            if other.size != TicketSales.unlimited { sum.size = other.size }
+            sum.blocked += other.blocked
+            sum.counters.merge(other.counters, uniquingKeysWith: +)
+            sum.held += other.held
+            sum.sold += other.sold
+            sum.hasWaitlist = other.hasWaitlist ?? hasWaitlist
+            return sum
+        }
     }
 
     private struct Owner: Hashable {
@@ -93,8 +105,16 @@ struct TicketSums: VerificationRule {
         }
     }
 
-    mutating func finish(_ report: inout VerificationReport) {
-        compareUsers(&report)
+    mutating func finish(_ report: inout VerificationReport) { compareUsers(&report) }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        types.merge(later.types) { $0.adding($1) }
+        events.merge(later.events) { $0.adding($1) }
+        promoCounts.merge(later.promoCounts, uniquingKeysWith: +)
+        promoUses.merge(later.promoUses, uniquingKeysWith: +)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         for (id, places) in types.sorted(by: { $0.key < $1.key }) {
             if places.sold != places[.sold] {
                 let detail = "ticket type \(id) counts \(places[.sold]) sold places, and has \(places.sold) tickets"

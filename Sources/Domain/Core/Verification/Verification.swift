@@ -2,9 +2,14 @@ public import KVStore
 
 /// Scans one snapshot of all domain data and checks its invariants.
 ///
-/// Keys are read once, in order. Only sums are kept in memory, and those of accounts only until the end of their
-/// bucket. References between records are looked up a page at a time and in both directions. A side of a transfer can
-/// therefore be neither missing nor duplicated, since it has only one possible key.
+///     homes    0 … 15     16 … 31     32 … 47     48 … 63
+///              lane ──▶   lane ──▶    lane ──▶    lane ──▶      concurrently, each with its own rules
+///                 └──────────┴───────────┴───────────┴──▶ sums that span homes are merged and compared
+///
+/// A lane reads its keys once, in order. Only sums are kept in memory, and those of accounts only until the end of
+/// their bucket. References between records are checked in both directions: those of transfers and donations by a
+/// ``LinkChecksum``, the others by lookups, a page at a time. A side of a transfer can therefore be neither missing nor
+/// duplicated, since it has only one possible key.
 ///
 /// - each account's balance is the sum of its history minus its pending debits, and is not below its floor
 /// - for each currency, posted and pending debits each equal their credits, and all balances sum to zero
@@ -22,7 +27,9 @@ public import KVStore
 /// - each ticket belongs to a paid reservation, and each ticket sale has its tickets
 /// - recurring donations have their timers, and each due date was charged at most once
 public struct Verification: Sendable {
-    private static let pageEntries = 500
+    /// More lanes would take the processors and the partitions' leaders away from users' requests.
+    package static let laneCount = 4
+
     private let database: Database
     private let capabilities: [any Capability.Type]
 
@@ -31,50 +38,103 @@ public struct Verification: Sendable {
         self.capabilities = capabilities
     }
 
-    /// Runs the verification. If the task is cancelled, throws ``TransactionError/stopping`` before the next page.
+    /// Runs the verification. If the task is cancelled, throws ``TransactionError/stopping`` before the next read.
     ///
     /// - Parameter timestamp: The time to read at, or nil for now.
     public func run(at timestamp: Timestamp? = nil) async throws(TransactionError) -> VerificationReport {
-        let snapshot = try await database.snapshot(at: timestamp)
-        var pin = SnapshotPin(snapshot, in: database)
-        var report = VerificationReport(at: snapshot.timestamp)
-        var rules: [any VerificationRule] = [RequestRule(capabilities.flatMap { $0.requestSubjects })]
-        rules += capabilities.flatMap { $0.verificationRules() }
-        var range = DomainKey.everything
-        while true {
-            guard !Task.isCancelled else { throw .stopping }
-            await pin.keep()
-            let page = try await snapshot.scan(range, limit: Self.pageEntries)
-            var expectations: [Expectation] = []
-            for item in page.entries {
-                do {
-                    let entry = try ScannedEntry(item)
-                    for index in rules.indices { expectations += try rules[index].check(entry, &report) }
-                } catch {
-                    report.breach("readable", "\(Self.text(item.key)): \(error)")
-                }
-            }
-            try await check(expectations, snapshot, &report)
-            guard let next = page.next else { break }
-            range = KeyRange(next, range.upper)
-        }
-        await pin.release()
-        for index in rules.indices { rules[index].finish(&report) }
-        return report
+        try await run(at: timestamp) { _ in }
     }
 
-    private func check(
-        _ expectations: [Expectation],
-        _ snapshot: Snapshot,
-        _ report: inout VerificationReport
-    ) async throws(TransactionError) {
-        for start in stride(from: 0, to: expectations.count, by: TransactionLimits.operations) {
-            let part = expectations[start...].prefix(TransactionLimits.operations)
-            let found = try await snapshot.get(part.map(\.key.bytes))
-            for (expectation, entry) in zip(part, found) {
-                if let violation = expectation.violation(entry) { report.breach(expectation.rule, violation) }
+    /// How the links between the most numerous records are checked.
+    package enum Pass: Int, Sendable {
+        /// By a ``LinkChecksum``. Unless that is zero, the other pass follows.
+        case checksum = 1
+        case lookups
+    }
+
+    /// - Parameters:
+    ///   - laneCount: From 1 to the number of homes. It affects only the order of the breaches.
+    ///   - firstPass: It does not affect the report.
+    ///   - progress: Called after each page.
+    package func run(
+        at timestamp: Timestamp?,
+        laneCount: Int = Verification.laneCount,
+        firstPass: Pass = .checksum,
+        progress: (VerificationProgress) -> Void
+    ) async throws(TransactionError) -> VerificationReport {
+        precondition(1...Home.count ~= laneCount, "a lane has at least one home")
+        let snapshot = try await database.snapshot(at: timestamp)
+        // After a failure the pin is left to expire, because the store may be unreachable or shutting down.
+        var pin = SnapshotPin(snapshot, in: database)
+        var pass = firstPass
+        while true {
+            let lanes = makeLanes(laneCount, for: pass, snapshot)
+            if let failure = await Self.scan(lanes, pass, &pin, progress: progress) { throw failure }
+            if lanes.reduce(0, { $0 &+ ($1.links?.sum ?? 0) }) == 0 {
+                await pin.release()
+                return Self.report(of: lanes, at: snapshot.timestamp)
             }
+            pass = .lookups
         }
+    }
+
+    private func makeLanes(_ count: Int, for pass: Pass, _ snapshot: Snapshot) -> [VerificationLane] {
+        let requests = RequestRule(capabilities.flatMap { $0.requestSubjects })
+        return (0..<count).map { number in
+            VerificationLane(
+                homes: (number * Home.count / count)..<((number + 1) * Home.count / count),
+                rules: [requests] + capabilities.flatMap { $0.verificationRules() },
+                links: pass == .checksum ? LinkChecksum() : nil,
+                snapshot
+            )
+        }
+    }
+
+    /// Advances all lanes to their ends, or returns the first failure.
+    private static func scan(
+        _ lanes: [VerificationLane],
+        _ pass: Pass,
+        _ pin: inout SnapshotPin,
+        progress: (VerificationProgress) -> Void
+    ) async -> TransactionError? {
+        await withTaskGroup(of: Step.self, returning: TransactionError?.self) { group in
+            var parts = lanes.map { VerificationProgress.Part(of: $0) }
+            for (number, lane) in lanes.enumerated() { group.addTask { await Step(of: lane, number: number) } }
+            while let step = await group.next() {
+                if let failure = step.failure {
+                    group.cancelAll()
+                    return failure
+                }
+                let (number, lane) = (step.laneNumber, lanes[step.laneNumber])
+                parts[number] = VerificationProgress.Part(of: lane)
+                progress(VerificationProgress(of: parts, pass: pass.rawValue))
+                await pin.keep()
+                if !lane.isFinished { group.addTask { await Step(of: lane, number: number) } }
+            }
+            return nil
+        }
+    }
+
+    /// The outcome of advancing a lane by one page.
+    private struct Step: Sendable {
+        let laneNumber: Int
+        let failure: TransactionError?
+
+        init(of lane: VerificationLane, number: Int) async {
+            var failure: TransactionError?
+            do throws(TransactionError) { try await lane.advance() } catch { failure = error }
+            (laneNumber, self.failure) = (number, failure)
+        }
+    }
+
+    private static func report(of lanes: [VerificationLane], at timestamp: Timestamp) -> VerificationReport {
+        var report = VerificationReport(at: timestamp)
+        for lane in lanes { report.add(lane.report) }
+        for (index, rule) in lanes[0].rules.enumerated() {
+            guard let rule = rule as? any GlobalVerificationRule else { continue }
+            rule.conclude(with: lanes.dropFirst().map { $0.rules[index] }, &report)
+        }
+        return report
     }
 
     package static func text(_ key: [UInt8]) -> String {

@@ -40,6 +40,22 @@ public struct VerificationReport: Hashable, Sendable {
         public package(set) var tickets = 0
         /// The counts of further capabilities, by their member name in the API.
         package var additional: [String: Int] = [:]
+
+        fileprivate mutating func add(_ other: Counts) {
+            accounts += other.accounts
+            entries += other.entries
+            holds += other.holds
+            transfers += other.transfers
+            donations += other.donations
+            topUps += other.topUps
+            payments += other.payments
+            refunds += other.refunds
+            requests += other.requests
+            events += other.events
+            reservations += other.reservations
+            tickets += other.tickets
+            additional.merge(other.additional, uniquingKeysWith: +)
+        }
     }
 
     /// The totals of one currency. Debits must equal credits, both posted and pending.
@@ -68,6 +84,13 @@ public struct VerificationReport: Hashable, Sendable {
     }
 
     init(at: Timestamp) { self.at = at }
+
+    /// Adds the counts and the breaches of a lane.
+    mutating func add(_ part: VerificationReport) {
+        counts.add(part.counts)
+        breaches += part.breaches.prefix(Self.breachesLimit - breaches.count)
+        breachCount += part.breachCount
+    }
 
     package mutating func breach(_ rule: String, _ detail: String) {
         breachCount += 1

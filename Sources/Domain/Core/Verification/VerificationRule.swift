@@ -2,15 +2,18 @@ package import KVStore
 
 /// Checks a capability's invariants during one scan of the domain's keys.
 ///
-/// Every rule sees every entry, in key order, and ignores tables that it does not know. All keys of a bucket arrive
-/// together, so a rule that compares sums within a bucket needs memory for one bucket only.
+/// An instance sees every entry of some consecutive homes, in key order, and ignores tables that it does not know. All
+/// keys of a bucket arrive together, so a rule that compares sums within a bucket needs memory for one bucket only.
+///
+/// Other homes are checked by other instances. A rule that compares entries of different homes returns an
+/// ``Expectation``, or is a ``GlobalVerificationRule``.
 package protocol VerificationRule {
     /// Checks one entry, and returns the conditions that other keys must meet.
     ///
     /// - Throws: if the entry is unreadable. That is reported as a breach, and later rules skip the entry.
     mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]
 
-    /// Reports breaches that are only known after the last entry.
+    /// Reports breaches that are only known after this instance's last entry. The counts of all instances are added up.
     mutating func finish(_ report: inout VerificationReport)
 }
 
@@ -18,17 +21,42 @@ extension VerificationRule {
     package func finish(_ report: inout VerificationReport) {}
 }
 
+/// A rule with sums that span homes.
+package protocol GlobalVerificationRule: VerificationRule {
+    /// Adds the sums of the finished instance that has checked the following homes.
+    mutating func merge(_ later: Self, _ report: inout VerificationReport)
+
+    /// Reports the breaches in the sums of all homes.
+    func conclude(_ report: inout VerificationReport)
+}
+
+extension GlobalVerificationRule {
+    func conclude(with later: [any VerificationRule], _ report: inout VerificationReport) {
+        var whole = self
+        for part in later {
+            guard let part = part as? Self else { preconditionFailure("all lanes have the same rules") }
+            whole.merge(part, &report)
+        }
+        whole.conclude(&report)
+    }
+}
+
 /// An entry under verification. Its record is decoded once, however many rules read it.
 package final class ScannedEntry {
     /// A reader positioned after the key's table.
     package let key: KeyReader
+    /// Nil if rules must return an ``Expectation`` for every reference.
+    package let links: LinkChecksum?
     private let item: EntryPage.Entry
     private var decoded: (any Record)?
 
-    init(_ item: EntryPage.Entry) throws(RecordError) {
+    init(_ item: EntryPage.Entry, links: LinkChecksum?) throws(RecordError) {
         key = try KeyReader(item.key)
         self.item = item
+        self.links = links
     }
+
+    package var keyBytes: [UInt8] { item.key }
 
     package var table: Table { key.table }
 

@@ -7,7 +7,7 @@ internal import DomainPayments
 /// - The numbers of an organization and year run from 1 to the stored latest one, without a gap.
 /// - A paid order has its invoice, with the same bill, and its credit notes add up to what it counts as credited.
 /// - Each has its transfers and its index entries, and a credit note has its refund.
-struct InvoiceRule: VerificationRule {
+struct InvoiceRule: GlobalVerificationRule {
     private static let rule = "invoice"
 
     /// For each order with refunds, the amounts that it counts minus its credit notes.
@@ -49,8 +49,15 @@ struct InvoiceRule: VerificationRule {
         }
     }
 
-    func finish(_ report: inout VerificationReport) {
-        report.counts.additional["invoices"] = count
+    func finish(_ report: inout VerificationReport) { report.counts.additional["invoices"] = count }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        for (order, bill) in later.credited.sorted(by: { $0.key < $1.key }) {
+            do { try add(bill, to: order) } catch { report.breach(Self.rule, "order \(order): \(error)") }
+        }
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         for (order, rest) in credited.sorted(by: { $0.key < $1.key }) where rest != OrderBill(rest.currency) {
             report.breach(Self.rule, "the credit notes of order \(order) differ from the amounts that it counts")
         }

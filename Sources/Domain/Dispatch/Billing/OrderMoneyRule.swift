@@ -8,7 +8,7 @@ internal import DomainPayments
 /// - For each associate, currency and part, the transfers add up to the invoiced bills less their credit notes and
 ///   chargebacks. ``InvoiceRule`` checks each invoice's own transfers, so this finds any further ones.
 /// - An order and its card payment agree in status and amounts.
-struct OrderMoneyRule: VerificationRule {
+struct OrderMoneyRule: GlobalVerificationRule {
     private static let rule = "bill"
 
     private struct Part: Hashable {
@@ -31,7 +31,11 @@ struct OrderMoneyRule: VerificationRule {
         return []
     }
 
-    func finish(_ report: inout VerificationReport) {
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        differences.merge(later.differences, uniquingKeysWith: +)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         let details = differences.filter { $0.value != 0 }.map { part, difference in
             let owner = part.associate.map { " of associate \($0)" } ?? ""
             return "the bills\(owner) exceed the \(part.label.name) transfers by \(difference) \(part.currency)"

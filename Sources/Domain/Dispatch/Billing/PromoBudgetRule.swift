@@ -4,7 +4,7 @@ internal import DomainCore
 ///
 /// - A code's reserved and used amounts are the sums of its uses, and within its budget.
 /// - An amount is reserved only for a request that has not ended, and used only by an invoice with that discount.
-struct PromoBudgetRule: VerificationRule {
+struct PromoBudgetRule: GlobalVerificationRule {
     private static let rule = "promo-budget"
 
     /// For each code, its own amounts minus those of its uses.
@@ -27,7 +27,11 @@ struct PromoBudgetRule: VerificationRule {
         }
     }
 
-    func finish(_ report: inout VerificationReport) {
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        differences.merge(later.differences) { ($0.reserved + $1.reserved, $0.used + $1.used) }
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         for (code, rest) in differences.sorted(by: { $0.key < $1.key }) where rest != (0, 0) {
             let detail =
                 "promo code \(code) counts \(rest.reserved) as reserved and \(rest.used) as used without a request"

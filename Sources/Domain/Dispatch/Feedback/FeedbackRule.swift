@@ -5,7 +5,7 @@ internal import DomainCore
 /// - A rating is by a party of a closed order.
 /// - The ratings that users have received add up to those given.
 /// - A post is listed under its status and its network's id, and is feedback on its order and on no other.
-struct FeedbackRule: VerificationRule {
+struct FeedbackRule: GlobalVerificationRule {
     private static let rule = "order-feedback"
 
     private var given = (count: 0, sum: 0)
@@ -30,7 +30,12 @@ struct FeedbackRule: VerificationRule {
         }
     }
 
-    func finish(_ report: inout VerificationReport) {
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        given = (given.count + later.given.count, given.sum + later.given.sum)
+        received = (received.count + later.received.count, received.sum + later.received.sum)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         guard given != received else { return }
         let sides = [given, received].map { "\($0.count) ratings with a sum of \($0.sum)" }
         report.breach(Self.rule, "\(sides[0]) were given, but users have \(sides[1])")

@@ -8,7 +8,7 @@ internal import KVStore
 ///   waived.
 /// - No associate has two orders that are not released.
 /// - It has a timer job until it is archived, and exactly the index entries of its state.
-struct OrderRule: VerificationRule {
+struct OrderRule: GlobalVerificationRule {
     private static let rule = "order"
 
     private var home: Home?
@@ -50,6 +50,16 @@ struct OrderRule: VerificationRule {
     }
 
     func finish(_ report: inout VerificationReport) { report.counts.additional["orders"] = count }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        for (associate, order) in later.unreleased.sorted(by: { $0.key < $1.key }) {
+            guard let other = unreleased[associate] else { continue }
+            report.breach(Self.rule, "order \(order) and order \(other) both hold associate \(associate)")
+        }
+        unreleased.merge(later.unreleased) { _, last in last }
+    }
+
+    func conclude(_ report: inout VerificationReport) {}
 
     private mutating func enter(_ bucket: Bucket) {
         if home != Home(of: bucket) { (home, timers) = (Home(of: bucket), [:]) }

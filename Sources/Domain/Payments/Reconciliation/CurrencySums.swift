@@ -17,6 +17,10 @@ package struct CurrencySums: Record, Hashable {
         all.insert(Money(sum, currency), at: all.firstIndex { currency < $0.currency } ?? all.endIndex)
     }
 
+    mutating func add(_ other: CurrencySums) {
+        for money in other.all { add(money.amount, money.currency) }
+    }
+
     private struct Sum: Record {
         let money: Money
         var unknownFields = UnknownFields()

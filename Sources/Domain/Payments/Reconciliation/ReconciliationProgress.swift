@@ -35,6 +35,15 @@ package struct EntryTotals: Record, Hashable {
 
     mutating func add(_ entry: BalanceEntry) { change(by: entry, sign: 1) }
 
+    mutating func add(_ other: EntryTotals) {
+        count += other.count
+        foreignCount += other.foreignCount
+        waitingCount += other.waitingCount
+        foreign.add(other.foreign)
+        waiting.add(other.waiting)
+        converted.add(other.converted)
+    }
+
     mutating func remove(_ entry: BalanceEntry) { change(by: entry, sign: -1) }
 
     private mutating func change(by entry: BalanceEntry, sign: Int64) {

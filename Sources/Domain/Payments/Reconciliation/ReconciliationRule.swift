@@ -2,10 +2,10 @@ internal import DomainCore
 internal import DomainLedger
 
 /// Checks that the stored totals are those of the balance entries, and that each entry has its transfers.
-struct ReconciliationRule: VerificationRule {
+struct ReconciliationRule: GlobalVerificationRule {
     private static let name = "reconciliation"
 
-    private var stored = EntryTotals()
+    private var stored: EntryTotals?
     private var summed = EntryTotals()
     /// For each currency, the gateway's payouts according to the entries, minus those according to the ledger.
     private var unbookedPayouts = CurrencySums()
@@ -63,7 +63,14 @@ struct ReconciliationRule: VerificationRule {
         return all
     }
 
-    mutating func finish(_ report: inout VerificationReport) {
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        stored = later.stored ?? stored
+        summed.add(later.summed)
+        unbookedPayouts.add(later.unbookedPayouts)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
+        var stored = stored ?? EntryTotals()
         stored.unknownFields = UnknownFields()
         if stored != summed {
             report.breach(

@@ -9,7 +9,7 @@ internal import KVStore
 /// - What a payment counts as withheld or reclaimed is the sum of its transfers.
 ///
 /// These records are rare, so the sums are kept until the end.
-struct DebtSums: VerificationRule {
+struct DebtSums: GlobalVerificationRule {
     private var withheld: [PaymentID: Int128] = [:]
     private var reclaimed: [PaymentID: Int128] = [:]
     /// For each key of ``WriteOffs``, the settlements' sum minus the record's.
@@ -48,7 +48,13 @@ struct DebtSums: VerificationRule {
         return []
     }
 
-    mutating func finish(_ report: inout VerificationReport) {
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        withheld.merge(later.withheld, uniquingKeysWith: +)
+        reclaimed.merge(later.reclaimed, uniquingKeysWith: +)
+        writtenOff.merge(later.writtenOff, uniquingKeysWith: +)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         for (name, differences) in [("withheld", withheld), ("reclaimed", reclaimed)] {
             for (payment, difference) in differences.sorted(by: { $0.key < $1.key }) where difference != 0 {
                 report.breach(

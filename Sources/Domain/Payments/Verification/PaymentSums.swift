@@ -3,7 +3,7 @@ internal import DomainCore
 /// Sums refunds, disputes and payouts, and compares the sums with the counters of payments and events.
 ///
 /// Refunds are stored with their payers and counters with their events, so per-event sums are kept until the end.
-struct PaymentSums: VerificationRule {
+struct PaymentSums: GlobalVerificationRule {
     private struct Spent: Hashable, Comparable {
         let event: EventID
         let purse: Fund
@@ -73,8 +73,15 @@ struct PaymentSums: VerificationRule {
         }
     }
 
-    mutating func finish(_ report: inout VerificationReport) {
-        comparePayments(&report)
+    mutating func finish(_ report: inout VerificationReport) { comparePayments(&report) }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        counted.merge(later.counted, uniquingKeysWith: +)
+        spent.merge(later.spent, uniquingKeysWith: +)
+        open.merge(later.open, uniquingKeysWith: +)
+    }
+
+    func conclude(_ report: inout VerificationReport) {
         for counterKey in Set(counted.keys).union(spent.keys).sorted() {
             let (count, sum) = (counted[counterKey] ?? 0, spent[counterKey] ?? 0)
             guard count != sum else { continue }
