@@ -234,8 +234,11 @@ let tests: [Target] = [
             .crypto, .hummingbird(), .hummingbird("Testing"), .locks, .nio("Core"), .nio("Posix"), .nioSSL,
         ]
     ),
-    .tests("Gala", ["API", "Domain", "GalaNode", "KVStore", "gala", .argumentParser, .logging]),
-    .tests("Galactl", ["BackupFormat", "GalaCertificates", "galactl", .argumentParser, .nio("HTTP1")]),
+    .tests("Gala", ["API", "Domain", "GalaCertificates", "GalaNode", "KVStore", "gala", .argumentParser, .logging]),
+    .tests(
+        "Galactl",
+        ["BackupFormat", "GalaCertificates", "galactl", .argumentParser, .httpClient, .nio("Core"), .nio("HTTP1")]
+    ),
 ]
 
 let package = Package(

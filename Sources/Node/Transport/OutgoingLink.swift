@@ -100,6 +100,10 @@ final class OutgoingLink {
         (unsentMessages, unsentBytes) = (0, 0)
     }
 
+    /// Why the link is closed. Nil if no attempt has failed since the peer last connected to this node: it may have
+    /// just restarted.
+    var currentFailure: ConnectionFailure? { !isOpen && failures > 0 ? lastFailure : nil }
+
     /// Resets the backoff, because the peer is known to be up.
     func resetBackoff() {
         reconnectAt = .now()

@@ -90,6 +90,9 @@ final class Transport: MessageNetwork, Sendable {
     /// Closes all connections to a peer. Must be called on the event loop.
     func disconnect(_ peer: NodeID) { core.disconnect(peer) }
 
+    /// Returns the peers whose latest connection attempt failed. Must be called on the event loop.
+    func unreachablePeers() -> [UnreachablePeer] { core.unreachablePeers() }
+
     /// Reports that the cluster's feature level has risen. Must be called on the event loop.
     func levelRose() { core.levelRose() }
 

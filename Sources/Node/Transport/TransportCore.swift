@@ -173,6 +173,14 @@ final class TransportCore: @unchecked Sendable {
         for link in links where link.peer == peer { link.connection?.close() }
     }
 
+    /// Only consensus links are always in use.
+    func unreachablePeers() -> [UnreachablePeer] {
+        eventLoop.preconditionInEventLoop()
+        return links.filter { $0.traffic == .consensus }.compactMap { link in
+            link.currentFailure.map { UnreachablePeer(id: link.peer, reason: $0) }
+        }
+    }
+
     /// Flushes queued messages and closes all connections gracefully.
     func closeAll() -> EventLoopFuture<Void> {
         if isFlushDue { flush() }

@@ -191,6 +191,25 @@ import Testing
         }
     }
 
+    @Test func doctorWarnsOfAMissingOrOldBackup() async throws {
+        let server = try await TestServer()
+        try await server.test { client async throws in
+            func check() async throws -> ReadJSON? {
+                let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array
+                return checks?.first { $0["name"].string == "backup" }
+            }
+            #expect(try await check()?["status"].string == "warning")
+            let timestamp = try await client.send(.get, "/v1/backup").json["timestamp"].string ?? ""
+            let body = #"{"timestamp": "\#(timestamp)"}"#
+            #expect(try await client.send(.put, "/v1/backup/latest", body: body).status == 204)
+            server.backend.advance(by: .seconds(47 * 3_600))
+            #expect(try await check()?["status"].string == "ok")
+            server.backend.advance(by: .seconds(2 * 3_600))
+            let old = try await check()
+            #expect(old?["status"].string == "warning" && old?["detail"].string?.contains("48 hours ago") == true)
+        }
+    }
+
     @Test func anAdministratorWhoIsNoOperatorGetsNoRows() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in

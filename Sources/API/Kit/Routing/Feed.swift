@@ -1,4 +1,4 @@
-internal import HTTPTypes
+package import HTTPTypes
 package import Hummingbird
 internal import NIOConcurrencyHelpers
 internal import NIOCore
@@ -192,5 +192,5 @@ package final class FeedClient: Sendable {
 }
 
 extension HTTPField.Name {
-    fileprivate static let accelBuffering = HTTPField.Name("X-Accel-Buffering") ?? .server
+    package static let accelBuffering = HTTPField.Name("X-Accel-Buffering") ?? .server
 }

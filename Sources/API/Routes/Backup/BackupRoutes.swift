@@ -41,6 +41,9 @@ struct BackupRoutes: RouteGroup {
 
     func metrics() async -> [MetricFamily] { [monitor.age] }
 
+    /// Backups are recorded only from feature level 3 on.
+    func setupChecks() async -> [SetupCheck] { database.level >= .realMoney ? [await monitor.check()] : [] }
+
     // MARK: Backup
 
     private var backupRoutes: [Route] {

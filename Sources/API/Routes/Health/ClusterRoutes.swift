@@ -31,6 +31,7 @@ package struct ClusterRoutes: Sendable {
 
     package func add(to router: some RouterMethods<APIContext>) {
         router.resource("/v1/cluster", [.get: status])
+        router.resource("/v1/cluster/diagnostics", [.get: diagnostics])
         router.resource("/v1/cluster/partitions/{id}/transfer-leadership", [.post: transferLeadership])
         router.resource("/v1/cluster/nodes/{id}/drain", [.post: { try await drain($0, $1, true) }])
         router.resource("/v1/cluster/nodes/{id}/undrain", [.post: { try await drain($0, $1, false) }])
@@ -48,6 +49,10 @@ package struct ClusterRoutes: Sendable {
             follower?.version(of: node, askedAt: report.answeredBy) ?? 0
         }
         return .json(json, headers: [.cacheControl: "no-store"])
+    }
+
+    private func diagnostics(_ request: Request, _ context: APIContext) async throws -> Response {
+        .json(await inspector.diagnosticsJSON(), headers: [.cacheControl: "no-store"])
     }
 
     /// `{"to"?: "2"}` → 204 once leadership has moved.

@@ -19,7 +19,7 @@ struct OperatorOperations: RouteGroup {
     }
 
     var routes: [Route] {
-        let administration = [cluster, transfer, drain("drain"), drain("undrain"), finalize] + membership
+        let administration = [cluster, diagnostics, transfer, drain("drain"), drain("undrain"), finalize] + membership
         return (monitoring + administration + (hasPlatform ? [verify] : [])).map { Route(described: $0) }
     }
 
@@ -64,6 +64,23 @@ struct OperatorOperations: RouteGroup {
             "Lists nodes and partitions.",
             for: .admins,
             responses: [success]
+        )
+        operation.usesStore = false
+        return operation
+    }
+
+    private var diagnostics: Operation {
+        let check = Schema.object([
+            .init(name: "name", schema: .string(), isRequired: true),
+            .init(name: "status", schema: Schema.string().described("`ok`, `warning` or `failed`."), isRequired: true),
+            .init(name: "detail", schema: .string(), isRequired: true),
+        ])
+        let report = Schema.object([.init(name: "checks", schema: .list(of: check), isRequired: true)])
+        var operation = Operation(
+            .get("/v1/cluster/diagnostics"),
+            "Checks this node's certificates and its connections to other nodes.",
+            for: .admins,
+            responses: [ResponseDescription(status: 200, about: "The findings.", schema: report)]
         )
         operation.usesStore = false
         return operation
@@ -210,11 +227,17 @@ struct OperatorOperations: RouteGroup {
             .init(name: "breachCount", schema: .integer(), isRequired: true),
             .init(name: "breaches", schema: .list(of: .object([])), isRequired: true),
         ])
+        let lines = ResponseDescription(
+            status: 200,
+            about: "If `Accept` names this type: lines with `progress`, and a last one with `report` or `problem`.",
+            schema: .string(),
+            mediaType: VerificationRoutes.progressType
+        )
         var operation = Operation(
             .post("/v1/verify"),
             "Verifies the consistency of all financial records at one snapshot. May take minutes.",
             for: .admins,
-            responses: [ResponseDescription(status: 200, about: "The verification report.", schema: report)]
+            responses: [ResponseDescription(status: 200, about: "The verification report.", schema: report), lines]
         )
         operation.acceptsTimestamp = true
         return operation

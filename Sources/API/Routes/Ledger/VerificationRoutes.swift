@@ -16,13 +16,24 @@ struct VerificationRoutes: Sendable {
 
     private func verify(_ request: Request, _ context: APIContext) async throws -> Response {
         let snapshotTimestamp = try await timestamps.timestamp(Query(of: request))
-        // Verification can take minutes and must not delay shutdown.
-        let report = try await cancelWhenGracefulShutdown { try await verification.run(at: snapshotTimestamp) }
-        result.note(report)
+        if Self.wantsProgress(request) { return progressResponse(at: snapshotTimestamp, context) }
+        let report = try await run(at: snapshotTimestamp) { _ in }
         return .json(Self.json(report), headers: [.cacheControl: "no-store"])
     }
 
-    private static func json(_ report: VerificationReport) -> JSON {
+    func run(
+        at timestamp: Timestamp?,
+        progress: @escaping @Sendable (VerificationProgress) -> Void
+    ) async throws -> VerificationReport {
+        // Verification can take minutes and must not delay shutdown.
+        let report = try await cancelWhenGracefulShutdown {
+            try await verification.run(at: timestamp, progress: progress)
+        }
+        result.note(report)
+        return report
+    }
+
+    static func json(_ report: VerificationReport) -> JSON {
         let counts = report.counts
         let additional = counts.additional.sorted { $0.key < $1.key }.map { ($0.key, JSON.int($0.value)) }
         let sums = report.sums.map { sum in

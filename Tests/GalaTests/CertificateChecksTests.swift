@@ -1,0 +1,79 @@
+import API
+import Foundation
+import GalaCertificates
+import Testing
+
+@testable import gala
+
+@Suite final class CertificateChecksTests {
+    private static let start = Date(timeIntervalSince1970: 1_800_000_000)
+    private static let day = 86_400.0
+
+    private let directory = FileManager.default.temporaryDirectory.appendingPathComponent("gala-\(UUID())").path
+
+    init() throws {
+        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+        try issue(in: "own", authorityDays: 400, nodeDays: 100)
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+    private func issue(in folder: String, authorityDays: Int, nodeDays: Int) throws {
+        var lifetimes = CertificateAuthority.Lifetimes()
+        (lifetimes.authorityDays, lifetimes.nodeDays) = (authorityDays, nodeDays)
+        let path = "\(directory)/\(folder)"
+        let authority = try CertificateAuthority.create(in: path, lifetimes: lifetimes, now: Self.start)
+        _ = try authority.issue(node: 1, in: path, lifetimes: lifetimes, now: Self.start)
+    }
+
+    private func write(_ sources: [String], to target: String) throws {
+        let texts = try sources.map { try String(contentsOfFile: "\(directory)/\($0)", encoding: .utf8) }
+        try texts.joined(separator: "\n").write(toFile: "\(directory)/\(target)", atomically: false, encoding: .utf8)
+    }
+
+    /// Returns the checks that are not ok.
+    private func findings(afterDays days: Double) throws -> [String] {
+        let files = #""certificate": "\#(directory)/own/node-1.pem", "key": "\#(directory)/own/node-1.key""#
+        let file = """
+            {"cluster": {"id": "local"}, "data": {"directory": "data"},
+             "node": {"id": 1, "listen": "127.0.0.1:7101", \(files), "authority": "\(directory)/own/ca.pem"},
+             "http": {"listen": "127.0.0.1:7001", \(files)}, "security": {"accounts": "a.json", "tokenKeys": "k.json"}}
+            """
+        let configuration = try Configuration(Settings(file: Array(file.utf8), environment: [:], commandLine: [:]))
+        let checks = CertificateChecks(configuration: configuration, now: Self.start + days * Self.day).all
+        #expect(checks.prefix(3).map(\.name) == ["node-certificate", "node-authority", "http-certificate"])
+        return checks.filter { $0.status != .ok }.map { "\($0.name) \($0.status.rawValue)" }
+    }
+
+    @Test func anExpiryIsAWarningThirtyDaysBeforeAndThenAFailure() throws {
+        #expect(try findings(afterDays: 69.9) == [])
+        for days in [70, 99.9] {
+            #expect(try findings(afterDays: days) == ["node-certificate warning", "http-certificate warning"])
+        }
+        #expect(try findings(afterDays: 100) == ["node-certificate failed", "http-certificate failed"])
+        #expect(try findings(afterDays: 371).contains("node-authority warning"))
+        #expect(try findings(afterDays: 400).contains("node-authority failed"))
+    }
+
+    @Test func aCertificateThatIsNotValidYetFails() throws {
+        #expect(try findings(afterDays: -2).contains("node-certificate failed"))
+    }
+
+    @Test func onlyTheAuthorityThatSignedTheCertificateCounts() throws {
+        try issue(in: "old", authorityDays: 1, nodeDays: 1)
+        try issue(in: "new", authorityDays: 4_000, nodeDays: 100)
+        try write(["old/ca.pem", "own/ca.pem", "new/ca.pem"], to: "own/ca.pem")
+        #expect(try findings(afterDays: 10) == [])
+        #expect(try findings(afterDays: 400).contains("node-authority failed"))
+        try write(["new/ca.pem"], to: "own/ca.pem")
+        #expect(try findings(afterDays: 10) == ["node-authority failed"])
+    }
+
+    @Test func filesThatTheNodeCannotLoadFail() throws {
+        try issue(in: "other", authorityDays: 400, nodeDays: 100)
+        try write(["other/node-1.key"], to: "own/node-1.key")
+        #expect(try findings(afterDays: 0) == ["certificate-files failed", "certificate-files failed"])
+        try write([], to: "own/node-1.pem")
+        #expect(try findings(afterDays: 0).contains("node-certificate failed"))
+    }
+}
