@@ -6,13 +6,15 @@ final class ScriptedNode: @unchecked Sendable {
     typealias Script = @Sendable (_ request: String) -> (status: Int, body: String)
 
     private let listener: SilentNode
+    private let mediaType: String
     private let script: Script
     private let lock = NSLock()
     private var requests: [String] = []
 
     /// - Parameter script: Is given the method and the path, `GET /v1/users`.
-    init(_ script: @escaping Script) throws {
+    init(mediaType: String = "application/json", _ script: @escaping Script) throws {
         listener = try SilentNode()
+        self.mediaType = mediaType
         self.script = script
         Thread.detachNewThread { [self] in serve() }
     }
@@ -35,7 +37,7 @@ final class ScriptedNode: @unchecked Sendable {
             lock.withLock { requests.append(request) }
             let (status, body) = script(request)
             let answer =
-                "HTTP/1.1 \(status) Said\r\nContent-Type: application/json\r\nContent-Length: \(body.utf8.count)\r\n"
+                "HTTP/1.1 \(status) Said\r\nContent-Type: \(mediaType)\r\nContent-Length: \(body.utf8.count)\r\n"
                 + "ETag: \"1\"\r\nConnection: close\r\n\r\n" + body
             Array(answer.utf8).withUnsafeBytes { _ = write(connection, $0.baseAddress, $0.count) }
             close(connection)

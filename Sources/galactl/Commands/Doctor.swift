@@ -4,10 +4,11 @@ import NIOHTTP1
 
 struct Doctor: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Check every node's health, and its set-up for real payments and mail.",
+        abstract: "Check every node's health and certificates, and its set-up for real payments and mail.",
         discussion: """
-            Exits with 1 if a check fails (!!), or while nodes or replicas are changing. A warning marks a setting \
-            that is acceptable for a trial, but not for real money.
+            Exits with 1 if a check fails (!!), or while nodes or replicas are changing. A warning marks what is \
+            acceptable for a trial, but not for real money, such as a certificate that expires within 30 days or a \
+            backup that is older than two days. Name every node with --endpoint: each checks only its own files.
 
             EXAMPLES
               galactl doctor
@@ -15,7 +16,7 @@ struct Doctor: AsyncParsableCommand {
             """
     )
 
-    private struct Finding: Encodable {
+    struct Finding: Encodable {
         let subject: String
         let isGood: Bool
         let text: String
@@ -39,17 +40,19 @@ struct Doctor: AsyncParsableCommand {
 
     @OptionGroup var connection: ConnectionOptions
 
-    func run() async throws {
-        let findings = try await connection.withCluster { cluster in
+    func findings() async throws -> [Finding] {
+        try await connection.withCluster { cluster in
             var findings: [Finding] = []
             var views: [ClusterView] = []
             var setup: [Finding] = []
             var isAnyReached = false
             for endpoint in cluster.endpoints {
                 do {
-                    findings += try await examine(endpoint, cluster, &views)
-                    setup += try await setupChecks(endpoint, cluster)
+                    // First, because these findings may explain why the store does not respond.
+                    findings += try await checks(at: "/v1/cluster/diagnostics", endpoint, cluster)
                     isAnyReached = true
+                    findings += try await examine(endpoint, cluster, &views)
+                    setup += try await checks(at: "/v1/cluster/checks", endpoint, cluster)
                 } catch {
                     // A node that rejects the token is still reachable.
                     if error is Failure { isAnyReached = true }
@@ -63,6 +66,10 @@ struct Doctor: AsyncParsableCommand {
             return findings + compare(views) + waiting.map { Finding(subject: "jobs", isGood: false, text: $0) }
                 + merged(setup, nodeCount: views.count)
         }
+    }
+
+    func run() async throws {
+        let findings = try await findings()
         switch connection.output {
         case .json: try JSONOutput.write(findings)
         case .table:
@@ -99,9 +106,9 @@ struct Doctor: AsyncParsableCommand {
         return findings
     }
 
-    private func setupChecks(_ endpoint: String, _ cluster: ClusterConnection) async throws -> [Finding] {
-        let response = try await cluster.request(endpoint, .GET, "/v1/cluster/checks")
-        // Earlier releases lack this route.
+    private func checks(at path: String, _ endpoint: String, _ cluster: ClusterConnection) async throws -> [Finding] {
+        let response = try await cluster.request(endpoint, .GET, path)
+        // Earlier releases lack these routes.
         if response.status == 404 { return [] }
         guard response.status == 200,
             let report = try? JSONDecoder().decode(SetupChecks.self, from: Data(response.body))
@@ -142,6 +149,11 @@ struct Doctor: AsyncParsableCommand {
         let down = Set(views.flatMap(\.nodes).filter { $0.state == "down" }.map(\.id)).sorted()
         for node in down {
             findings.append(Finding(subject: "node \(node)", isGood: false, text: "reported down by another node"))
+        }
+        let absent = views.flatMap(\.nodes).filter { $0.state == "gone" }.map(\.id) + down
+        for node in Set(views.flatMap(\.nodes).map(\.id)).subtracting(views.map(\.answeredBy) + absent).sorted() {
+            let text = "its certificates and connections were not checked: add its URL to --endpoint"
+            findings.append(Finding(subject: "node \(node)", isGood: true, text: text, isWarning: true))
         }
         for line in Set(views.flatMap { $0.underWay ?? [] }).sorted() {
             findings.append(Finding(subject: "cluster", isGood: false, text: line))

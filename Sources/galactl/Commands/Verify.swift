@@ -1,4 +1,5 @@
 import ArgumentParser
+import FoundationEssentials
 import NIOHTTP1
 
 struct Verify: AsyncParsableCommand {
@@ -7,6 +8,9 @@ struct Verify: AsyncParsableCommand {
         discussion: """
             Reads a consistent snapshot while the cluster keeps running. Lists any violations and exits with 1. Exits \
             with 3 if there is no verdict because no node was reachable or finished in time.
+
+            Progress goes to the standard error every five seconds. There is no time limit while the node reports \
+            progress, unless --timeout sets one.
 
             EXAMPLES
               galactl verify
@@ -37,12 +41,26 @@ struct Verify: AsyncParsableCommand {
         let breaches: [Breach]
     }
 
+    struct Progress: Decodable {
+        let pass: Int
+        let keys: Int
+        let percent: Int
+        let breachCount: Int
+
+        var text: String {
+            let purpose = pass > 1 ? "locating a mismatch: " : ""
+            let found = breachCount > 0 ? "; violations so far: \(breachCount)" : ""
+            return "\(purpose)checked \(keys) keys, about \(percent) %\(found)"
+        }
+    }
+
     @Option(help: "The snapshot time, such as 2026-11-21T12:00:00Z or a numeric timestamp. Default: now.")
     var at: String?
     @OptionGroup var connection: ConnectionOptions
 
-    /// In seconds. Verifying a large store takes minutes.
+    /// In seconds. Nodes of earlier releases are silent until they have finished.
     private static let defaultTimeout = 600
+    private static let progressInterval = Duration.seconds(5)
 
     func run() async throws {
         let report = try await report()
@@ -56,9 +74,16 @@ struct Verify: AsyncParsableCommand {
     /// Fetches the report. A failed request must not look like a violation, so it maps to a different exit code.
     private func report() async throws -> Report {
         let query = at.map { "?at=" + PercentEncoding.encode($0.utf8) } ?? ""
+        var due = ContinuousClock.now + Self.progressInterval
+        let stream = ProgressStream(timeLimit: connection.timeout.map { .seconds($0) }) { json in
+            guard ContinuousClock.now >= due, let progress = try? JSONDecoder().decode(Progress.self, from: Data(json))
+            else { return }
+            due = ContinuousClock.now + Self.progressInterval
+            printError(progress.text)
+        }
         do {
             let response = try await connection.withCluster(defaultTimeout: Self.defaultTimeout) {
-                try await $0.request(.POST, "/v1/verify" + query, isSafeToRetry: true)
+                try await $0.request(.POST, "/v1/verify" + query, isSafeToRetry: true, progress: stream)
             }
             return try response.decoded(Report.self)
         } catch let error as Failure {

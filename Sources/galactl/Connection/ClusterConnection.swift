@@ -40,6 +40,8 @@ struct ClusterConnection {
         timeout = .seconds(Int64(timeoutSeconds))
         var configuration = HTTPClient.Configuration()
         configuration.timeout.connect = .seconds(min(3, Int64(timeoutSeconds)))
+        // A request's deadline ends with the response's head.
+        configuration.timeout.read = timeout
         configuration.redirectConfiguration = .disallow
         // Fail over to the next node instead of reconnecting.
         configuration.connectionPool.retryConnectionEstablishment = false
@@ -55,19 +57,22 @@ struct ClusterConnection {
 
     /// Sends a request with failover. Returns the first successful response; throws for an error response.
     ///
-    /// - Parameter changesNothing: True if the request is safe to retry whatever its outcome.
+    /// - Parameters:
+    ///   - isSafeToRetry: True if the request is safe to retry whatever its outcome.
+    ///   - progress: Asks the node for progress. One that cannot report any sends an ordinary response.
     func request(
         _ method: HTTPMethod,
         _ path: String,
         headers: [(String, String)] = [],
         body: [UInt8]? = nil,
-        isSafeToRetry: Bool = false
+        isSafeToRetry: Bool = false,
+        progress: ProgressStream? = nil
     ) async throws -> Response {
         var last: Failure?
         for endpoint in endpoints {
             let response: Response
             do {
-                response = try await request(endpoint, method, path, headers: headers, body: body)
+                response = try await request(endpoint, method, path, headers: headers, body: body, progress: progress)
             } catch {
                 guard method == .GET || isSafeToRetry || Self.neverArrived(error) else {
                     throw Failure.failed("\(endpoint): \(Self.text(error)); the outcome is unknown")
@@ -89,13 +94,14 @@ struct ClusterConnection {
         _ method: HTTPMethod,
         _ path: String,
         headers: [(String, String)] = [],
-        body: [UInt8]? = nil
+        body: [UInt8]? = nil,
+        progress: ProgressStream? = nil
     ) async throws -> Response {
-        let response = try await send(endpoint, method, path, headers, body)
+        let response = try await send(endpoint, method, path, headers, body, progress)
         // A 401 had no effect, so it is safe to retry. For a login it means that the password is wrong.
         guard response.status == 401, path != "/v1/sessions", await token.renew(at: endpoint, client, timeout: timeout)
         else { return response }
-        return try await send(endpoint, method, path, headers, body)
+        return try await send(endpoint, method, path, headers, body, progress)
     }
 
     private func send(
@@ -103,7 +109,8 @@ struct ClusterConnection {
         _ method: HTTPMethod,
         _ path: String,
         _ headers: [(String, String)],
-        _ body: [UInt8]?
+        _ body: [UInt8]?,
+        _ progress: ProgressStream?
     ) async throws -> Response {
         var request = HTTPClientRequest(url: endpoint + path)
         request.method = method
@@ -111,7 +118,13 @@ struct ClusterConnection {
         request.headers.add(name: "User-Agent", value: "galactl")
         if let token = await token.text { request.headers.add(name: "Authorization", value: "Bearer \(token)") }
         if let body { request.body = .bytes(body) }
+        if progress != nil { request.headers.add(name: "Accept", value: "\(ProgressStream.mediaType), */*") }
+        let start = ContinuousClock.now
         let httpResponse = try await client.execute(request, timeout: timeout)
+        if let progress, httpResponse.headers.first(name: "Content-Type") == ProgressStream.mediaType {
+            let (status, body) = try await progress.read(httpResponse.body, since: start)
+            return Response(endpoint: endpoint, status: status, headers: httpResponse.headers, body: body)
+        }
         let collected = try await httpResponse.body.collect(upTo: Self.bodyBytesLimit)
         return Response(
             endpoint: endpoint,
@@ -141,11 +154,12 @@ struct ClusterConnection {
         case let error as IOError where neverArrived(error): return "cannot be reached: \(error)"
         case NIOSSLError.handshakeFailed(let reason):
             return "\(reason)".contains("CERTIFICATE_VERIFY_FAILED")
-                ? "its certificate is not trusted; specify the CA file with --authority"
+                ? "its certificate is not trusted; it has expired, or needs the CA file given with --authority"
                 : "does not speak HTTPS: \(reason)"
         case let error as NIOSSLExtraError: return "has a certificate for another name: \(error)"
         case let error as HTTPClientError where error == .connectTimeout: return "cannot be reached in time"
-        case let error as HTTPClientError where error == .deadlineExceeded: return "did not respond in time"
+        case let error as HTTPClientError where error == .deadlineExceeded || error == .readTimeout:
+            return "did not respond in time"
         case let error as HTTPClientError where error == .remoteConnectionClosed:
             return "closed the connection without a response"
         default: return "\(error)"

@@ -104,7 +104,7 @@ def run(trial: Trial) -> None:
     eventually(lambda: trial.galactl("doctor")[0] == 0, "with the package's settings, doctor passes")
     code, output = trial.galactl("doctor", "--strict")
     warned = set(re.findall(r"^warn +\S+ +([a-z-]+):", output, re.MULTILINE))
-    expected = {"site", "client-addresses", "metrics", "mode", "mail", "second-factor"}
+    expected = {"site", "client-addresses", "metrics", "mode", "mail", "second-factor", "backup"}
     check(code == 1 and warned == expected, "with --strict it fails, and names the missing steps", output)
     trial.cluster.kill()
 
@@ -118,6 +118,8 @@ def run(trial: Trial) -> None:
     ]
     with server(command, trial.port, trial.directory / "sandbox.log"):
         trial.start(*options)
+        code, output = trial.galactl("backup", "create", str(trial.directory / "backup"))
+        check(code == 0, "a first backup is made", output)
         code, output = trial.galactl("doctor", "--strict")
         check(code == 0, "after the manual's steps, doctor --strict passes", output)
         code, output = trial.galactl("mail", "test", "you@example.test")

@@ -1,0 +1,45 @@
+import ArgumentParser
+import Testing
+
+@testable import galactl
+
+@Suite struct DoctorTests {
+    private static let cluster = """
+        {"cluster": "c", "answeredBy": "1", "partitions": [], "nodes": [{"id": "1", "address": "a", "state": "up"},
+         {"id": "2", "address": "b", "state": "up"}, {"id": "3", "address": "c", "state": "gone"}]}
+        """
+
+    /// Returns the findings other than ok, from node 1 alone.
+    private func findings(diagnostics: (status: Int, body: String)) async throws -> [String] {
+        let node = try ScriptedNode { request in
+            switch request {
+            case "GET /v1/cluster": (200, Self.cluster)
+            case "GET /v1/cluster/diagnostics": diagnostics
+            case "GET /v1/cluster/checks": (404, "")
+            default: (200, "")
+            }
+        }
+        defer { node.end() }
+        let doctor = try Doctor.parse(["--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
+        return try await doctor.findings().filter { $0.mark != "ok" }.map { finding in
+            "\(finding.mark) \(finding.subject == node.endpoint ? "here" : finding.subject): \(finding.text.prefix(16))"
+        }
+    }
+
+    @Test func aNodesOwnFindingsAreShown() async throws {
+        let checks = """
+            {"checks": [{"name": "peers", "status": "failed", "detail": "no node 2"},
+             {"name": "node-certificate", "status": "warning", "detail": "soon"},
+             {"name": "node-authority", "status": "ok", "detail": "valid"}]}
+            """
+        #expect(
+            try await findings(diagnostics: (200, checks)) == [
+                "!! here: peers: no node 2", "warn here: node-certificate", "warn node 2: its certificates",
+            ]
+        )
+    }
+
+    @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
+        #expect(try await findings(diagnostics: (404, "")) == ["warn node 2: its certificates"])
+    }
+}
