@@ -26,7 +26,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	example pages-pictures pages-programs bench-http bench-donations bench-transactions bench-failover bench-profile \
 	bench-timers bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial config-trial bench-reports \
-	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained
+	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -231,6 +231,9 @@ backup-trial: programs ## back up under load, and restore into one node and into
 going-live-trial: programs ## follow the checklist for going live, with the sandbox in place of Stripe
 	Tests/EndToEnd/Edge/going_live.py --programs .build/release
 
+doctor-trial: programs ## check that doctor notices expiring certificates, an unreachable node and a missing backup
+	Tests/EndToEnd/Edge/doctor.py --programs .build/release
+
 proxy-trial: programs ## check limits and logs behind nginx with TLS
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES=nginx
 	Tests/EndToEnd/Edge/proxy.py --programs .build/release
@@ -275,6 +278,9 @@ bench-dispatch: bench-programs ## benchmark positions and the choice of an assoc
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES=redis-server
 	$(SWIFT_RELEASE) build -c release --product bench-users
 	Benchmarks/HTTP/dispatch.py $(OPTIONS)
+
+bench-verify: bench-programs ## measure galactl verify at up to a million donations
+	Benchmarks/HTTP/verification.py $(OPTIONS)
 
 bench-tickets: bench-programs ## benchmark ticket sales over HTTP, compared with PostgreSQL if it is installed
 	Benchmarks/HTTP/tickets.py $(OPTIONS)
