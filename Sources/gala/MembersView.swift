@@ -72,6 +72,7 @@ struct MembersView: Sendable {
 
     private static func text(_ partitions: [PartitionID]) -> String {
         if partitions.count > 8 { return "\(partitions.count) partitions" }
-        return (partitions.count == 1 ? "partition " : "partitions ") + partitions.map { "\($0)" }.joined(separator: ", ")
+        return (partitions.count == 1 ? "partition " : "partitions ")
+            + partitions.map { "\($0)" }.joined(separator: ", ")
     }
 }

@@ -24,7 +24,9 @@ import Testing
         try PrivateFile.createDirectory(root)
         defer { try? FileManager.default.removeItem(atPath: root) }
         let authority = try CertificateAuthority.create(in: "\(root)/s")
-        for name in ["accounts.json", "token-keys.json", "gateway.json"] { try PrivateFile.write(name, to: "\(root)/s/\(name)") }
+        for name in ["accounts.json", "token-keys.json", "gateway.json"] {
+            try PrivateFile.write(name, to: "\(root)/s/\(name)")
+        }
         try PrivateFile.createDirectory("\(root)/d")
         let files = try NodeFiles.parse(["--directory", "\(root)/d", "--security", "\(root)/s", "--installed"])
         var template = SettingsFile()
@@ -32,7 +34,14 @@ import Testing
         template["gateway", "url"] = .text("https://gateway.example.org")
         template["gateway", "secrets"] = .text("/somewhere/gateway.json")
         let peers = ["1": "a.example.org:7101", "4": "b.example.org:7101"]
-        let node = NodeFiles.NewNode(node: "4", cluster: "c", peers: peers, http: "0.0.0.0:7001", zone: nil, certificates: true)
+        let node = NodeFiles.NewNode(
+            node: "4",
+            cluster: "c",
+            peers: peers,
+            http: "0.0.0.0:7001",
+            zone: nil,
+            certificates: true
+        )
         try files.write(node, listen: nil, http: nil, template, authority)
 
         let text = try PrivateFile.readText("\(root)/d/node.json")
@@ -43,6 +52,10 @@ import Testing
         #expect(written["gateway", "url"] == template["gateway", "url"])
         #expect(written["gateway", "secrets"] == .text("/etc/gala/gateway.json"))
         let names = try FileManager.default.contentsOfDirectory(atPath: "\(root)/d").sorted()
-        #expect(names == ["accounts.json", "ca.pem", "gateway.json", "node.json", "node.key", "node.pem", "token-keys.json"])
+        #expect(
+            names == [
+                "accounts.json", "ca.pem", "gateway.json", "node.json", "node.key", "node.pem", "token-keys.json",
+            ]
+        )
     }
 }

@@ -12,7 +12,8 @@ package enum StartupSettings {
         Group(
             names: [
                 "cluster.id", "cluster.peers", "node.id", "node.listen", "data.directory", "store.partitions",
-                "store.retentionSeconds", "store.maxClockStepSeconds", "http.listen", "http.connections", "node.zone", "node.join",
+                "store.retentionSeconds", "store.maxClockStepSeconds", "http.listen", "http.connections", "node.zone",
+                "node.join",
                 "placement.deadSeconds",
             ],
             reason: "A node needs it before it can read the cluster's configuration."

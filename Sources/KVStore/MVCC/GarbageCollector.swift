@@ -171,7 +171,8 @@ struct GarbageCollector {
             return true
         }
         // The iterator still sees the rows that this batch removes.
-        let hasNewerRows = try history.seek(atOrAfter: range.lower) && KeyOrder.compare(history.key, range.lower + row) < 0
+        let hasNewerRows =
+            try history.seek(atOrAfter: range.lower) && KeyOrder.compare(history.key, range.lower + row) < 0
         hasHistory = try history.seek(atOrAfter: range.upper)
         if hasNewerRows { return true }
         removed.append(keys.current(key))

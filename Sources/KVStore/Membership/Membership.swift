@@ -143,7 +143,10 @@ final class Membership {
 
     func finish(_ write: Write, isDone: Bool) {
         guard write.isWhole else { return }
-        guard isDone else { return mustWrite = true }
+        guard isDone else {
+            mustWrite = true
+            return
+        }
         stored = write.file
         unrecorded.removeAll { write.file[$0]?.disk == file[$0]?.disk }
     }

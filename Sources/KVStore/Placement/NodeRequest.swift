@@ -173,7 +173,8 @@ enum NodeResponse: Hashable, Sendable {
                     isEnding: flags & 4 != 0,
                     isFull: flags & 8 != 0,
                     levels: try reader.levelsField(),
-                    member: try later.laterField(2).map { bytes throws(FieldError) in try MemberReport(encoded: bytes) },
+                    member: try later.laterField(2).map { bytes throws(FieldError) in try MemberReport(encoded: bytes)
+                    },
                     isReserveSpent: flags & 16 != 0,
                     clockSkew: try clock.laterField(3).map { bytes throws(FieldError) in
                         var field = FieldReader(bytes)

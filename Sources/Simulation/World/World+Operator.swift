@@ -100,7 +100,9 @@ extension World {
     var statusReport: String {
         var lines: [String] = ["", "workloads finished: \(workloads.map(\.isFinished))"]
         if let topology = nodes.topology {
-            lines.append("revision \(topology.revision), casualty \(nodes.casualty.map { "\($0.machine.id)" } ?? "none")")
+            lines.append(
+                "revision \(topology.revision), casualty \(nodes.casualty.map { "\($0.machine.id)" } ?? "none")"
+            )
             lines.append(topology.nodes.map { "\($0.id) \($0.state)" }.joined(separator: ", "))
             for group in topology.groups {
                 let members = group.members.map { "\($0.id.node).\($0.id.generation) \($0.role) → \($0.goal)" }

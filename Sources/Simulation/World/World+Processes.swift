@@ -145,7 +145,9 @@ extension World {
                 let replica = ReplicaID(partition: notice.partition, node: id)
                 if systemPartitions.contains(notice.partition) {
                     nodes.released.insert(replica)
-                } else if retired.insert(replica).inserted { destroySoon(notice.partition, at: id) }
+                } else if retired.insert(replica).inserted {
+                    destroySoon(notice.partition, at: id)
+                }
             }
         default: break
         }

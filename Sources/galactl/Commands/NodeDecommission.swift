@@ -49,7 +49,9 @@ extension NodeCommands {
                     }
                     wasLeaving = wasLeaving || state == "leaving"
                     let lines = view.underWay ?? []
-                    if connection.output == .table { for line in lines where !shown.contains(line) { printError(line) } }
+                    if connection.output == .table {
+                        for line in lines where !shown.contains(line) { printError(line) }
+                    }
                     shown = lines
                 } else {
                     silentPolls += 1

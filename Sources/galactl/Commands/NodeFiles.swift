@@ -57,7 +57,9 @@ struct NodeFiles: ParsableArguments {
             let template = try readTemplate()
             for name in Self.sharedFiles { _ = try PrivateFile.readText("\(security)/\(name)") }
             let authority = try CertificateAuthority.open(in: security)
-            let response = try await self.send(order) { key in try await connection.withCluster { try await send($0, key) } }
+            let response = try await self.send(order) { key in
+                try await connection.withCluster { try await send($0, key) }
+            }
             node = try response.decoded(NewNode.self)
             var settings = template ?? SettingsFile()
             if template == nil, response.endpoint.hasPrefix("https:") { settings["http", "certificate"] = .text("") }
@@ -121,14 +123,24 @@ struct NodeFiles: ParsableArguments {
         guard let http = http ?? node.http else {
             throw Failure.failed("the cluster does not know the HTTP address; repeat the command with --http")
         }
-        let issued = try authority.issue(node: id, hosts: host.contains(address.host) ? host : host + [address.host], in: security)
+        let issued = try authority.issue(
+            node: id,
+            hosts: host.contains(address.host) ? host : host + [address.host],
+            in: security
+        )
         let sources = [(issued.certificate, "node.pem"), (issued.key, "node.key"), (issued.authority, "ca.pem")]
-        for (source, name) in sources + Self.sharedFiles.map({ ("\(security)/\($0)", $0) }) { try copy(source, as: name) }
+        for (source, name) in sources + Self.sharedFiles.map({ ("\(security)/\($0)", $0) }) {
+            try copy(source, as: name)
+        }
 
         var settings = template
-        settings.sections["cluster"] = ["id": .text(node.cluster), "peers": .object(node.peers.mapValues { .text($0) })]
+        settings.sections["cluster"] = [
+            "id": .text(node.cluster), "peers": .object(node.peers.mapValues { .text($0) }),
+        ]
         let usualListen = address.isLiteral ? address : HostAndPort(host: "0.0.0.0", port: address.port)
-        settings.sections["node"] = ["id": .number(Int(id)), "listen": .text(listen ?? "\(usualListen)"), "join": .flag(true)]
+        settings.sections["node"] = [
+            "id": .number(Int(id)), "listen": .text(listen ?? "\(usualListen)"), "join": .flag(true),
+        ]
         settings["node", "zone"] = node.zone.map { .text($0) }
         if node.certificates {
             settings["node", "certificate"] = path("node.pem")

@@ -45,7 +45,8 @@ extension NodeCommands {
                 let zone: String?
             }
             let request = Request(address: try address(), http: http, zone: zone)
-            try await files.addNode(connection, order: "join \(request.address) \(http) \(zone ?? "")", listen: listen) {
+            try await files.addNode(connection, order: "join \(request.address) \(http) \(zone ?? "")", listen: listen)
+            {
                 try await $0.post("/v1/cluster/nodes", request, key: $1)
             }
         }

@@ -11,7 +11,11 @@ import Testing
 
     init() throws {
         let cluster = ClusterRecord(revision: 9, level: 3).declaringLost([NodeID(3)])
-        var topology = Topology(founders: [(NodeID(1), "a:1"), (NodeID(3), "")], partitions: [PartitionID(1)], cluster: cluster)
+        var topology = Topology(
+            founders: [(NodeID(1), "a:1"), (NodeID(3), "")],
+            partitions: [PartitionID(1)],
+            cluster: cluster
+        )
         _ = try topology.apply(.join(NodeLocation(address: "b:1", http: "b:2", zone: "z"), ticket: 5), heard: [])
         self.topology = topology.planned([NodeID(4): NodeHealth(disk: .max)])
         var history = DiskHistory(disk: 7, start: Watermark(run: 1, batch: 2))
@@ -30,7 +34,12 @@ import Testing
 
     private var state: NodeResponse {
         let location = NodeLocation(address: "a:1")
-        let report = MemberReport(revision: 9, watermark: file.history.watermark, location: location, damaged: file.doubted ?? [])
+        let report = MemberReport(
+            revision: 9,
+            watermark: file.history.watermark,
+            location: location,
+            damaged: file.doubted ?? []
+        )
         return .state(NodeState(member: report))
     }
 
@@ -56,7 +65,9 @@ import Testing
             var rejected = 0
             for _ in 0..<2_000 {
                 var bytes = original
-                for _ in 0...random.draw(below: 3) { bytes[random.draw(below: bytes.count)] = UInt8(random.draw(below: 256)) }
+                for _ in 0...random.draw(below: 3) {
+                    bytes[random.draw(below: bytes.count)] = UInt8(random.draw(below: 256))
+                }
                 if !decodes(bytes) { rejected += 1 }
             }
             #expect((1..<2_000).contains(rejected))
@@ -109,7 +120,9 @@ import Testing
     }
 
     @Test func lostNodesKeepLaterFields() throws {
-        let record = try ClusterRecord(encoded: [1, 7, 2, 0, 2, 1, 9]).declaringLost([NodeID(3)]).declaringLost([NodeID(5)])
+        let record = try ClusterRecord(encoded: [1, 7, 2, 0, 2, 1, 9]).declaringLost([NodeID(3)]).declaringLost([
+            NodeID(5)
+        ])
         #expect(record.encoded == [1, 7, 2, 0, 1, 3, 2, 3, 5, 2, 1, 9])
         #expect(record.raised(to: 3).lost == [NodeID(3), NodeID(5)])
     }

@@ -17,7 +17,10 @@ import Testing
 
     private mutating func join(zone: String = "") throws {
         let ticket = UInt64(topology.nodes.count + 1)
-        let id = try topology.apply(.join(NodeLocation(address: "host-\(ticket):1", zone: zone), ticket: ticket), heard: [])
+        let id = try topology.apply(
+            .join(NodeLocation(address: "host-\(ticket):1", zone: zone), ticket: ticket),
+            heard: []
+        )
         health[id] = NodeHealth(isAvailable: true, disk: id.rawValue)
     }
 
@@ -97,7 +100,9 @@ import Testing
     @Test mutating func aClusterHasAtMostSevenNodes() throws {
         for _ in 0..<4 { try join() }
         var copy = self
-        #expect(throws: OrderFailure.refused("A cluster has at most 7 nodes. Decommission one first.")) { try copy.join() }
+        #expect(throws: OrderFailure.refused("A cluster has at most 7 nodes. Decommission one first.")) {
+            try copy.join()
+        }
     }
 
     @Test func nodesOnDifferentMachinesMayShareAListenAddress() {

@@ -120,7 +120,9 @@ import Testing
         cluster.isolate(4)
         cluster.run(seconds: 1)
         cluster.order(.decommission(NodeID(4)))
-        cluster.run { cluster.world.nodes.topology?.groups.contains { $0.member(on: NodeID(4))?.goal == .absent } == true }
+        cluster.run {
+            cluster.world.nodes.topology?.groups.contains { $0.member(on: NodeID(4))?.goal == .absent } == true
+        }
         #expect(cluster.order(.cancelDecommission(NodeID(4))) == .success(NodeID(4)))
         cluster.finish()
         #expect(cluster.state(of: 4) == .up)

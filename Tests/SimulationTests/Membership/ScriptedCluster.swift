@@ -12,7 +12,8 @@ final class ScriptedCluster {
     let partition = PartitionLayout.firstPartition
 
     /// - Parameter program: The newest level that the nodes' first program supports.
-    init(nodes: Int, seed: UInt64 = 1, program: FeatureLevel = .newest, adjust: (inout WorldOptions) -> Void = { _ in }) {
+    init(nodes: Int, seed: UInt64 = 1, program: FeatureLevel = .newest, adjust: (inout WorldOptions) -> Void = { _ in })
+    {
         world = World(seed: seed, faultSeconds: 1, timelineLength: nil) { options in
             var transactions = TransactionMix(forServices: Chance(seed: 1))
             transactions.partitions = 2
@@ -57,7 +58,11 @@ final class ScriptedCluster {
 
     func run(until isDone: () -> Bool, sourceLocation: SourceLocation = #_sourceLocation) {
         world.scheduler.run(until: world.scheduler.now + .seconds(30)) { world.violation != nil || isDone() }
-        #expect(world.violation == nil && isDone(), "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
+        #expect(
+            world.violation == nil && isDone(),
+            "\(world.violation ?? world.statusReport)",
+            sourceLocation: sourceLocation
+        )
     }
 
     /// Runs until nothing has been under way for a second, so that every node has stored what it knows.

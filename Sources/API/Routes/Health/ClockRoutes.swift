@@ -97,13 +97,16 @@ struct ClockRoutes: RouteGroup {
     }
 
     private static func day(_ milliseconds: Int64) -> CalendarDate {
-        CalendarDate(daysSince1970: Int(Instant(milliseconds: UInt64(clamping: milliseconds)).milliseconds / 86_400_000))
+        CalendarDate(
+            daysSince1970: Int(Instant(milliseconds: UInt64(clamping: milliseconds)).milliseconds / 86_400_000)
+        )
     }
 
     /// Coarse, so that all nodes usually say the same.
     private static func words(_ skew: Int64) -> String {
         let minutes = (skew.magnitude + 30_000) / 60_000
-        let amount = minutes < 120 ? "\(minutes) min" : minutes < 2_880 ? "\(minutes / 60) h" : "\(minutes / 1_440) days"
+        let amount =
+            minutes < 120 ? "\(minutes) min" : minutes < 2_880 ? "\(minutes / 60) h" : "\(minutes / 1_440) days"
         return amount + (skew > 0 ? " ahead" : " behind")
     }
 }

@@ -88,7 +88,11 @@ package struct ClusterRoutes: Sendable {
     private func finalizeUpgrade(_ request: Request, _ context: APIContext) async throws -> Response {
         let lost = try Self.lostNodes(request)
         try await perform(request) { () throws(ClusterOperationError) in
-            if lost.isEmpty { try await cluster.finalizeUpgrade() } else { try await cluster.finalizeUpgrade(lost: lost) }
+            if lost.isEmpty {
+                try await cluster.finalizeUpgrade()
+            } else {
+                try await cluster.finalizeUpgrade(lost: lost)
+            }
         }
         // If this fails, the first node that notices the new level does it.
         _ = try? await ledger?.adoptEarlierData()

@@ -43,7 +43,8 @@ extension StoreLoop {
         environment.executor.perform(on: .engine) { [engine] in
             for (index, candidate) in candidates.enumerated() {
                 let size = (try? engine.fileBytes(in: PartitionKeys(candidate.id).range)) ?? 0
-                candidates[index].isWorthIt = isShort || candidate.obsoleteBytes == nil || candidate.newBytes >= size / 3
+                candidates[index].isWorthIt =
+                    isShort || candidate.obsoleteBytes == nil || candidate.newBytes >= size / 3
             }
         } completion: { [self] in
             reclaim(candidates.filter(\.isWorthIt))

@@ -70,7 +70,8 @@ extension Transactions {
     /// Deleted data is freed only after the retention, for which a full cluster cannot wait.
     private func retention(of partition: PartitionID) -> Duration {
         let usual = options.collection.retention
-        return loop.store.lacksSpace(for: .data, in: partition) ? min(usual, options.collection.fullDiskRetention) : usual
+        return loop.store.lacksSpace(for: .data, in: partition)
+            ? min(usual, options.collection.fullDiskRetention) : usual
     }
 
     // MARK: Unsettled records
