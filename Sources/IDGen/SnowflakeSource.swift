@@ -43,7 +43,7 @@ public final class SnowflakeSource: IdentifierSource {
         /// Follows a step of cluster time, which ends the lease.
         mutating func follow(_ clusterTime: UInt64?, at clock: MonotonicTime, leaseLength: Duration) {
             guard let clusterTime, minter != nil, clusterTime > milliseconds(at: clock),
-                .milliseconds(clusterTime - milliseconds(at: clock)) > 2 * leaseLength
+                .milliseconds(clusterTime - milliseconds(at: clock)) > leaseLength * 2
             else { return }
             grantedAt = (clusterTime, clock)
         }

@@ -31,7 +31,10 @@ import Testing
 
     @Test func aDateHoldsInEveryTimeZone() throws {
         let span = ClockRoutes.span(of: try #require(CalendarDate("2027-01-15")))
-        #expect(span == 1_800_014_400_000 - 26 * 3_600_000...1_800_014_400_000 + 24 * 3_600_000)
+        let noon: UInt64 = 1_800_014_400_000
+        let hour: UInt64 = 3_600_000
+        #expect(span.lowerBound == noon - 26 * hour)
+        #expect(span.upperBound == noon + 24 * hour)
         #expect(ClockRoutes.span(of: try #require(CalendarDate("0001-01-01"))) == 0...0)
     }
 }

@@ -78,7 +78,7 @@ import Testing
 
     @Test func nodesAreAddedAndRemoved() async throws {
         let server = try await TestServer()
-        try await server.test { client in
+        try await server.test { client throws in
             func join(_ address: String, key: String) async throws -> (status: Int, text: String) {
                 let body = #"{"address": "\#(address)", "http": "0.0.0.0:7001"}"#
                 let headers: HTTPFields = [.authorization: "Bearer \(client.token)", .idempotencyKey: key]

@@ -8,7 +8,7 @@ struct RecordHorizon {
     private var heldUntil = MonotonicTime.zero
 
     /// How long a node that has just started waits, because it may have missed a step.
-    private static let startDelay = 2 * TransactionLimits.longestPatience
+    private static let startDelay = TransactionLimits.longestPatience * 2
 
     /// Takes the highest timestamp that the node has received.
     mutating func observe(_ timestamp: Timestamp, at now: MonotonicTime, retention: Duration) {
