@@ -30,6 +30,13 @@ public struct Causes: Sendable {
         public let at: Timestamp
         /// Whether the event was hidden at that time.
         package var isHidden = false
+        /// The gifts that the organizers received outside the platform. They are not part of ``raised`` or ``count``.
+        package var offline: Money { Money(offlineAmount, raised.currency) }
+        var offlineAmount: Int64 = 0
+        package var offlineCount: Int64 = 0
+
+        /// The amount that pages show against the goal.
+        package var combined: Money { raised.adding(offline) ?? raised }
     }
 
     /// Returns an event's totals.
@@ -52,7 +59,11 @@ public struct Causes: Sendable {
         // Payouts still count as raised; refunds do not, and neither does the settlement of a debt.
         let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
         let spent = causes.map { event, _ in uses.map { EventFunds.spent($0, from: .gifts, of: event.id) } }
-        var values = try await snapshot.counters(zip(keys, spent).flatMap { $0.balances + $1 + $0.gifts })[...]
+        let offline = causes.map { event, _ in [EventKeys.offlineAmount(event.id), EventKeys.offlineCount(event.id)] }
+        let counters: [DomainKey] = causes.indices.flatMap { index in
+            [keys[index].balances, spent[index], keys[index].gifts, offline[index]].joined()
+        }
+        var values = try await snapshot.counters(counters)[...]
         func takeSum(_ count: Int) -> Int64 {
             defer { values = values.dropFirst(count) }
             return Int64(clamping: values.prefix(count).reduce(Int128(0)) { $0 + Int128($1) })
@@ -61,7 +72,14 @@ public struct Causes: Sendable {
         for ((event, _), keys) in zip(causes, keys) {
             let raised = Money(takeSum(keys.balances.count + uses.count), event.currency)
             let count = takeSum(keys.gifts.count)
-            totals[event.id] = Totals(raised: raised, count: count, at: snapshot.timestamp, isHidden: event.isHidden)
+            totals[event.id] = Totals(
+                raised: raised,
+                count: count,
+                at: snapshot.timestamp,
+                isHidden: event.isHidden,
+                offlineAmount: takeSum(1),
+                offlineCount: takeSum(1)
+            )
         }
         return totals
     }

@@ -142,6 +142,7 @@ package enum DonationSchemas {
         [
             .member("raised", .money) { $0.raised }, .integer("count", "The number of donations.") { $0.count },
             .member("at", .timestamp, "The snapshot timestamp, for use in `?at=`.") { $0.at },
+            .member("offline", .money, "Gifts received outside the platform. Not part of `raised`.") { $0.offline },
         ]
     )
 
