@@ -39,6 +39,7 @@ let capabilityModules: [Target.Dependency] = capabilities.map { .target(name: $0
 // MARK: Product
 
 let systemLibraries: [Target] = [
+    .systemLibrary(name: "CCmark", pkgConfig: "libcmark", providers: [.apt(["libcmark-dev"])]),
     .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
     .systemLibrary(name: "CGMime", pkgConfig: "gmime-3.0", providers: [.apt(["libgmime-3.0-dev"])]),
     .systemLibrary(name: "CLibXML", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
@@ -98,7 +99,10 @@ let api: [Target] = [
     .module(
         "APIPages",
         in: "Sources/API/Pages",
-        ["APIKit", "APIRoutes", "Domain", "KVStore", .httpTypes, .hummingbird(), .lifecycle, .mustache, .nio("Core")],
+        [
+            "APIKit", "APIRoutes", "CCmark", "Domain", "KVStore",
+            .httpTypes, .hummingbird(), .lifecycle, .mustache, .nio("Core"),
+        ],
         plugins: ["EmbedPageFiles"]
     ),
     .module(
