@@ -19,7 +19,8 @@ extension ServiceRegistry {
         payments: PaymentSettings,
         tickets: TicketSettings,
         policy: SecurityPolicy = SecurityPolicy(),
-        printer: any ReportPrinter = UnavailableReportPrinter()
+        printer: any ReportPrinter = UnavailableReportPrinter(),
+        mailPrinting: MailPrinting = MailPrinting()
     ) {
         var notifications = notifications
         notifications.unconfirmedPerDay = policy.unconfirmedPerDay
@@ -31,6 +32,7 @@ extension ServiceRegistry {
             registry.add(signer, as: (any TicketSigner).self)
             registry.add(MessageEncoder(bodies))
             registry.add(OrderWebhookEncoder(bodies as? any OrderMessageBodies))
+            registry.add(mailPrinting)
             registry.add(settings)
             registry.add(settings.overriding(notifications))
             registry.add(settings.overriding(payments))

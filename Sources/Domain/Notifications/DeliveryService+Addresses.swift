@@ -35,7 +35,7 @@ extension DeliveryService {
             settings: settings,
             tokens: mailTokens
         )
-        guard let content = try await templates.mailContent(for: context) else { return .obsolete }
+        guard let content = try await content(for: context, attempt: run.attempt) else { return .obsolete }
         let message = mail(job, notice, content, run).message
         let result = await outside.send(
             OutgoingMail(sender: settings.sender.address, recipient: job.mail.address, message: message)
@@ -66,14 +66,17 @@ extension DeliveryService {
             to: job.mail.address,
             date: job.createdAt,
             subject: text.title,
-            text: text.mailText + (optOut.map { "\n\n\(Self.optOutText(in: job.mail.language))\n\($0)" } ?? ""),
+            text: text.mailText,
             content: content
         )
         mail.describe(notice, about: job.mail.about, repeatedAttempt: run.mayHaveHappened ? run.attempt : nil)
         if let proof = mailTokens.sign(MailboxStatus.bouncePurpose, [address]) {
             mail.fields.append((Bounces.proofField, proof))
         }
-        if let optOut { mail.offerUnsubscribing(at: optOut) }
+        if let optOut {
+            mail.content.paragraphs.append("\(Self.optOutText(in: job.mail.language))\n\(optOut)")
+            mail.offerUnsubscribing(at: optOut)
+        }
         return mail
     }
 

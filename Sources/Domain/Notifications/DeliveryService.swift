@@ -13,6 +13,7 @@ struct DeliveryService: Sendable {
     let secrets: any SecretMaker
     let encoder: MessageEncoder
     let templates: TemplateCatalog
+    let printing: MailPrinting
     let testModeNote: TestModeNote
     let organizers: any Organizers
     let circuitBreaker = CircuitBreaker()
@@ -111,7 +112,7 @@ struct DeliveryService: Sendable {
                 settings: settings,
                 tokens: mailTokens
             )
-            guard let content = try await templates.mailContent(for: context) else { return .obsolete }
+            guard let content = try await content(for: context, attempt: run.attempt) else { return .obsolete }
             if !content.arguments.isEmpty {
                 text = NoticeText(notice, storedNotification.facts, in: language, links: content.arguments)
             }

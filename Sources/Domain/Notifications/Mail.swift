@@ -14,7 +14,7 @@ struct Mail: Sendable {
     let text: String
     /// Additional header fields, such as `Gala-*`. Values must be ASCII.
     var fields: [(name: String, value: String)] = []
-    /// Threading headers and the calendar part.
+    /// Threading headers, further text, the calendar part and attachments.
     var content = MailContent()
 
     /// Adds the fields by which programs recognize a mail and its repetitions.
@@ -33,7 +33,7 @@ struct Mail: Sendable {
         let domain = from.address.split(separator: "@").last.map { String($0) } ?? "localhost"
         let boundary = "gala-\(id)"
         var lines = [
-            "From: \(Self.mailbox(from))",
+            "From: \(Self.mailbox(.init(name: content.senderName ?? from.name, address: from.address)))",
             "To: \(to)",
             "Subject: \(Self.encoded(subject))",
             "Date: \(date.mailText)",
@@ -41,13 +41,14 @@ struct Mail: Sendable {
         ]
         if let own = content.messageID.flatMap(MailContent.bracketed) { lines[lines.count - 1] = "Message-ID: \(own)" }
         lines += (content.fields + fields).map { "\($0.name): \($0.value)" }
-        lines += [
-            "Auto-Submitted: auto-generated",
-            "MIME-Version: 1.0",
-            "Content-Type: multipart/alternative; boundary=\"\(boundary)\"",
-            "",
-        ]
-        for (type, content) in [("plain", text + "\n"), ("html", html)] {
+        lines += ["Auto-Submitted: auto-generated", "MIME-Version: 1.0"]
+        // Neither boundary may begin with the other (RFC 2046, section 5.1.1).
+        let outer = "files-\(boundary)"
+        if !content.attachments.isEmpty {
+            lines += ["Content-Type: multipart/mixed; boundary=\"\(outer)\"", "", "--\(outer)"]
+        }
+        lines += ["Content-Type: multipart/alternative; boundary=\"\(boundary)\"", ""]
+        for (type, content) in [("plain", wholeText + "\n"), ("html", html)] {
             lines += [
                 "--\(boundary)",
                 "Content-Type: text/\(type); charset=utf-8",
@@ -67,11 +68,24 @@ struct Mail: Sendable {
             lines += Self.base64Lines(Array(calendar.text.utf8))
         }
         lines += ["--\(boundary)--", ""]
+        for file in content.attachments {
+            lines += [
+                "--\(outer)",
+                "Content-Type: \(file.mediaType);\r\n name=\"\(file.name)\"",
+                "Content-Disposition: attachment;\r\n filename=\"\(file.name)\"",
+                "Content-Transfer-Encoding: base64",
+                "",
+            ]
+            lines += Self.base64Lines(file.bytes)
+        }
+        if !content.attachments.isEmpty { lines += ["--\(outer)--", ""] }
         return Array(lines.joined(separator: "\r\n").utf8)
     }
 
+    private var wholeText: String { ([text] + content.paragraphs).joined(separator: "\n\n") }
+
     private var html: String {
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+        let lines = wholeText.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let escaped = Self.escaped(line)
             let isLink = (line.hasPrefix("https://") || line.hasPrefix("http://")) && !line.contains(" ")
             return isLink

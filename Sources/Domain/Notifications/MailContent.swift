@@ -34,6 +34,14 @@ package struct MailContent: Sendable {
     /// The ids of the thread's earlier messages, oldest first.
     package var references: [String] = []
     package var calendar: MailCalendarPart?
+    /// Text to append to the template's text. A line that consists only of a URL becomes a link.
+    package var paragraphs: [String] = []
+    package var attachments: [MailAttachment] = []
+    /// Documents to render and attach.
+    package var documents: [MailDocument] = []
+    /// The organization that the mail comes from. Its profile provides `Reply-To`, the sender's name and a signature.
+    package var organization: OrganizationID?
+    var senderName: String?
 
     package init() {}
 }

@@ -28,6 +28,7 @@ public struct Notifications: Sendable {
         outside: any OutboundTransport,
         encoder: MessageEncoder,
         capabilities: [any Capability.Type],
+        printing: MailPrinting = MailPrinting(),
         isTestMode: @escaping @Sendable () async -> Bool = { false }
     ) {
         hasMail = settings.hasMail
@@ -48,6 +49,7 @@ public struct Notifications: Sendable {
             secrets: secrets,
             encoder: encoder,
             templates: templates,
+            printing: printing,
             testModeNote: TestModeNote(isTestMode: isTestMode),
             organizers: organizers
         )

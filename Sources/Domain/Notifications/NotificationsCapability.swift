@@ -13,6 +13,7 @@ package enum NotificationsCapability: NotificationProvider {
             outside: registry[(any OutboundTransport).self],
             encoder: registry[MessageEncoder.self],
             capabilities: registry.capabilities,
+            printing: registry[MailPrinting.self],
             isTestMode: testMode?.testMode(in: registry) ?? { @Sendable in false }
         )
         registry.add(notifications, jobHandlers: notifications.handlers)
@@ -51,14 +52,22 @@ extension NotificationProvider {
     package static func mailContent(for mail: MailContext) async throws -> MailContent? { MailContent() }
 }
 
+/// A capability that adds to the mails of other capabilities.
+package protocol MailDecorator: Capability {
+    /// Called before each attempt to send any mail, after the template's own capability has provided the content.
+    static func decorate(_ content: inout MailContent, for mail: MailContext) async throws
+}
+
 /// The notification templates of all capabilities, by their stored number.
 package struct TemplateCatalog: Sendable {
     package let all: [Notice]
     private let byNumber: [UInt64: Notice]
     private let providers: [any NotificationProvider.Type]
+    private let decorators: [any MailDecorator.Type]
 
     package init(_ capabilities: [any Capability.Type]) {
         providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }
+        decorators = capabilities.compactMap { $0 as? any MailDecorator.Type }
         all = providers.flatMap { $0.templates }
         byNumber = Dictionary(all.map { ($0.rawValue, $0) }) { first, second in
             preconditionFailure("the templates \(first.name) and \(second.name) have the same number")
@@ -71,6 +80,8 @@ package struct TemplateCatalog: Sendable {
     /// Asks the capability that declares a mail's template for its content.
     func mailContent(for mail: MailContext) async throws -> MailContent? {
         let provider = providers.first { $0.templates.contains { $0.rawValue == mail.notice.rawValue } }
-        return try await provider?.mailContent(for: mail)
+        guard var content = try await provider?.mailContent(for: mail) else { return nil }
+        for decorator in decorators { try await decorator.decorate(&content, for: mail) }
+        return content
     }
 }

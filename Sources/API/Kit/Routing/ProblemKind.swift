@@ -36,6 +36,11 @@ extension ProblemKind {
     )
     package static let insufficientFunds = ProblemKind("insufficient-funds", 409, "There is not enough money.")
     package static let notPaid = ProblemKind("not-paid", 409, "Nothing was paid, or the payment has not succeeded.")
+    package static let organizationNotApproved = ProblemKind(
+        "organization-not-approved",
+        403,
+        "No admin has approved the organization."
+    )
     package static let ownRole = ProblemKind("own-role", 409, "Callers cannot revoke their own rights.")
     package static let paymentDeclined = ProblemKind("payment-declined", 402, "The payment was declined.")
     package static let refundTooLarge = ProblemKind("refund-too-large", 409, "The refund exceeds the remaining amount.")
@@ -63,7 +68,7 @@ extension ProblemKind {
     static let shared = [
         badSignature, balanceLimit, capacityBelowSold, eventClosed, illegalTransition, insufficientFunds, notPaid,
         ownRole, paymentDeclined, refundTooLarge, tooManyUnsettled, unknownUser, upgradeNotFinished, usernameTaken,
-        wrongPassword, keyReused, inFlight,
+        wrongPassword, keyReused, inFlight, organizationNotApproved,
     ]
 }
 

@@ -47,6 +47,8 @@ public struct Platform: Sendable {
     public let maintenance: MaintenanceTasks
     /// The background job workers. Run them as one of the process's services.
     public let work: JobService
+    /// Keeps the printers alive. Nil in the copy that the printers hold.
+    private var mailPrinters: MailPrinters?
 
     /// Creates the services.
     ///
@@ -83,6 +85,7 @@ public struct Platform: Sendable {
         site = settings.siteURL
         cardPage = cards?.page
         callbackSecrets = cards?.callbackSecrets ?? []
+        let mailPrinters = MailPrinters()
         registry = ServiceRegistry(
             services,
             organizers: organizers,
@@ -98,7 +101,8 @@ public struct Platform: Sendable {
             ),
             tickets: tickets,
             policy: policy,
-            printer: PDFReportPrinter(platform: name)
+            printer: PDFReportPrinter(platform: name),
+            mailPrinting: mailPrinters.printing
         )
         self.policy = registry[SecurityPolicy.self]
         wallets = registry[Wallets.self]
@@ -123,6 +127,8 @@ public struct Platform: Sendable {
         jobs = Jobs(services, handlers, effects: effects)
         work = JobService(services, handlers, effects, holdsEffects: holdsEffects)
         maintenance = MaintenanceTasks(services, topUps: topUps, backfill: registry[Analytics.self].backfill)
+        mailPrinters.add(for: self)
+        self.mailPrinters = mailPrinters
     }
 
     /// Adds the ledger verification route, which is for operators.

@@ -87,6 +87,7 @@ public struct Organizations: Sendable {
             organization.name = name
             organization.updatedAt = try await transaction.now()
             transaction.put(organization, at: .organization(id))
+            try await services.recordActivity(.organizationRenamed, by: actor.user, for: id, in: transaction)
             return organization
         }
         return Stored(committed.value, version: committed.timestamp)
@@ -135,6 +136,9 @@ public struct Organizations: Sendable {
             _ = try await found(id, transaction)
             try await requireOwner(id, actor, transaction)
             let members = try await members(id, transaction)
+            if !members.contains(where: { $0.user == user && $0.role == role }) {
+                try await log(.roleSet(role), of: user, in: id, actor, transaction)
+            }
             if var known = members.first(where: { $0.user == user }) {
                 if role != .owner { try Self.requireOtherOwner(than: user, members) }
                 try await announce(RoleChanged(known, to: role, by: actor.user), transaction)
@@ -169,12 +173,49 @@ public struct Organizations: Sendable {
             guard let member = members.first(where: { $0.user == user }) else { return }
             if actor.user != user || member.addedBy == nil { try Self.requireOtherOwner(than: user, members) }
             try await announce(RoleChanged(member, to: nil, by: actor.user), transaction)
+            try await log(actor.user == user ? .memberLeft : .memberRemoved, of: user, in: id, actor, transaction)
             transaction.delete(DomainKey.members(id).appending(user))
             transaction.delete(DomainKey.memberships(user).appending(id))
         }
     }
 
+    /// Adds a user who has accepted an invitation. A member keeps a role that is higher than the invitation's.
+    ///
+    /// - Throws: `too-many-members`, or a store error.
+    package func admit(
+        _ user: UserID,
+        as role: OrganizationRole,
+        to id: OrganizationID,
+        invitedBy inviter: UserID,
+        _ transaction: Transaction
+    ) async throws -> Membership {
+        let members = try await members(id, transaction)
+        let known = members.first { $0.user == user }
+        guard known != nil || members.count < Self.memberLimit else {
+            throw DomainError(.conflict, "too-many-members", "The limit is \(Self.memberLimit) members.")
+        }
+        let now = try await transaction.now()
+        var member = known ?? Membership(organization: id, user: user, role: role, since: now)
+        member.role = max(member.role, role)
+        member.addedBy = nil
+        transaction.put(member)
+        let change =
+            known.map { RoleChanged($0, to: member.role, by: inviter) } ?? RoleChanged(added: member, by: inviter)
+        try await announce(change, transaction)
+        return member
+    }
+
     // MARK: Helpers
+
+    private func log(
+        _ action: ActivityAction,
+        of member: UserID,
+        in id: OrganizationID,
+        _ actor: Actor,
+        _ transaction: Transaction
+    ) async throws(TransactionError) {
+        try await services.recordActivity(action, by: actor.user, for: id, subject: member.rawValue, in: transaction)
+    }
 
     private func announce(_ change: RoleChanged, _ transaction: Transaction) async throws(TransactionError) {
         guard services.database.level >= .realMoney, change.isPromotion || change.isDismissal else { return }

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+package import KVStore
 
 extension Table {
     /// organization → ``OrganizerApproval``; all in one bucket, so that one read serves a list of events
@@ -68,4 +68,19 @@ extension Snapshot {
         let found = try await entries(at: organizations.map(OrganizerApproval.key))
         return Set(zip(organizations, found).filter { $1 != nil }.map(\.0))
     }
+}
+
+extension RecordView {
+    /// Returns whether an admin has approved an organization.
+    package func isApproved(_ organization: OrganizationID) async throws(TransactionError) -> Bool {
+        try await get(OrganizerApproval.key(organization).bytes) != nil
+    }
+}
+
+extension DomainError {
+    package static let organizationNotApproved = DomainError(
+        .forbidden,
+        "organization-not-approved",
+        "An admin of this site must approve the organization before it can mail many people at once."
+    )
 }

@@ -1,0 +1,28 @@
+internal import APIRoutes
+internal import Domain
+internal import KVStore
+
+/// The organization behind a cause or event, for the partial `organizer-byline`. The view's field is `organizer`.
+struct OrganizerByline: Sendable {
+    let name: String
+    let address: String
+    let logo: String?
+    let privacy: String?
+    let terms: String?
+
+    init(_ identity: OrganizationIdentity) {
+        name = identity.name
+        address = identity.path
+        logo = identity.profile.logo.map { "/o/\(identity.id)/logo?v=\($0)" }
+        privacy = identity.profile.hasPrivacyNotice ? identity.path + "/privacy" : nil
+        terms = identity.profile.hasTerms ? identity.path + "/terms" : nil
+    }
+
+    /// Returns nil, without a read, for a personal event.
+    init?(_ event: Event, _ platform: Platform) async throws {
+        guard let id = event.namedOrganization,
+            let identity = try await platform.services.database.snapshot().identity(of: id)
+        else { return nil }
+        self.init(identity)
+    }
+}

@@ -1,0 +1,149 @@
+package import DomainCore
+package import KVStore
+
+extension Table {
+    /// organization │ newest timestamp first │ actor │ subject │ action → ``ActivityEntry``
+    package static let activity = Table(0x57)
+}
+
+/// A kind of entry in an organization's activity log. Each capability declares its own.
+package struct ActivityAction: Hashable, Sendable {
+    /// The name used in the API, such as `gift-refunded`.
+    package let name: String
+    /// The English words after the name of the person, such as "refunded a gift".
+    package let phrase: String
+
+    package init(_ name: String, _ phrase: String) {
+        self.name = name
+        self.phrase = phrase
+    }
+}
+
+/// One action of a user on behalf of an organization. It names people only by id, so an erasure leaves it as it is.
+package struct ActivityEntry: Record, Hashable {
+    package let action: ActivityAction
+    package let actor: UserID
+    package let at: Instant
+    package let event: EventID?
+    /// The id of the record that the action concerns. Its type depends on the action.
+    package let subject: UInt64?
+    package let amount: Money?
+    /// The number of rows or recipients.
+    package let count: Int?
+    package var unknownFields = UnknownFields()
+
+    init(
+        _ action: ActivityAction,
+        actor: UserID,
+        at: Instant,
+        event: EventID?,
+        subject: UInt64?,
+        amount: Money?,
+        count: Int?
+    ) {
+        self.action = action
+        self.actor = actor
+        self.at = at
+        self.event = event
+        self.subject = subject
+        self.amount = amount
+        self.count = count
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        action = ActivityAction(try reader.text(1), try reader.text(2))
+        actor = try reader.id(3)
+        at = try reader.instant(4)
+        event = try reader.id(ifPresent: 5)
+        subject = try reader.number(ifPresent: 6)
+        amount = try reader.money(ifPresent: 7)
+        count = try reader.signed(ifPresent: 8).map { Int($0) }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, action.name)
+        writer.text(2, action.phrase)
+        writer.id(3, actor)
+        writer.instant(4, at)
+        writer.id(5, event)
+        writer.number(6, subject)
+        writer.money(7, amount)
+        writer.signed(8, count.map { Int64($0) })
+    }
+
+    package static func keys(of organization: OrganizationID) -> DomainKey {
+        DomainKey(.activity, in: Bucket(of: organization)).appending(organization)
+    }
+}
+
+extension Services {
+    /// Adds an entry to an organization's activity log, in the transaction of the action. Does nothing below level 3.
+    package func recordActivity(
+        _ action: ActivityAction,
+        by actor: UserID,
+        for organization: OrganizationID,
+        event: EventID? = nil,
+        subject: UInt64? = nil,
+        amount: Money? = nil,
+        count: Int? = nil,
+        in txn: Transaction
+    ) async throws(TransactionError) {
+        guard database.level >= .realMoney else { return }
+        let start = try await txn.startTimestamp()
+        let entry = ActivityEntry(
+            action,
+            actor: actor,
+            at: start.instant,
+            event: event,
+            subject: subject,
+            amount: amount,
+            count: count
+        )
+        // Transactions may share a start timestamp, and one may record several actions.
+        let key = ActivityEntry.keys(of: organization).appendingNewestFirst(start.rawValue).appending(actor)
+        txn.put(entry, at: key.appending(subject ?? 0).appending(event?.rawValue ?? 0).appending(action.name))
+    }
+
+    /// Records an action that changes nothing else, such as an export.
+    package func recordActivity(
+        _ action: ActivityAction,
+        by actor: UserID,
+        for organization: OrganizationID,
+        event: EventID? = nil,
+        subject: UInt64? = nil,
+        amount: Money? = nil,
+        count: Int? = nil
+    ) async throws {
+        guard database.level >= .realMoney else { return }
+        _ = try await database.transact { txn in
+            try await recordActivity(
+                action,
+                by: actor,
+                for: organization,
+                event: event,
+                subject: subject,
+                amount: amount,
+                count: count,
+                in: txn
+            )
+        }
+    }
+}
+
+extension ActivityAction {
+    static let organizationRenamed = ActivityAction("organization-renamed", "renamed the organization")
+    static let memberRemoved = ActivityAction("member-removed", "removed a member of the team")
+    static let memberLeft = ActivityAction("member-left", "left the team")
+
+    static func roleSet(_ role: OrganizationRole) -> ActivityAction {
+        ActivityAction("member-role-set", "gave the role \(role.title) to a member")
+    }
+
+    /// Whether the entry's subject is a user.
+    package var concernsMember: Bool { name.hasPrefix("member-") }
+}
+
+extension OrganizationRole {
+    /// The English name on pages.
+    package var title: String { self == .member ? "door staff" : name }
+}

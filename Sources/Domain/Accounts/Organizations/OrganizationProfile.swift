@@ -1,0 +1,157 @@
+package import DomainCore
+package import KVStore
+
+extension Table {
+    /// organization │ part → ``OrganizationProfile`` (part 1), and the parts that few readers need
+    package static let organizationProfiles = Table(0x55)
+}
+
+/// The public details of an organization. Pages, mails and documents read it, so it holds only short values.
+package struct OrganizationProfile: Record, Hashable {
+    /// The last part of the organization's page address, `/o/{slug}`.
+    package var slug: String?
+    /// The registered name, if it differs from the name in daily use.
+    package var legalName: String?
+    /// The postal address, with line breaks.
+    package var address: String?
+    /// The charity or tax number.
+    package var registrationNumber: String?
+    /// The address that replies to its mails go to.
+    package var contactEmail: String?
+    /// The IANA name of the zone that dates its receipts and statements.
+    package var timeZone: String?
+    package var taxYearStart = TaxYearStart.january
+    /// Changes with each new logo, so that its URL can be cached for good. Nil without a logo.
+    package var logo: UInt64?
+    package var hasPrivacyNotice = false
+    package var hasTerms = false
+    /// The slugs that it has given up, oldest first. They still lead to it.
+    package var formerSlugs: [String] = []
+    package var unknownFields = UnknownFields()
+
+    package init() {}
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        slug = try reader.text(ifPresent: 1)
+        legalName = try reader.text(ifPresent: 2)
+        address = try reader.text(ifPresent: 3)
+        registrationNumber = try reader.text(ifPresent: 4)
+        contactEmail = try reader.text(ifPresent: 5)
+        timeZone = try reader.text(ifPresent: 6)
+        guard let start = TaxYearStart(try reader.text(7)) else { throw RecordError("field 7 is not a day of a year") }
+        taxYearStart = start
+        logo = try reader.number(ifPresent: 8)
+        hasPrivacyNotice = try reader.flag(9)
+        hasTerms = try reader.flag(10)
+        formerSlugs = try reader.texts(11)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, slug)
+        writer.text(2, legalName)
+        writer.text(3, address)
+        writer.text(4, registrationNumber)
+        writer.text(5, contactEmail)
+        writer.text(6, timeZone)
+        writer.text(7, taxYearStart.description)
+        writer.number(8, logo)
+        writer.flag(9, hasPrivacyNotice)
+        writer.flag(10, hasTerms)
+        writer.texts(11, formerSlugs)
+    }
+
+    package static func key(_ organization: OrganizationID, part: UInt8 = 1) -> DomainKey {
+        DomainKey(.organizationProfiles, in: Bucket(of: organization)).appending(organization).appending(byte: part)
+    }
+}
+
+/// The day on which an organization's tax year begins. A tax year is named after the calendar year of its first day.
+package struct TaxYearStart: Hashable, Sendable, LosslessStringConvertible {
+    package let month: Int
+    package let day: Int
+
+    package static let january = TaxYearStart(valid: 1, 1)
+
+    private init(valid month: Int, _ day: Int) { (self.month, self.day) = (month, day) }
+
+    /// Returns nil unless every year has this day.
+    package init?(month: Int, day: Int) {
+        guard CalendarDate(year: 2001, month: month, day: day) != nil else { return nil }
+        self.init(valid: month, day)
+    }
+
+    /// Parses `MM-DD`.
+    package init?(_ text: String) {
+        guard let date = CalendarDate("2001-" + text) else { return nil }
+        self.init(valid: date.month, date.day)
+    }
+
+    package var description: String { "\(Digits.text(month, 2))-\(Digits.text(day, 2))" }
+
+    package func year(of date: CalendarDate) -> Int {
+        (date.month, date.day) < (month, day) ? date.year - 1 : date.year
+    }
+
+    /// - Precondition: `year` is from 1 to 9998.
+    package func days(of year: Int) -> ClosedRange<CalendarDate> {
+        guard let first = CalendarDate(year: year, month: month, day: day),
+            let next = CalendarDate(year: year + 1, month: month, day: day)
+        else { preconditionFailure("the year must be from 1 to 9998") }
+        return first...CalendarDate(daysSince1970: next.daysSince1970 - 1)
+    }
+
+    /// Returns `2026`, or `2026/27` for a year that spans two calendar years.
+    package func label(of year: Int) -> String {
+        self == .january ? "\(year)" : "\(year)/\(Digits.text((year + 1) % 100, 2))"
+    }
+}
+
+/// An organization as its pages, mails and documents name it.
+package struct OrganizationIdentity: Hashable, Sendable {
+    package let id: OrganizationID
+    package let name: String
+    /// Empty until the organization has saved one.
+    package let profile: OrganizationProfile
+
+    package init(id: OrganizationID, name: String, profile: OrganizationProfile) {
+        self.id = id
+        self.name = name
+        self.profile = profile
+    }
+
+    package var legalName: String { profile.legalName ?? name }
+
+    /// The path of its public page.
+    package var path: String { "/o/\(profile.slug ?? id.description)" }
+
+    /// The legal name, the lines of the address, and the charity or tax number.
+    package var lines: [String] {
+        let address = (profile.address ?? "").split(separator: "\n").map(String.init)
+        return [legalName] + address + [profile.registrationNumber].compactMap(\.self)
+    }
+}
+
+extension Snapshot {
+    /// Returns nil for a personal organization, which has no public name, and for an unknown id.
+    package func identity(of id: OrganizationID) async throws(TransactionError) -> OrganizationIdentity? {
+        try await identities(of: [id])[id]
+    }
+
+    /// Reads in one round trip. Personal and unknown organizations are omitted.
+    package func identities(
+        of ids: [OrganizationID]
+    ) async throws(TransactionError) -> [OrganizationID: OrganizationIdentity] {
+        let ids = Set(ids).sorted()
+        let keys = ids.flatMap { [DomainKey.organization($0), OrganizationProfile.key($0)] }
+        let found = try await entries(at: keys)
+        var identities: [OrganizationID: OrganizationIdentity] = [:]
+        for (index, id) in ids.enumerated() {
+            guard let entry = found[2 * index] else { continue }
+            let name = try Stored<Organization>(entry, at: keys[2 * index].bytes).record.name
+            var profile = OrganizationProfile()
+            if let entry = found[2 * index + 1] { profile = try Stored(entry, at: keys[2 * index + 1].bytes).record }
+            identities[id] = OrganizationIdentity(id: id, name: name, profile: profile)
+        }
+        return identities
+    }
+}
