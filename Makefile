@@ -46,6 +46,7 @@ lint: ## check the format of Swift, the purity of simulated code, and Python wit
 	sh Tests/Lint/numbers-once.sh
 	@python3 -c 'import ensurepip' 2>/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES="python3 python3-venv"
 	sh Tests/Lint/python.sh
+	python3 Tests/Lint/translations.py
 
 programs: packages ## build gala and galactl, optimized, into .build/release
 	$(SWIFT_RELEASE) build -c release --target Programs

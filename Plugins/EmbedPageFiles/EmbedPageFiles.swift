@@ -1,7 +1,7 @@
 import Foundation
 import PackagePlugin
 
-/// Embeds every file in a `Templates` or `Assets` folder of the target as a Swift string literal.
+/// Embeds every file in a `Templates`, `Assets` or `Translations` folder of the target as a Swift string literal.
 ///
 /// The generator is a shell script because an executable target would be built twice, once for the host.
 @main struct EmbedPageFiles: BuildToolPlugin {
@@ -25,6 +25,6 @@ import PackagePlugin
     private static func isPageFile(_ path: String) -> Bool {
         let parts = path.split(separator: "/")
         guard let name = parts.last, let folder = parts.dropLast().last else { return false }
-        return (folder == "Templates" || folder == "Assets") && !name.hasPrefix(".") && !name.hasSuffix("~")
+        return ["Templates", "Assets", "Translations"].contains(folder) && !name.hasPrefix(".") && !name.hasSuffix("~")
     }
 }

@@ -62,7 +62,7 @@ import Testing
         var found: Set<String> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder.standardized.path) {
             let parts = path.split(separator: "/")
-            guard parts.count == 3, ["Assets", "Templates"].contains(parts[1]) else { continue }
+            guard parts.count == 3, ["Assets", "Templates", "Translations"].contains(parts[1]) else { continue }
             let name = "\(parts[1])/\(parts[2])"
             found.insert(name)
             #expect(BuiltInFiles.all[name] == (try String(contentsOf: folder.appending(path: path), encoding: .utf8)))

@@ -1,6 +1,6 @@
 internal import FoundationEssentials
 
-/// The pages' templates, styles, scripts and images. The `EmbedPageFiles` plugin embeds them in the executable.
+/// The pages' templates, translations and assets. The `EmbedPageFiles` plugin embeds them in the executable.
 ///
 /// If `GALA_PAGE_FILES` names a folder, a debug build reads them from there on every use instead, so edits in
 /// `Sources/API/Pages` show on the next page load.
@@ -18,6 +18,9 @@ enum BuiltInFiles {
     #else
     static let mayChange = false
     #endif
+
+    /// The contents of all files, reread if they may change.
+    static var current: [String: String] { all.keys.reduce(into: [:]) { $0[$1] = text($1) } }
 
     /// Returns a file's contents, or nil if it does not exist.
     static func text(_ name: String) -> String? {

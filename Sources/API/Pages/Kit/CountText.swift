@@ -1,9 +1,13 @@
+internal import Domain
+
 /// Formats counts for display: `two places`, `13 tickets`.
 enum CountText {
     private static let words = [
         "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve",
     ]
 
+    /// Only for pages that are always in English.
+    ///
     /// - Parameters:
     ///   - one: The singular noun.
     ///   - many: The plural noun; nil appends `s` to the singular.
@@ -11,8 +15,10 @@ enum CountText {
         "\(number(count)) \(count == 1 ? one : many ?? one + "s")"
     }
 
+    /// Spells out small numbers in English. In the other languages they would have to agree with their noun.
     static func number(_ count: Int64) -> String {
-        words.indices.contains(Int(count)) ? words[Int(count)] : MoneyText.grouped(count.magnitude)
+        PageLanguage.current == .english && words.indices.contains(Int(count))
+            ? words[Int(count)] : MoneyText.grouped(count.magnitude)
     }
 
     /// Capitalizes the first letter.

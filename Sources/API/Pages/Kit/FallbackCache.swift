@@ -15,6 +15,12 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
         var oldSince: Moment?
     }
 
+    /// A value may contain text, so each language has its own.
+    private struct Slot: Hashable, Sendable {
+        let key: Key
+        let language = PageLanguage.current
+    }
+
     private struct Entry {
         let value: Value
         let at: Instant
@@ -28,8 +34,8 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
     private let read: @Sendable (Key) async throws -> Value
     private let services: Services
     private let freshFor: Duration
-    private var entries: [Key: Entry] = [:]
-    private var pendingReads: [Key: Task<Value, any Error>] = [:]
+    private var entries: [Slot: Entry] = [:]
+    private var pendingReads: [Slot: Task<Value, any Error>] = [:]
     private var skipReadsUntil: ContinuousClock.Instant?
 
     /// - Parameters:
@@ -49,7 +55,7 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
     ///
     /// - Throws: The read's error, if it is not an outage or no value is cached.
     func value(of key: Key) async throws -> Snapshot {
-        let clock = ContinuousClock()
+        let (key, clock) = (Slot(key: key), ContinuousClock())
         if let entry = entries[key] {
             if clock.now - entry.readAt < freshFor { return Snapshot(value: entry.value, at: entry.at) }
             // A recent read failed, so do not make this request wait too.
@@ -72,12 +78,12 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
         Snapshot(value: entry.value, at: entry.at, oldSince: Moment(entry.at, now: services.now))
     }
 
-    private func sharedRead(_ key: Key) async throws -> Value {
+    private func sharedRead(_ key: Slot) async throws -> Value {
         if let sharedRead = pendingReads[key] { return try await sharedRead.value }
         let (read, hasFallback) = (read, entries[key] != nil)
         let task = Task {
             try await withThrowingTaskGroup(of: Value.self) { group in
-                group.addTask { try await read(key) }
+                group.addTask { try await read(key.key) }
                 if hasFallback {
                     group.addTask {
                         try await Task.sleep(for: Self.timeout)
@@ -94,7 +100,7 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
         return try await task.value
     }
 
-    private func store(_ value: Entry, _ key: Key) {
+    private func store(_ value: Entry, _ key: Slot) {
         if entries.count >= Self.maxEntries, entries[key] == nil,
             let oldest = entries.min(by: { $0.value.readAt < $1.value.readAt })
         {

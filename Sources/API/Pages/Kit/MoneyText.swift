@@ -8,6 +8,9 @@ enum MoneyText {
         "KRW": "₩", "MXN": "MX$", "NZD": "NZ$", "PHP": "₱", "TRY": "₺", "UAH": "₴", "USD": "$", "VND": "₫",
     ]
 
+    /// The mark between the units and the fraction in the page's language.
+    static var decimalSeparator: String { PageLanguage.current == .english ? "." : "," }
+
     /// Returns the prefix for amounts: a symbol such as `$`, or a code such as `CHF` and a no-break space.
     static func sign(_ currency: Currency) -> String { signs[currency.code] ?? currency.code + "\u{A0}" }
 
@@ -18,7 +21,7 @@ enum MoneyText {
     }
 
     /// Formats a price: `free` or `$12.50`.
-    static func price(_ money: Money) -> String { money.amount == 0 ? "free" : short(money) }
+    static func price(_ money: Money) -> String { money.amount == 0 ? tr("free") : short(money) }
 
     /// Formats an amount with all fraction digits: `$12,480.00`.
     static func exact(_ money: Money) -> String { text(money, digits: money.currency.exponent) }
@@ -27,7 +30,7 @@ enum MoneyText {
     static func plain(_ money: Money) -> String {
         let unit = unit(money.currency)
         let (whole, rest) = (money.amount / unit, money.amount % unit)
-        return rest == 0 ? "\(whole)" : "\(whole).\(zeroPadded(rest, money.currency.exponent))"
+        return rest == 0 ? "\(whole)" : "\(whole)\(decimalSeparator)\(zeroPadded(rest, money.currency.exponent))"
     }
 
     /// Returns the number of minor units in one major unit.
@@ -37,19 +40,26 @@ enum MoneyText {
         let unit = unit(money.currency)
         let amount = money.amount.magnitude
         let whole = grouped(amount / UInt64(unit))
-        let rest = digits == 0 ? "" : "." + zeroPadded(Int64(amount % UInt64(unit)), digits)
-        return (money.amount < 0 ? "−" : "") + sign(money.currency) + whole + rest
+        let rest = digits == 0 ? "" : decimalSeparator + zeroPadded(Int64(amount % UInt64(unit)), digits)
+        let number = whole + rest
+        let text =
+            PageLanguage.current == .english
+            ? sign(money.currency) + number : number + "\u{A0}" + (signs[money.currency.code] ?? money.currency.code)
+        return (money.amount < 0 ? "−" : "") + text
     }
 
-    /// Formats a number with commas as thousands separators.
+    /// Formats a number with the thousands separators of the page's language, as in CLDR.
     static func grouped(_ number: UInt64) -> String {
+        let language = PageLanguage.current
+        if language == .spanish, number < 10_000 { return String(number) }
+        let separator = language == .english ? "," : language == .french ? "\u{202F}" : "."
         var parts: [Substring] = []
         var digits = Substring(String(number))
         while digits.count > 3 {
             parts.append(digits.suffix(3))
             digits = digits.dropLast(3)
         }
-        return ([digits] + parts.reversed()).joined(separator: ",")
+        return ([digits] + parts.reversed()).joined(separator: separator)
     }
 
     private static func zeroPadded(_ number: Int64, _ digits: Int) -> String {

@@ -52,6 +52,24 @@ package struct PageDispatcher: Sendable {
 
     /// Handles a page request. Never throws: errors are rendered as pages.
     func respond(to route: PageRoute, _ request: Request, _ context: APIContext) async -> Response {
+        guard route.isTranslated else { return await dispatch(route, request, context) }
+        return await translating(request) { await dispatch(route, request, context) }
+    }
+
+    /// Renders a response in the visitor's language, and remembers a language that the URL names.
+    private func translating(_ request: Request, _ render: () async -> Response) async -> Response {
+        var response = await PageLanguage.$current.withValue(PageLanguage.of(request)) {
+            await PageLanguage.$isNegotiated.withValue(true) { await render() }
+        }
+        response.headers.append(HTTPField(name: .vary, value: "Accept-Language, Cookie"))
+        if let language = PageLanguage.switched(in: request) {
+            let cookie = PageLanguage.cookie(language, isSecure: sessions.isSecure)
+            response.headers.append(HTTPField(name: .setCookie, value: cookie))
+        }
+        return response
+    }
+
+    private func dispatch(_ route: PageRoute, _ request: Request, _ context: APIContext) async -> Response {
         let visitor = await sessions.visitor(of: request)
         var context = context
         context.caller = visitor.caller
@@ -124,7 +142,7 @@ package struct PageDispatcher: Sendable {
         do {
             // The CSRF token is not this session's, as after signing in since the page was opened.
             guard visitor.caller == nil || call.form.hasValidToken else {
-                let form = call.form.renewed().withNotice("Please look at this once more, and send it again")
+                let form = call.form.renewed().withNotice(tr("Please look at this once more, and send it again"))
                 throw FormRejection(form: form, status: 403)
             }
             if let attachments = route.attachments, let files = multipart?.form.files, !files.isEmpty {
@@ -177,7 +195,7 @@ package struct PageDispatcher: Sendable {
 
     /// Renders an error as a page.
     func problem(_ error: any Error, _ request: Request, _ context: APIContext) async -> Response {
-        await problem(error, request, context, sessions.visitor(of: request))
+        await translating(request) { await problem(error, request, context, sessions.visitor(of: request)) }
     }
 
     private func problem(
@@ -241,9 +259,11 @@ package struct PageDispatcher: Sendable {
             template: content.template,
             page: content.view,
             isTestMode: await ledger?.lastKnownMode == .test,
-            unreadNotifications: await AccountNav.unread(for: call.optionalUser, on: content, database)
+            unreadNotifications: await AccountNav.unread(for: call.optionalUser, on: content, database),
+            languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(for: call.request) : []
         )
         var headers = Self.headers
+        headers[.contentLanguage] = frame.language
         if let seconds = content.refreshSeconds { headers[.refresh] = "\(seconds)" }
         if let url = content.forwardURL { headers[.refresh] = "0; url=\(url)" }
         return Response(

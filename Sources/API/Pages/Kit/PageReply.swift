@@ -1,5 +1,6 @@
 internal import APIKit
 internal import APIRoutes
+internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
@@ -114,6 +115,9 @@ struct PageFrame: Sendable {
     var isTestMode = false
     /// The count beside the inbox in ``AccountNav``; nil if there is nothing to show.
     var unreadNotifications: String?
+    /// The language switch; empty if the page exists only in English.
+    var languages: [LanguageLink] = []
+    let language = PageLanguage.current.rawValue
 
     struct Viewer: Sendable {
         let name: String
@@ -167,13 +171,11 @@ struct ClusterStatusLine: Sendable {
             let isAtEnd = index == 0 || index == count - 1
             return Lamp(x: 12 + 18 * index, y: isAtEnd ? 9 : 11, isOut: node.state == .down)
         }
-        let numbers = ["no", "one", "two", "three", "four", "five", "six", "seven"]
-        let word = { (number: Int) in numbers.indices.contains(number) ? numbers[number] : "\(number)" }
+        let (all, up) = (CountText.number(Int64(count)), CountText.number(Int64(count - down)))
         if down == 0 {
-            words = count == 1 ? "The server works." : "All \(word(count)) servers work."
+            words = count == 1 ? tr("The server works.") : tr("All \(all) servers work.")
         } else {
-            let up = word(count - down)
-            words = "\(up.prefix(1).uppercased() + up.dropFirst()) of \(word(count)) servers work."
+            words = CountText.capital(tr("\(up) of \(all) servers work."))
         }
     }
 }

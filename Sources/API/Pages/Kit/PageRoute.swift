@@ -45,6 +45,7 @@ internal import Hummingbird
 ///   breaks its rule; a service's rejection appears above the fields. `show` then runs again, with ``PageCall/form`` as
 ///   submitted.
 /// - **Sign-in.** A visitor who must sign in first returns to the page, with the fields listed in `keeping`.
+/// - **Texts** for donors and guests are marked for translation: `[[…]]` in templates, `tr("…")` in Swift.
 /// - **Other errors** are rendered as error pages. Handlers throw the same errors as API routes.
 struct PageRoute: Sendable {
     typealias Handler = @Sendable (PageCall) async throws -> PageReply
@@ -70,6 +71,15 @@ struct PageRoute: Sendable {
     let send: Handler?
     /// Stores the form's files; nil if the form has none. See ``acceptingFiles(_:)``.
     var attachments: Attachments?
+    /// Whether the page follows the visitor's language.
+    private(set) var isTranslated: Bool
+
+    /// The same route, always in English. Most such routes need only their path; see ``PageLanguage``.
+    var inEnglish: PageRoute {
+        var route = self
+        route.isTranslated = false
+        return route
+    }
 
     /// Creates a page route.
     ///
@@ -93,6 +103,7 @@ struct PageRoute: Sendable {
         self.kept = kept
         self.show = show
         self.send = send
+        isTranslated = PageLanguage.isTranslated(path)
     }
 
     /// Creates a POST-only route for a form or button on another page.
@@ -105,6 +116,7 @@ struct PageRoute: Sendable {
         kept = []
         show = nil
         self.send = send
+        isTranslated = PageLanguage.isTranslated(path)
     }
 }
 

@@ -89,7 +89,7 @@ package struct PageSessions: Sendable {
 
     /// Identifies the visitor from the request's cookie, and renews the access token if necessary.
     func visitor(of request: Request) async -> Visitor {
-        guard let text = cookie(cookieName, in: request) else { return .nobody }
+        guard let text = request.cookie(named: cookieName) else { return .nobody }
         guard let parts = SessionCookie(text) else { return Visitor(cookie: .remove) }
         do {
             return try await visitor(parts)
@@ -116,17 +116,6 @@ package struct PageSessions: Sendable {
         visitor.name = name
         visitor.cookie = .set(SessionCookie(accessToken: resumed.accessToken, key: parts.key, name: name).text)
         return visitor
-    }
-
-    private func cookie(_ name: String, in request: Request) -> Substring? {
-        let start = name + "="
-        for field in request.headers[values: .cookie] {
-            for part in field.split(separator: ";") {
-                let pair = part.drop { $0 == " " }
-                if pair.hasPrefix(start) { return pair.dropFirst(start.count) }
-            }
-        }
-        return nil
     }
 
     private static func formToken(_ key: [UInt8]) -> String {
@@ -158,14 +147,14 @@ package struct PageSessions: Sendable {
 
     /// Returns the device tokens of the accounts that have last signed in with this browser.
     func deviceTokens(in request: Request) -> [String] {
-        let parts = cookie(deviceCookieName, in: request)?.split(separator: "~") ?? []
+        let parts = request.cookie(named: deviceCookieName)?.split(separator: "~") ?? []
         return parts.prefix(Self.maxDeviceTokens).compactMap { Base64.decodeForAddresses($0) }
             .map { Base64.encodeForAddresses($0) }
     }
 
     /// Returns a cookie that makes the next request get a new access token, with the session's current roles.
     func droppingAccessToken(_ request: Request) -> Visitor.CookieChange {
-        guard let parts = cookie(cookieName, in: request).flatMap(SessionCookie.init) else { return .keep }
+        guard let parts = request.cookie(named: cookieName).flatMap(SessionCookie.init) else { return .keep }
         return .set(SessionCookie(accessToken: "", key: parts.key, name: parts.name).text)
     }
 

@@ -1,3 +1,4 @@
+internal import Domain
 internal import Mustache
 
 /// Renders the pages' Mustache templates (mustache(5)) with Swift values.
@@ -8,17 +9,23 @@ internal import Mustache
 ///     {{^gifts}}…{{/gifts}}                 if there is none
 ///     {{^empty(gifts)}}…{{/empty(gifts)}}   once, if the list is not empty
 ///     {{>summary}}                          a partial
+///     [[Thank you, {{name}}]]               a text to translate; see ``TextCatalogue``
 ///
 /// A name without a value is looked up in the enclosing contexts, ending with the ``PageFrame``. Use `{{.name}}` for
 /// optional values: it searches only the current context.
 enum PageTemplates {
-    private static let library = makeLibrary(from: BuiltInFiles.all)
+    private static let english = makeLibrary(.english, from: BuiltInFiles.all)
+    private static let german = makeLibrary(.german, from: BuiltInFiles.all)
+    private static let spanish = makeLibrary(.spanish, from: BuiltInFiles.all)
+    private static let french = makeLibrary(.french, from: BuiltInFiles.all)
+    /// Runs once, although several languages may be parsed at the same time.
+    private static let registration: Void = MustacheContentTypes.register(EscapedText(), named: "PAGE")
     private static let folder = "Templates/"
     private static let fileExtension = ".mustache"
 
     /// Renders a template with `value` as its context. Traps if the template does not exist.
     static func render(_ name: String, _ value: Any) -> String {
-        let library = BuiltInFiles.mayChange ? makeLibrary(from: current()) : library
+        let library = library(PageLanguage.current)
         guard let text = library.render(read(value) ?? value, withTemplate: name) else {
             preconditionFailure("there is no template \(name) in any Templates folder of Sources/API/Pages")
         }
@@ -50,17 +57,26 @@ enum PageTemplates {
         }
     }
 
-    private static func current() -> [String: String] {
-        BuiltInFiles.all.reduce(into: [:]) { files, file in files[file.key] = BuiltInFiles.text(file.key) }
+    /// Each language's templates are parsed on first use.
+    private static func library(_ language: Language) -> MustacheLibrary {
+        if BuiltInFiles.mayChange { return makeLibrary(language, from: BuiltInFiles.current) }
+        return switch language {
+        case .english: english
+        case .german: german
+        case .spanish: spanish
+        case .french: french
+        }
     }
 
-    private static func makeLibrary(from files: [String: String]) -> MustacheLibrary {
-        MustacheContentTypes.register(EscapedText(), named: "PAGE")
+    private static func makeLibrary(_ language: Language, from files: [String: String]) -> MustacheLibrary {
+        _ = registration
+        let catalogue = TextCatalogue.of(language)
         var templates: [String: MustacheTemplate] = [:]
         for (path, text) in files where path.hasPrefix(folder) && path.hasSuffix(fileExtension) {
             do {
                 let name = String(path.dropFirst(folder.count).dropLast(fileExtension.count))
-                templates[name] = try MustacheTemplate(string: "{{%CONTENT_TYPE:PAGE}}" + withoutIndentation(text))
+                let source = catalogue.translate(template: withoutIndentation(text))
+                templates[name] = try MustacheTemplate(string: "{{%CONTENT_TYPE:PAGE}}" + source)
             } catch {
                 preconditionFailure("cannot parse template \(path): \(error)")
             }

@@ -4,31 +4,50 @@ internal import Domain
 /// Formats times for display. An event's times use its time zone. Others use UTC, and `page.js` converts them to the
 /// browser's zone.
 enum TimeText {
-    private static let days = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"]
-    private static let months = [
-        "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
-        "December",
-    ]
-
-    /// The date and time components of an instant in a time zone.
+    /// The date and time components of an instant in a time zone. Its texts are in the page's language.
     struct Parts: Hashable, Sendable {
         let date: CalendarDate
         let hour: Int
         let minute: Int
 
-        var weekday: String { TimeText.days[((date.daysSince1970 + 3) % 7 + 7) % 7] }
-        var month: String { TimeText.months[date.month - 1] }
+        private var weekdayIndex: Int { ((date.daysSince1970 + 3) % 7 + 7) % 7 }
 
-        /// For example `7 pm`, `8.30 pm` or `noon`.
+        var weekday: String { DateNames.current.weekdays[weekdayIndex] }
+        var shortWeekday: String { DateNames.current.shortWeekdays[weekdayIndex] }
+        var month: String { DateNames.current.months[date.month - 1] }
+        var shortMonth: String { DateNames.current.shortMonths[date.month - 1] }
+
+        /// For example `7 pm`, `8.30 pm` or `noon`; `20:30` in the other languages.
         var time: String {
-            if minute == 0, hour == 0 || hour == 12 { return hour == 0 ? "midnight" : "noon" }
-            let text = "\((hour + 11) % 12 + 1)" + (minute == 0 ? "" : "." + (minute < 10 ? "0" : "") + "\(minute)")
-            return text + (hour < 12 ? " am" : " pm")
+            let minutes = (minute < 10 ? "0" : "") + "\(minute)"
+            switch PageLanguage.current {
+            case .english:
+                if minute == 0, hour == 0 || hour == 12 { return hour == 0 ? "midnight" : "noon" }
+                return "\((hour + 11) % 12 + 1)" + (minute == 0 ? "" : "." + minutes) + (hour < 12 ? " am" : " pm")
+            case .german: return "\(hour):\(minutes) Uhr"
+            case .spanish: return "\(hour):\(minutes)"
+            case .french: return "\(hour)\u{A0}h" + (minute == 0 ? "" : "\u{A0}" + minutes)
+            }
         }
 
+        /// For example `12 June 2027`.
+        var fullDate: String { dayAndMonth + (PageLanguage.current == .spanish ? " de " : " ") + "\(date.year)" }
+
         /// Formats the date as `12 June`, adding the year if it is not the current one.
-        func day(now: Parts) -> String {
-            "\(date.day) \(month)" + (date.year == now.date.year ? "" : " \(date.year)")
+        func day(now: Parts) -> String { date.year == now.date.year ? dayAndMonth : fullDate }
+
+        /// Formats the date as `Saturday 12 June`, adding the year if it is not the current one.
+        func weekdayAndDay(now: Parts) -> String {
+            weekday + ([.german, .spanish].contains(PageLanguage.current) ? ", " : " ") + day(now: now)
+        }
+
+        private var dayAndMonth: String {
+            switch PageLanguage.current {
+            case .english: "\(date.day) \(month)"
+            case .german: "\(date.day). \(month)"
+            case .spanish: "\(date.day) de \(month)"
+            case .french: "\(date.day)\(date.day == 1 ? "er" : "") \(month)"
+            }
         }
     }
 
@@ -45,13 +64,12 @@ enum TimeText {
     /// date: `9 pm to 2 am`.
     static func span(_ start: Instant, _ end: Instant?, in zone: String?, now: Instant) -> String {
         let (first, now) = (parts(start, in: zone), parts(now, in: zone))
-        let text = "\(first.weekday) \(first.day(now: now)), \(first.time)"
+        let text = "\(first.weekdayAndDay(now: now)), \(first.time)"
         guard let end, end > start else { return text }
         let last = parts(end, in: zone)
         let isSameNight = last.hour < 6 && end.milliseconds - start.milliseconds < 86_400_000
-        return text
-            + (last.date == first.date || isSameNight
-                ? " to \(last.time)" : " to \(last.weekday) \(last.day(now: now)), \(last.time)")
+        let until = last.date == first.date || isSameNight ? last.time : "\(last.weekdayAndDay(now: now)), \(last.time)"
+        return tr("\(text) to \(until)")
     }
 }
 

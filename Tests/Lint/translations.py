@@ -1,0 +1,231 @@
+#!/usr/bin/env python3
+"""Checks the pages' gettext catalogues against the texts in templates and Swift, and edits them.
+
+translations.py                  reports missing, unused and duplicate entries, and mismatched placeholders
+translations.py missing [PATH…]  prints the texts that lack a translation
+translations.py add FOLDER/NAME  adds or replaces entries, read as lines of `English ¦ German ¦ Spanish ¦ French`;
+                                 a text with a plural is `one ‖ other` in each column
+translations.py prune            removes unused and duplicate entries
+"""
+
+import re
+import sys
+from collections import Counter
+from pathlib import Path
+
+PAGES = Path(__file__).resolve().parents[2] / "Sources/API/Pages"
+PLURAL_RULES = {"de": "n != 1", "es": "n != 1", "fr": "n > 1"}
+CALL = re.compile(r"(?<![\w.])(?<!func )(?:tr|trKey)\(\s*(?!key:)")
+ESCAPES = {"n": "\n", "t": "\t"}
+
+# One text, or the singular and the plural.
+Forms = tuple[str, ...]
+
+
+def swift_literal(source: str, start: int) -> tuple[str, int]:
+    """Returns the key of the string literal at `start`, and the position after it."""
+    quote = '"""' if source.startswith('"""', start) else '"'
+    index, text, count = start + len(quote), "", 0
+    while not source.startswith(quote, index):
+        if source.startswith("\\(", index):
+            count += 1
+            text += f"{{{count}}}"
+            index = skip_expression(source, index + 2, ")") + 1
+        elif scalar := re.match(r"\\u\{(\w+)\}", source[index : index + 12]):
+            text += chr(int(scalar[1], 16))
+            index += scalar.end()
+        elif source[index] == "\\":
+            text += "\0\n" if source[index + 1] == "\n" else ESCAPES.get(source[index + 1], source[index + 1])
+            index += 2
+        else:
+            text += source[index]
+            index += 1
+    if quote == '"""':
+        *lines, indentation = text.split("\n")[1:]
+        text = "\n".join(line.removeprefix(indentation) for line in lines).replace("\0\n", "")
+    return text, index + len(quote)
+
+
+def skip_expression(source: str, index: int, ends: str) -> int:
+    """Returns the position of the first of `ends` that is outside of brackets and literals."""
+    while source[index] not in ends:
+        if source[index] == '"':
+            index = swift_literal(source, index)[1]
+        elif source[index] in "([{":
+            index = skip_expression(source, index + 1, ")]}") + 1
+        else:
+            index += 1
+    return index
+
+
+def swift_arguments(source: str, index: int) -> list[str | None]:
+    """Returns the key of each argument of a call, or None for an argument that is not one literal."""
+    arguments: list[str | None] = []
+    while True:
+        end = skip_expression(source, index, ",)")
+        if argument := source[index:end].strip():
+            text, length = swift_literal(argument, 0) if argument[0] == '"' else ("", 0)
+            arguments.append(text if length == len(argument) else None)
+        if source[end] == ")":
+            return arguments
+        index = end + 1
+
+
+def source_texts(problems: list[str]) -> dict[Forms, list[Path]]:
+    texts: dict[Forms, list[Path]] = {}
+    for path in sorted(PAGES.rglob("*.mustache")):
+        source = path.read_text()
+        for text in re.findall(r"\[\[(.*?)\]\]", source):
+            texts.setdefault((text,), []).append(path)
+        if re.search(r"\[\[|\]\]", re.sub(r"\[\[(?:(?!\[\[).)*?\]\]", "", source)):
+            problems.append(f"{path}: [[ and ]] must pair up within a line")
+    for path in sorted(PAGES.rglob("*.swift")):
+        source = re.sub(r"(?m)^\s*//.*$", "", path.read_text())
+        for call in CALL.finditer(source):
+            arguments = swift_arguments(source, call.end())
+            wanted = arguments[1:] if len(arguments) == 3 else arguments
+            forms = tuple(text for text in wanted if text)
+            if len(forms) == len(wanted):
+                texts.setdefault(forms, []).append(path)
+            else:
+                problems.append(f"{path}: the text must be one literal: {source[call.start() :][:60]!r}")
+    return texts
+
+
+def read_catalogue(path: Path) -> dict[Forms, Forms]:
+    entries = {}
+    for block in re.split(r"\n\s*\n", path.read_text()):
+        strings: dict[str, list[str]] = {"msgid": [], "msgstr": []}
+        for keyword, quoted in re.findall(r'(?m)^(msgid|msgstr)\S*((?:\s*".*")+)', block):
+            text = "".join(re.findall(r'"(.*)"', quoted))
+            strings[keyword].append(re.sub(r"\\(.)", lambda escape: ESCAPES.get(escape[1], escape[1]), text))
+        if any(strings["msgid"]) and not re.search(r"(?m)^#,.*fuzzy", block):
+            entries[tuple(strings["msgid"])] = tuple(strings["msgstr"])
+    return entries
+
+
+def write_catalogue(path: Path, entries: dict[Forms, Forms]) -> None:
+    def quoted(text: str) -> str:
+        return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n") + '"'
+
+    if not entries:
+        return path.unlink(missing_ok=True)
+    language = path.suffixes[-2][1:]
+    lines = ['msgid ""', 'msgstr ""', f'"Language: {language}\\n"', '"Content-Type: text/plain; charset=UTF-8\\n"']
+    lines.append(f'"Plural-Forms: nplurals=2; plural=({PLURAL_RULES[language]});\\n"')
+    for english, translated in entries.items():
+        keywords = ["msgid", "msgstr"] if len(english) == 1 else ["msgid", "msgid_plural", "msgstr[0]", "msgstr[1]"]
+        lines += ["", *(f"{word} {quoted(text)}" for word, text in zip(keywords, english + translated, strict=True))]
+    path.parent.mkdir(exist_ok=True)
+    path.write_text("\n".join(lines) + "\n")
+
+
+def catalogues(language: str) -> dict[Path, dict[Forms, Forms]]:
+    """In the order in which the server reads them."""
+    paths = sorted(PAGES.glob(f"*/Translations/*.{language}.po"), key=lambda path: path.name)
+    return {path: read_catalogue(path) for path in paths}
+
+
+def markup(text: str) -> Counter[str]:
+    """The parts that a translation must keep. It may spell out the count, and must not end an attribute."""
+    return Counter(re.findall(r"\{\{\{?.*?\}\}\}?|\{\d+\}|<[^>]*>|[<>]|\[\[|\]\]", text))
+
+
+def entry_problem(english: Forms, translated: Forms) -> str | None:
+    if len(english) != len(translated) or not all(translated):
+        return "a translation is missing"
+    if any(markup(source) != markup(text) for source, text in zip(english, translated, strict=True)):
+        return "placeholders or tags differ"
+    if ("{n}" in english[-1]) != ("{n}" in translated[-1]):
+        return "the count differs"
+    if any(text.count('"') > source.count('"') for source, text in zip(english, translated, strict=True)):
+        return "use typographic quotation marks, because the text may be in an attribute"
+    return None
+
+
+def check() -> list[str]:
+    problems: list[str] = []
+    texts = source_texts(problems)
+    for first, count in Counter(forms[0] for forms in texts).items():
+        if count > 1:
+            problems.append(f"used with different plurals: {first}")
+    for language in PLURAL_RULES:
+        seen: dict[Forms, Path] = {}
+        for path, entries in catalogues(language).items():
+            for english, translated in entries.items():
+                problem = entry_problem(english, translated)
+                if english not in texts:
+                    problem = "unused"
+                elif seen.setdefault(english, path) != path:
+                    problem = f"also in {seen[english].name}"
+                if problem:
+                    problems.append(f"{path}: {problem}: {english[0]}")
+        problems += [f"{paths[0]}: no {language}: {forms[0]}" for forms, paths in texts.items() if forms not in seen]
+    return [problem.removeprefix(f"{PAGES}/") for problem in problems]
+
+
+def missing(roots: list[str]) -> list[str]:
+    problems: list[str] = []
+    known = [{forms for entries in catalogues(language).values() for forms in entries} for language in PLURAL_RULES]
+    for forms, paths in source_texts(problems).items():
+        is_wanted = not roots or any(root.removeprefix("./") in str(path) for root in roots for path in paths)
+        if is_wanted and not all(forms in entries for entries in known):
+            print(" ‖ ".join(forms).replace("\n", "\\n"))
+    return problems
+
+
+def add(name: str) -> list[str]:
+    folder, stem = name.split("/")
+    problems = []
+    rows = [line.replace("\\n", "\n").split("¦") for line in sys.stdin if line.strip()]
+    problems += [f"needs four columns: {row[0]}" for row in rows if len(row) != 4]
+    rows = [[tuple(form.strip() for form in cell.split("‖")) for cell in row] for row in rows if len(row) == 4]
+    for column, language in enumerate(PLURAL_RULES, 1):
+        files = catalogues(language)
+        target = PAGES / folder / "Translations" / f"{stem}.{language}.po"
+        entries = files.pop(target, {})
+        for row in rows:
+            if problem := entry_problem(row[0], row[column]):
+                problems.append(f"{language}: {problem}: {row[0][0]}")
+            elif not any(row[0] in others for others in files.values()):
+                entries[row[0]] = tuple(typeset(text, language) for text in row[column])
+        write_catalogue(target, entries)
+    return problems
+
+
+def typeset(text: str, language: str) -> str:
+    """Keeps French punctuation on the line of its word."""
+    return re.sub(r" (?=[:;?!»])|(?<=«) ", "\u00a0", text) if language == "fr" else text
+
+
+def prune() -> list[str]:
+    problems: list[str] = []
+    texts = source_texts(problems)
+    for language in PLURAL_RULES:
+        remaining = set(texts)
+        for path, entries in catalogues(language).items():
+            kept = {english: translated for english, translated in entries.items() if english in remaining}
+            remaining -= set(kept)
+            if kept != entries:
+                write_catalogue(path, kept)
+    return problems
+
+
+def main() -> None:
+    match sys.argv[1:]:
+        case []:
+            problems = check()
+        case ["missing", *roots]:
+            problems = missing(roots)
+        case ["add", name] if name.count("/") == 1:
+            problems = add(name)
+        case ["prune"]:
+            problems = prune()
+        case _:
+            sys.exit(__doc__)
+    if problems:
+        sys.exit("\n".join(problems))
+
+
+if __name__ == "__main__":
+    main()
