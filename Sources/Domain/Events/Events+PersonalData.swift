@@ -26,7 +26,7 @@ extension EventsCapability: PersonalDataProvider {
                 var event = stored.record
                 event.details.description = nil
                 event.made = event.made ?? stored.version.instant
-                context.replace(EventKeys.event(event.id), version: stored.version, with: event)
+                try await context.registry[Events.self].replace(stored, with: event)
             }
             return next
         },
@@ -37,7 +37,8 @@ extension EventsCapability: PersonalDataProvider {
         .delete(under: approval(of:)),
         .tables([.events], "public; a personal event is closed and loses its description"),
         .tables([.openCauses, .eventList, .giftCounts, .causeHomes], "ids and counts"),
-        .tables([.eventsOfOrganizations, .eventsByStart, .eventIndexProgress], "ids of public events"),
+        .tables([.eventsOfOrganizations, .openEvents, .eventIndexProgress], "ids of public events"),
+        .tables([.eventWords], "words of public events; those of a description are removed with it"),
     ]
 
     @Sendable private static func approval(of user: UserID) -> DomainKey { OrganizerApproval.key(.personal(user)) }
@@ -56,6 +57,17 @@ extension EventsCapability: PersonalDataProvider {
             }
         }
         return next
+    }
+}
+
+extension Events {
+    /// Takes a commit of its own, because the entries of one description can fill a transaction.
+    fileprivate func replace(_ stored: Stored<Event>, with event: Event) async throws {
+        _ = try await services.database.transact { txn in
+            txn.check(EventKeys.event(event.id).bytes, .hasVersion(stored.version))
+            txn.put(event, at: EventKeys.event(event.id))
+            try await EventIndex.update(from: stored.record, to: event, in: txn)
+        }
     }
 }
 

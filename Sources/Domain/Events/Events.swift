@@ -72,16 +72,20 @@ public struct Events: Sendable {
         /// Matches events of any of these organizations. A personal event belongs to its owner's personal organization.
         public var organizations: Set<OrganizationID>?
         public var owner: UserID?
-        /// Search terms that must all occur in the name, location or description, ignoring case and accents.
+        /// Search terms that must all occur in the name, location or description, ignoring case, accents and
+        /// punctuation. In the description, a term must be the beginning of a word.
         public var words: String?
         /// The listing states to match. Events that await approval are not listed, but are public.
         package var listings: Set<Listing> = [.listed, .awaitingApproval]
+
+        package var includesCancelled = true
 
         /// Creates a filter that matches all events that are not hidden.
         public init() {}
 
         var dependsOnApproval: Bool { listings.contains(.listed) != listings.contains(.awaitingApproval) }
 
+        /// Checks everything except ``words``.
         func matches(_ event: Event, approved: Set<OrganizationID>) -> Bool {
             guard listings.contains(Listing(event, isApproved: approved.contains(event.organizationID))) else {
                 return false
@@ -90,11 +94,7 @@ public struct Events: Sendable {
             if let organization, event.organization != organization { return false }
             if let organizations, !organizations.contains(event.organizationID) { return false }
             if let owner, event.owner != owner { return false }
-            guard let words else { return true }
-            let details = event.details
-            let text = [details.name, details.location, details.description].compactMap(\.self).joined(separator: "\n")
-                .searchable
-            return words.searchable.split(whereSeparator: \.isWhitespace).allSatisfy { text.contains($0) }
+            return includesCancelled || event.status != .cancelled
         }
     }
 
@@ -109,36 +109,34 @@ public struct Events: Sendable {
             if !all.items.contains(where: \.record.isHidden) { return all }
         }
         let organizations = filter.organizations ?? filter.organization.map { [$0] }
-        return try await select(page, filter, snapshot) { part throws(TransactionError) in
+        let search = TextSearch(filter.words ?? "")
+        if search.matchesNothing { return Page(items: [], places: [], next: nil) }
+        var index: WordSearch?
+        if !search.isEmpty, organizations == nil, try await EventIndex.isComplete(in: snapshot) {
+            index = try await WordSearch(search, in: snapshot)
+        }
+        let matches = { (event: Event) in search.isEmpty || EventWords(event.details).matches(search) }
+        return try await select(page, filter, snapshot, where: matches) { part throws(TransactionError) in
+            if let index { return try await snapshot.events(index.candidates(part)) }
             guard let organizations else { return try await snapshot.allEvents(part) }
             return try await snapshot.events(of: organizations, part)
         }
     }
 
-    /// Returns the first events that start at or after an instant, in the order of their starts. Returns none until
-    /// the index is complete.
-    package func starting(from start: Instant, limit: Int, _ filter: Filter) async throws(TransactionError) -> [Event] {
-        let snapshot = try await services.database.snapshot()
-        guard try await EventIndex.isComplete(in: snapshot) else { return [] }
-        let index = EventIndex.byStart
-        let page = PageRequest(limit: limit, after: index.place(of: index.appending(start.milliseconds).bytes))
-        let found = try await select(page, filter, snapshot) { part throws(TransactionError) in
-            try await snapshot.events(listedIn: snapshot.entries(under: index, part))
-        }
-        return found.items.map(\.record)
-    }
-
-    private func select(
+    func select(
         _ page: PageRequest,
         _ filter: Filter,
         _ snapshot: Snapshot,
+        where isIncluded: (Event) -> Bool,
         from list: (PageRequest) async throws(TransactionError) -> Page<Stored<Event>>
     ) async throws(TransactionError) -> Page<Stored<Event>> {
         var approved: Set<OrganizationID> = []
+        // Most events of an index match, so the first read is no larger than the page.
+        var first: PageRequest? = PageRequest(limit: min(page.limit + 1, PageRequest.limits.upperBound), after: page.after)
         return try await page.select(
-            where: { filter.matches($0.record, approved: approved) },
+            where: { filter.matches($0.record, approved: approved) && isIncluded($0.record) },
             in: { part throws(TransactionError) in
-                let found = try await list(part)
+                let found = try await list(first.take() ?? part)
                 if filter.dependsOnApproval {
                     approved = try await snapshot.approvedOrganizers(of: found.items.map(\.record))
                 }
@@ -270,6 +268,7 @@ public struct Events: Sendable {
                 throw DomainError.illegalTransition(from: event.status.name, possible: event.status.next.map(\.name))
             }
             event.status = status
+            try await EventIndex.update(from: stored.record, to: event, in: txn)
             event.made = event.made ?? stored.version.instant
             txn.put(event, at: EventKeys.event(id))
             for home in try await txn.homes(of: id).all {

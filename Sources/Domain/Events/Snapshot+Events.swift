@@ -46,16 +46,20 @@ extension Snapshot {
         try await events(listedIn: entries(under: EventKeys.list, page))
     }
 
-    /// Reads the events that listings name. Reads in chunks up to the page's byte budget, because the lists are public
-    /// and any user can create events of the maximum size.
     func events(listedIn listed: Page<EntryPage.Entry>) async throws(TransactionError) -> Page<Stored<Event>> {
+        let ids = try listed.items.map { item throws(TransactionError) in
+            try Stored<EventListing>(item.entry, at: item.key).record.id
+        }
+        return try await events(Page(items: ids, places: listed.places, next: listed.next))
+    }
+
+    /// Reads the events of a page. Reads in chunks up to the page's byte budget, because the lists are public and any
+    /// user can create events of the maximum size.
+    func events(_ listed: Page<EventID>) async throws(TransactionError) -> Page<Stored<Event>> {
         var events: [Stored<Event>] = []
         var bytes = 0
         while events.count < listed.items.count, bytes < PageRequest.usualBytes {
-            var keys: [DomainKey] = []
-            for item in listed.items.dropFirst(events.count).prefix(PageRequest.usualLimit) {
-                keys.append(EventKeys.event(try Stored<EventListing>(item.entry, at: item.key).record.id))
-            }
+            let keys = listed.items.dropFirst(events.count).prefix(PageRequest.usualLimit).map(EventKeys.event)
             for (key, entry) in zip(keys, try await get(keys.map(\.bytes))) {
                 guard let entry else { throw .unreadable("an event is listed that does not exist") }
                 if case .bytes(let record) = entry.content { bytes += record.count }

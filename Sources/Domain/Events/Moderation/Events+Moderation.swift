@@ -55,6 +55,7 @@ extension Events {
             event.isHidden = isHidden
             event.made = event.made ?? stored.version.instant
             txn.put(event, at: EventKeys.event(id))
+            try await EventIndex.update(from: stored.record, to: event, in: txn)
             for home in try await txn.homes(of: id).all {
                 let marker = EventKeys.openCause(id, event.currency, in: home)
                 if event.acceptsDonations { txn.put(EventKeys.open, at: marker.bytes) } else { txn.delete(marker) }

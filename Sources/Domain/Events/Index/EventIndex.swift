@@ -1,16 +1,14 @@
 internal import DomainCore
-internal import KVStore
+package import KVStore
 
 extension Table {
     /// organization │ newest event first → listing.
     static let eventsOfOrganizations = Table(0xC8)
-    /// start │ event → listing.
-    static let eventsByStart = Table(0xC9)
-    /// The progress of the backfill of both indexes.
+    /// The progress of the backfill of the indexes.
     static let eventIndexProgress = Table(0xCA)
 }
 
-/// The indexes of events by organization and by start.
+/// The indexes of events by organization, by word (``EventWords``) and for the start page (``OpenEvents``).
 ///
 ///     no progress record    nothing is indexed
 ///     in progress           every write updates the indexes, and the backfill adds older events
@@ -20,9 +18,9 @@ extension Table {
 /// of a new level late, and could otherwise skip the indexes after the backfill has passed.
 enum EventIndex {
     private static let backfillPage = 100
-    private static let bucket = Bucket(of: "events")
-
-    static let byStart = DomainKey(.eventsByStart, in: bucket)
+    /// The maximum number of checks and writes in one commit of the backfill.
+    private static let backfillOperations = TransactionLimits.operations - 10
+    static let bucket = Bucket(of: "events")
 
     /// Has the same cursors as the list of all events.
     static func events(of organization: OrganizationID) -> DomainKey {
@@ -33,20 +31,22 @@ enum EventIndex {
         events(of: event.organizationID).appendingNewestFirst(event.id)
     }
 
-    static func startKey(of event: Event) -> DomainKey? {
-        event.details.starts.map { byStart.appending($0.milliseconds).appending(event.id) }
-    }
-
     static func keys(of event: Event) -> [DomainKey] {
-        [organizationKey(of: event), startKey(of: event)].compactMap(\.self)
+        [organizationKey(of: event)] + OpenEvents.keys(of: event) + EventWords(event.details).keys(of: event.id)
     }
 
-    /// Updates the indexes in the transaction that creates or changes an event.
+    /// Updates the indexes. Every transaction that writes an event must call it.
     static func update(from old: Event?, to new: Event, in txn: Transaction) async throws(TransactionError) {
-        if let old, old.details.starts == new.details.starts { return }
-        guard try await txn.get(Progress.key.bytes) != nil else { return }
-        if let key = old.flatMap(startKey) { txn.delete(key) }
-        for key in keys(of: new) { txn.put(EventListing(new.id), at: key) }
+        guard try await txn.indexesEvents() else { return }
+        let (before, after) = (old.map(keys) ?? [], keys(of: new))
+        let kept = Set(before).intersection(after)
+        for key in before where !kept.contains(key) { txn.delete(key) }
+        for key in after where !kept.contains(key) { put(key, of: new.id, in: txn) }
+    }
+
+    private static func put(_ key: DomainKey, of event: EventID, in txn: Transaction) {
+        let isWord = key.bytes.starts(with: EventWords.table.bytes)
+        txn.put(isWord ? EventWords.value : EventListing(event).encoded, at: key.bytes)
     }
 
     static func isComplete(in snapshot: Snapshot) async throws(TransactionError) -> Bool {
@@ -88,13 +88,26 @@ enum EventIndex {
             progress.after = page.next
             progress.isComplete = page.next == nil
         }
+        var batches: [[(event: Stored<Event>, keys: [DomainKey])]] = [[]]
+        var operations = 0
+        for event in events {
+            let keys = keys(of: event.record)
+            if operations + keys.count + 1 > backfillOperations {
+                batches.append([])
+                operations = 0
+            }
+            batches[batches.count - 1].append((event, keys))
+            operations += keys.count + 1
+        }
         do {
-            _ = try await database.transact { txn in
-                txn.check(Progress.key.bytes, stored.map { .hasVersion($0.version) } ?? .isAbsent)
-                txn.put(progress, at: Progress.key)
-                for event in events {
-                    txn.check(EventKeys.event(event.record.id).bytes, .hasVersion(event.version))
-                    for key in keys(of: event.record) { txn.put(EventListing(event.record.id), at: key) }
+            for (number, batch) in batches.enumerated() {
+                _ = try await database.transact { txn in
+                    txn.check(Progress.key.bytes, stored.map { .hasVersion($0.version) } ?? .isAbsent)
+                    if number == batches.count - 1 { txn.put(progress, at: Progress.key) }
+                    for (event, keys) in batch {
+                        txn.check(EventKeys.event(event.record.id).bytes, .hasVersion(event.version))
+                        for key in keys { put(key, of: event.record.id, in: txn) }
+                    }
                 }
             }
         } catch TransactionError.refused(.checkFailed, _) {
@@ -102,5 +115,12 @@ enum EventIndex {
             return false
         }
         return progress.isComplete
+    }
+}
+
+extension Transaction {
+    /// Whether the backfill has begun. From then on, every writer keeps up what feature level 3 derives from events.
+    package func indexesEvents() async throws(TransactionError) -> Bool {
+        try await get(EventIndex.Progress.key.bytes) != nil
     }
 }

@@ -1,0 +1,116 @@
+internal import DomainAccounts
+package import DomainCore
+package import KVStore
+
+extension Table {
+    /// organization or 0 │ list │ order → listing.
+    static let openEvents = Table(0xC9)
+}
+
+/// A list of the events that are open and not hidden. Each exists for the whole site and for every organization, so that
+/// a site that lists only approved organizers does not read the events of others.
+enum OpenEvents {
+    /// The events without a start, newest first, in one currency or in all.
+    case causes(Currency?)
+    /// The events with a start, in its order.
+    case byStart
+    /// The same events, in the order in which they are over.
+    case byEnd
+
+    /// - Parameter organization: Nil for the whole site.
+    func prefix(of organization: OrganizationID?) -> DomainKey {
+        let lists = DomainKey(.openEvents, in: EventIndex.bucket).appending(organization?.rawValue ?? 0)
+        return switch self {
+        case .causes(let currency): lists.appending(byte: 1).appending(currency?.code ?? "")
+        case .byStart: lists.appending(byte: 2)
+        case .byEnd: lists.appending(byte: 3)
+        }
+    }
+
+    static func keys(of event: Event) -> [DomainKey] {
+        guard event.acceptsDonations else { return [] }
+        return [nil, event.organizationID].flatMap { scope -> [DomainKey] in
+            guard let starts = event.details.starts, let overAt = event.details.overAt else {
+                return [nil, event.currency].map { causes($0).prefix(of: scope).appendingNewestFirst(event.id) }
+            }
+            return [
+                byStart.prefix(of: scope).appending(starts.milliseconds).appending(event.id),
+                byEnd.prefix(of: scope).appending(overAt.milliseconds).appending(event.id),
+            ]
+        }
+    }
+}
+
+/// The lists of the start page. Until the index is complete, they filter the newest few thousand events.
+extension Events {
+    /// With more approved organizations than this, the site's list is filtered instead of merging theirs.
+    private static let maxMergedLists = 100
+
+    /// Returns the newest open events that have no start and are not over.
+    package func openCauses(
+        in currency: Currency? = nil,
+        limit: Int,
+        _ filter: Filter
+    ) async throws(TransactionError) -> [Event] {
+        let now = services.now
+        return try await read(.causes(currency), limit: limit, filter) { event in
+            event.details.starts == nil && !event.details.isOver(at: now) && event.currency == currency ?? event.currency
+        }
+    }
+
+    /// Returns the first open events that start at or after an instant, in the order of their starts.
+    package func starting(from start: Instant, limit: Int, _ filter: Filter) async throws(TransactionError) -> [Event] {
+        let found = try await read(.byStart, from: start, limit: limit, filter) { event in
+            event.details.starts.map { $0 >= start } ?? false
+        }
+        return Array(found.sorted(by: Self.startsEarlier).prefix(limit))
+    }
+
+    /// Returns open events that are running or will be next, in the order of their starts. Running events take at most
+    /// a third of the list while others wait, and those that end first are preferred.
+    package func agenda(limit: Int, _ filter: Filter) async throws(TransactionError) -> [Event] {
+        let now = services.now
+        let coming = try await starting(from: now.advanced(by: .milliseconds(1)), limit: limit, filter)
+        let unfinished = try await read(.byEnd, from: now, limit: 2 * limit, filter) { event in
+            event.details.starts != nil && !event.details.isOver(at: now)
+        }
+        let running = unfinished.filter { $0.details.isRunning(at: now) }.prefix(max(limit / 3, limit - coming.count))
+        return Array((running.sorted(by: Self.startsEarlier) + coming).prefix(limit))
+    }
+
+    private static func startsEarlier(_ one: Event, _ other: Event) -> Bool {
+        (one.details.starts ?? .latest, one.id) < (other.details.starts ?? .latest, other.id)
+    }
+
+    /// Without the index, a list by time is returned unsorted and may exceed the limit.
+    private func read(
+        _ list: OpenEvents,
+        from time: Instant? = nil,
+        limit: Int,
+        _ filter: Filter,
+        where isIncluded: (Event) -> Bool
+    ) async throws(TransactionError) -> [Event] {
+        let snapshot = try await services.database.snapshot()
+        var filter = filter
+        filter.status = .open
+        guard try await EventIndex.isComplete(in: snapshot) else {
+            let page = PageRequest(limit: time == nil ? limit : PageRequest.limits.upperBound)
+            return try await select(page, filter, snapshot, where: isIncluded) { part throws(TransactionError) in
+                try await snapshot.allEvents(part)
+            }.items.map(\.record)
+        }
+        var prefixes = [list.prefix(of: nil)]
+        if filter.listings == [.listed] {
+            let approved: Page<Stored<OrganizerApproval>> = try await snapshot.records(
+                under: OrganizerApproval.all,
+                PageRequest(limit: Self.maxMergedLists)
+            )
+            if approved.next == nil { prefixes = approved.items.map { list.prefix(of: $0.record.organization) } }
+        }
+        guard let first = prefixes.first else { return [] }
+        let page = PageRequest(limit: limit, after: time.map { first.place(of: first.appending($0.milliseconds).bytes) })
+        return try await select(page, filter, snapshot, where: isIncluded) { part throws(TransactionError) in
+            try await snapshot.events(listedIn: snapshot.entries(under: prefixes, part))
+        }.items.map(\.record)
+    }
+}
