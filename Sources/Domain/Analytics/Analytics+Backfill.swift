@@ -40,9 +40,10 @@ extension Analytics {
         }
     }
 
-    /// Does one step of building the indexes of events, and then their counters, for the data of earlier releases.
+    /// Does one step of building the indexes of events, and then their counters and ends of sales, for the data of
+    /// earlier releases.
     ///
-    /// Readers get the same results without it, only more slowly. It is safe to repeat, to interrupt and to run on
+    /// It is safe to repeat, to interrupt and to run on
     /// several nodes, and does nothing below feature level 3.
     ///
     /// - Returns: Whether the backfill is complete.
@@ -81,6 +82,9 @@ extension Analytics {
                 )
             } while progress.tickets != nil
             try await storeCounters(of: event.id)
+            if event.details.ends == nil, event.details.starts != nil {
+                try await services.database.backfillEndOfSales(of: event.id)
+            }
             progress.events = cursor
         }
         progress.events = page.next

@@ -132,7 +132,10 @@ public struct Events: Sendable {
     ) async throws(TransactionError) -> Page<Stored<Event>> {
         var approved: Set<OrganizationID> = []
         // Most events of an index match, so the first read is no larger than the page.
-        var first: PageRequest? = PageRequest(limit: min(page.limit + 1, PageRequest.limits.upperBound), after: page.after)
+        var first: PageRequest? = PageRequest(
+            limit: min(page.limit + 1, PageRequest.limits.upperBound),
+            after: page.after
+        )
         return try await page.select(
             where: { filter.matches($0.record, approved: approved) && isIncluded($0.record) },
             in: { part throws(TransactionError) in

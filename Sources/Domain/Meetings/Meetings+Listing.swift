@@ -118,9 +118,11 @@ extension Snapshot {
     ///
     /// - Parameter bytes: Grows by the size of the notes that were read.
     fileprivate func finds(_ words: String?, in meeting: Meeting, _ bytes: inout Int) async throws -> Bool {
-        guard var missing = words?.searchable.split(whereSeparator: \.isWhitespace) else { return true }
+        guard let typed = words.map(TextSearch.init) else { return true }
+        if typed.matchesNothing { return false }
+        var missing = typed.words
         func search(_ texts: String?...) {
-            let text = texts.compactMap(\.self).joined(separator: "\n").searchable
+            let text = texts.compactMap(\.self).joined(separator: "\n").searchWords.joined(separator: " ")
             missing.removeAll { text.contains($0) }
         }
         search(meeting.name, meeting.agenda, meeting.minutes)

@@ -132,8 +132,9 @@ extension RecurringGift {
 }
 
 extension Snapshot {
-    /// Returns whether all events of `gift` are open.
+    /// Returns whether all events of `gift` are open and not over.
     func acceptsDonations(_ gift: Gift) async throws(TransactionError) -> Bool {
+        guard try await eventThatIsOver(of: gift, at: timestamp.instant) == nil else { return false }
         let keys = gift.allocations.map { EventKeys.openCause($0.event, gift.currency).bytes }
         return try await get(keys).allSatisfy { $0 != nil }
     }

@@ -42,7 +42,9 @@ public struct RecurringGifts: Sendable {
         guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
         try draft.gift.validate()
         let id = RecurringGiftID(try await services.ids.mint(at: [Home(of: draft.gift.donor)])[0])
-        let now = try await services.database.snapshot().timestamp.instant
+        let snapshot = try await services.database.snapshot()
+        let now = snapshot.timestamp.instant
+        try await snapshot.requireNotOver(draft.gift, at: now, unlessSeen: key)
         guard let card = draft.card else { return try await make(id, draft, at: now, once: key, answer) }
         var order = try await donations.order(
             draft.gift,
@@ -206,6 +208,7 @@ public struct RecurringGifts: Sendable {
                 throw DomainError(.conflict, "event-closed", "Event \(allocation.event) no longer accepts donations.")
             }
         }
+        if isResumed { try await txn.requireNotOver(gift.gift, at: now) }
         guard gift.stopCause != .cardUnusable else { throw DomainError.newCardNeeded }
         (gift.failures, gift.stopCause) = (0, nil)
         if let next = change.next {

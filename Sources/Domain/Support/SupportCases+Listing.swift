@@ -48,7 +48,9 @@ extension SupportCases {
             )
             return Page(items: [found], places: [place], next: nil)
         }
-        let words = (filter.words ?? "").searchable.split(whereSeparator: \.isWhitespace).prefix(Self.maxWords)
+        let search = TextSearch(filter.words ?? "")
+        if search.matchesNothing { return Page(items: [], places: [], next: nil) }
+        let words = Array(search.words.prefix(Self.maxWords))
         let lists = try await lists(filter, for: actor)
         var (items, places) = ([Stored<SupportCase>](), [[UInt8]]())
         var (after, scanned, searched) = (page.after, 0, 0)
@@ -66,7 +68,7 @@ extension SupportCases {
                 guard filter.matchesFields(of: found.record) else { continue }
                 if !words.isEmpty {
                     searched += 1
-                    guard try await contains(words.map(String.init), found, for: actor, snapshot) else { continue }
+                    guard try await contains(words, found, for: actor, snapshot) else { continue }
                 }
                 items.append(found)
                 places.append(place)
@@ -114,7 +116,7 @@ extension SupportCases {
         let found = stored.record
         var missing = words
         func search(_ texts: String?...) {
-            let text = texts.compactMap { $0 }.joined(separator: "\n").searchable
+            let text = texts.compactMap { $0 }.joined(separator: "\n").searchWords.joined(separator: " ")
             missing.removeAll { text.containsBytes(of: $0) }
         }
         search(found.subject, found.category, found.requesterName, found.requester.address)

@@ -112,7 +112,8 @@ enum TicketRecord {
                     (event: Event) in
                     event.status == sales.status && event.isHidden == sales.isHidden
                         && event.details.capacity == sales.capacity
-                        && event.details.ends == sales.ends && event.currency == sales.currency
+                        && [event.details.ends, event.details.overAt].contains(sales.ends)
+                        && event.currency == sales.currency
                 }
             ]
         case .type(let type):

@@ -14,7 +14,7 @@ struct TicketSales: Record, Hashable {
     var status: Event.Status
     /// The event's capacity, or nil if unlimited.
     var capacity: Int64?
-    /// When the event ends.
+    /// When the event is over.
     var ends: Instant?
     /// The number of ticket types.
     var typeCount: UInt64 = 0
@@ -103,7 +103,7 @@ extension Transaction {
         sales.status = event.status
         sales.isHidden = event.isHidden
         sales.capacity = event.details.capacity
-        sales.ends = event.details.ends
+        sales.ends = try await endOfSales(of: event)
         put(sales, at: key)
         if delta != 0 { try change(places: delta, of: event.id, hasWaitlist: sales.hasWaitlist) }
         guard sales.hasWaitlist, delta > 0 || isOver else { return }

@@ -66,6 +66,7 @@ public struct TicketTypes: Sendable {
             var sales = known ?? TicketSales(of: event, secret: secret, publicKey: publicKey)
             guard sales.typeCount < TicketType.limit else { throw DomainError.tooManyTypes }
             sales.typeCount += 1
+            sales.ends = try await txn.endOfSales(of: event)
             let type = TicketType(id: id, of: event, details, made: try await txn.now())
             let size = details.quantity ?? TicketSales.unlimited
             let ofEvent = (known == nil ? sales.capacity ?? TicketSales.unlimited : 0) - details.blocked

@@ -77,7 +77,7 @@ import Testing
         let event = try await platform.events.event(platform.cause()).record
         while try await !platform.events.backfillIndex() {}
         platform.model.damage(EventIndex.organizationKey(of: event).bytes, nil)
-        let stale = EventIndex.byStart.appending(UInt64(7)).appending(event.id)
+        let stale = OpenEvents.byStart.prefix(of: nil).appending(UInt64(7)).appending(event.id)
         platform.model.damage(stale.bytes, .bytes(EventListing(event.id).encoded))
         #expect(try await platform.breaches().map { $0.prefix(11) } == ["event-index", "event-index"])
     }

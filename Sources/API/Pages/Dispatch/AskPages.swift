@@ -186,15 +186,16 @@ struct AskPages: PageGroup {
 
     /// Returns the latest open events that a user organizes.
     private func events(of actor: Actor) async throws -> [Event] {
-        let memberships = try await Organizations(platform.services).memberships(of: actor.user, PageRequest()).items
+        let memberships = try await PageRequest.all {
+            try await Organizations(platform.services).memberships(of: actor.user, $0)
+        }
         var filter = Events.Filter()
         filter.organizations = Set(
             [.personal(actor.user)] + memberships.filter { $0.record.role >= .manager }.map(\.record.organization)
         )
         filter.listings = Set(Listing.allCases)
-        return try await platform.events.list(PageRequest(limit: 30), filter).items.map(\.record).filter {
-            $0.status == .open
-        }
+        filter.status = .open
+        return try await platform.events.list(PageRequest(limit: 30), filter).items.map(\.record)
     }
 
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {

@@ -47,9 +47,10 @@ struct OrderListPages: DispatchPageGroup {
         }
         // A request that waits has no order yet, but people look for it here.
         if call.query["cursor"] == nil, list == nil || list == .ongoing {
-            view.rows = try await platform.dispatchRequests.list(.own, for: actor.user, PageRequest()).items.map(
-                \.request
-            )
+            view.rows = try await PageRequest.all {
+                try await platform.dispatchRequests.list(.own, for: actor.user, $0)
+            }
+            .map(\.request)
             .filter { $0.status == .scheduled || $0.status == .searching }.map { DispatchRow($0, by: nil, now: now) }
         }
         let page = try await platform.orders.list(list, of: actor, call.page(limit: Self.pageSize))

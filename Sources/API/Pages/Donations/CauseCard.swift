@@ -53,7 +53,7 @@ struct AgendaRow: Sendable {
     let month: String
     let time: String
     let place: String?
-    /// The reason the event cannot be attended; nil if it is open and upcoming.
+    /// A label such as `Over`; nil if it is open and upcoming.
     let state: String?
 
     init(_ event: Event, _ start: Instant, now: Instant) {
@@ -70,7 +70,7 @@ struct AgendaRow: Sendable {
             switch event.status {
             case .cancelled: "Cancelled"
             case .closed: "Closed"
-            case .open: start < now ? "Over" : nil
+            case .open: event.details.isOver(at: now) ? "Over" : start <= now ? "On now" : nil
             }
     }
 }

@@ -35,10 +35,11 @@ struct CausePages: PageGroup {
         feed = CauseFeed(platform)
         let totals = TotalsBatcher { events in try await platform.causes.totals(of: events) }
         let others = FallbackCache<Currency, [Event]>(platform.services, freshFor: .seconds(10)) { currency in
-            var filter = Events.Filter.listed(under: platform.policy)
-            filter.status = .open
-            return try await platform.events.list(PageRequest(limit: 50), filter).items.map(\.record)
-                .filter { $0.currency == currency && $0.details.starts == nil }
+            try await platform.events.openCauses(
+                in: currency,
+                limit: Self.othersShown + 1,
+                .listed(under: platform.policy)
+            )
         }
         cache = FallbackCache(platform.services) { id in
             async let event = platform.events.event(id)

@@ -51,7 +51,7 @@ struct EventPages: PageGroup {
     private func holdings(of user: UserID?, at event: Event, _ now: Instant) async throws -> [EventView.Holding] {
         guard let user else { return [] }
         var found: [EventView.Holding] = []
-        let reservations = try await platform.tickets.reservations.list(of: user, PageRequest(limit: 20)).items
+        let reservations = try await PageRequest.all { try await platform.tickets.reservations.list(of: user, $0) }
         for shown in reservations where shown.reservation.event == event.id {
             let reservation = shown.reservation
             let places = CountText.capital(CountText.of(reservation.places, "place"))
@@ -63,7 +63,7 @@ struct EventPages: PageGroup {
             default: break
             }
         }
-        let waiting = try await platform.tickets.waitlist.list(of: user, PageRequest(limit: 20)).items
+        let waiting = try await PageRequest.all { try await platform.tickets.waitlist.list(of: user, $0) }
         for shown in waiting where shown.entry.event == event.id && shown.status == .waiting {
             let places = CountText.of(shown.entry.quantity, "place")
             let address = "/events/\(event.id)/waitlist?type=\(shown.entry.type)"

@@ -50,7 +50,7 @@ struct EventView: Sendable {
             PlaceView($1, at: $0, of: event, form, isOnly: places.types.count == 1, now)
         }
         let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
-        closed = isOpen ? nil : Self.closed(event, places)
+        closed = isOpen ? nil : Self.closed(event, places, now)
         hasPrices = places.types.contains { $0.type.details.price > 0 }
         action = hasPrices ? "Hold these places" : "Register"
         hint =
@@ -66,10 +66,11 @@ struct EventView: Sendable {
         return city.replacing("_", with: " ") + " time"
     }
 
-    private static func closed(_ event: Event, _ places: Availability) -> String {
+    private static func closed(_ event: Event, _ places: Availability, _ now: Instant) -> String {
         switch event.status {
         case .cancelled: "No tickets are sold."
         case .closed: "The sale has ended."
+        case .open where event.details.isOver(at: now): "This event is over."
         case .open where places.types.isEmpty: "No tickets are needed."
         case .open: "Nothing can be booked at the moment."
         }

@@ -52,18 +52,21 @@ struct MeetingEditorPages: MeetingPageGroup {
     private func owners(of actor: Actor, chosen: String?) async throws -> [MeetingForm.Option] {
         let organizations = platform.registry[Organizations.self]
         var managed = [(id: OrganizationID.personal(actor.user), name: "Myself")]
-        for membership in try await organizations.memberships(of: actor.user, PageRequest()).items.map(\.record)
+        let memberships = try await PageRequest.all { try await organizations.memberships(of: actor.user, $0) }
+        for membership in memberships.map(\.record)
         where membership.role >= .manager && membership.organization != .personal(actor.user) {
             let organization = try await organizations.organization(membership.organization, actor).record
             managed.append((organization.id, organization.name))
         }
-        let snapshot = try await platform.services.database.snapshot()
+        var filter = Events.Filter()
+        (filter.status, filter.listings) = (.open, Set(Listing.allCases))
         var options: [(value: String, text: String)] = []
         for (id, name) in managed {
             options.append(("o\(id)", name))
-            let ids = try await snapshot.eventIDs(of: id).suffix(Self.eventChoices).reversed()
-            let events = try await platform.events.events(ids)
-            for event in ids.compactMap({ events[$0]?.record }) where event.status == .open {
+            filter.organizations = [id]
+            for event in try await platform.events.list(PageRequest(limit: Self.eventChoices), filter).items.map(
+                \.record
+            ) {
                 options.append(("e\(event.id)", "\(name): \(event.details.name)"))
             }
         }

@@ -90,7 +90,8 @@ struct OrganizerPages: PageGroup {
     private func managed(by actor: Actor) async throws -> [Organization] {
         guard let organizations else { return [] }
         var found: [Organization] = []
-        for membership in try await organizations.memberships(of: actor.user, PageRequest()).items.map(\.record)
+        let memberships = try await PageRequest.all { try await organizations.memberships(of: actor.user, $0) }
+        for membership in memberships.map(\.record)
         where membership.role >= .manager && membership.organization != .personal(actor.user) {
             found.append(try await organizations.organization(membership.organization, actor).record)
         }

@@ -10,13 +10,13 @@ struct StartPages: PageGroup {
     private static let lampWidth = 36
     private static let causesShown = 11
     private static let eventsShown = 12
-    /// The length of an event that has no end time.
-    private static let assumedLength = Duration.seconds(6 * 3_600)
 
     /// The data shared by all visitors.
     private struct Front: Sendable {
-        let events: [Event]
-        let totals: [EventID: Causes.Totals]
+        let causes: [CauseCard]
+        let hasMore: Bool
+        let events: [AgendaRow]
+        let gifts: Int
     }
 
     private let front: FallbackCache<Int, Front>
@@ -27,16 +27,18 @@ struct StartPages: PageGroup {
         self.platform = platform
         // This is the busiest page, so it is read at most once a second regardless of traffic.
         front = FallbackCache(platform.services, freshFor: .seconds(1)) { _ in
-            var filter = Events.Filter.listed(under: platform.policy)
-            filter.status = .open
-            let events = try await platform.events.list(PageRequest(limit: 100), filter).items.map(\.record)
-            let causes = events.filter { $0.details.starts == nil }.prefix(Self.causesShown)
-            // An event that begins soon may have been created long ago.
-            let since = platform.services.now.advanced(by: .zero - Self.assumedLength)
-            let known = Set(events.map(\.id))
-            let soon = try await platform.events.starting(from: since, limit: 4 * Self.eventsShown, filter)
-            let all = events + soon.filter { !known.contains($0.id) }
-            return Front(events: all, totals: try await platform.causes.totals(of: causes.map(\.id)))
+            let filter = Events.Filter.listed(under: platform.policy)
+            let causes = try await platform.events.openCauses(limit: Self.causesShown + 1, filter)
+            let events = try await platform.events.agenda(limit: Self.eventsShown, filter)
+            let shown = causes.prefix(Self.causesShown)
+            let totals = try await platform.causes.totals(of: shown.map(\.id))
+            let now = platform.services.now
+            return Front(
+                causes: shown.map { CauseCard($0, totals[$0.id]) },
+                hasMore: causes.count > shown.count || events.count == Self.eventsShown,
+                events: events.compactMap { event in event.details.starts.map { AgendaRow(event, $0, now: now) } },
+                gifts: totals.values.reduce(0) { $0 + Int($1.count) }
+            )
         }
     }
 
@@ -64,15 +66,11 @@ struct StartPages: PageGroup {
 
     private func show(_ call: PageCall) async throws -> PageReply {
         let known = try await front.value(of: 0)
-        let (front, now) = (known.value, platform.services.now)
-        let causes = front.events.filter { $0.details.starts == nil }
-        let coming = front.events.compactMap { event in event.details.starts.map { (event, $0) } }
-            .filter { ($0.0.details.ends ?? $0.1.advanced(by: Self.assumedLength)) > now }.sorted { $0.1 < $1.1 }
-        let gifts = front.totals.values.reduce(0) { $0 + Int($1.count) }
+        let (front, gifts) = (known.value, known.value.gifts)
         let view = View(
-            causes: causes.prefix(Self.causesShown).map { CauseCard($0, front.totals[$0.id]) },
-            hasMore: causes.count > Self.causesShown || front.events.count >= 100,
-            events: coming.prefix(Self.eventsShown).map { AgendaRow($0.0, $0.1, now: now) },
+            causes: front.causes,
+            hasMore: front.hasMore,
+            events: front.events,
             litWidth: min(gifts, Self.lamps) * Self.lampWidth,
             caption: Self.caption(gifts),
             oldSince: known.oldSince
@@ -109,8 +107,9 @@ struct StartPages: PageGroup {
         let (words, now) = (call.form.text("q"), platform.services.now)
         var filter = Events.Filter.listed(under: platform.policy)
         filter.words = words.map { String($0.prefix(200)) }
+        filter.includesCancelled = false
         let page = try await platform.events.list(call.page(limit: 24), filter)
-        let events = page.items.map(\.record).filter { $0.status != .cancelled }
+        let events = page.items.map(\.record)
         let causes = events.filter { $0.details.starts == nil }
         let totals = try await platform.causes.totals(of: causes.map(\.id))
         let next = call.next(page).map { address in

@@ -57,7 +57,7 @@ struct TicketPages: PageGroup {
         for shown in sorted {
             guard let event = catalog.events[shown.ticket.event] else { continue }
             let type = catalog.name(shown.ticket.type)
-            if shown.ticket.status == .valid, !event.isOver(at: now), let code = shown.code {
+            if shown.ticket.status == .valid, !event.details.isOver(at: now), let code = shown.code {
                 passes.append(PassView(shown.ticket, code: code, event, catalog.types[shown.ticket.type], now: now))
             } else {
                 let when = event.details.starts.map {
@@ -197,14 +197,6 @@ extension Ticket {
         case .cancelled: "Cancelled"
         case .suspended: "On hold: the payment is disputed"
         }
-    }
-}
-
-extension Event {
-    /// Returns whether the event is over: six hours after its end, or 24 hours after its start if it has no end time.
-    func isOver(at now: Instant) -> Bool {
-        if let ends = details.ends { return ends.advanced(by: .seconds(6 * 3_600)) < now }
-        return details.starts.map { $0.advanced(by: .seconds(24 * 3_600)) < now } ?? false
     }
 }
 

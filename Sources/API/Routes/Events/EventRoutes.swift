@@ -21,7 +21,9 @@ struct EventRoutes: RouteGroup {
     private static let words = QueryParameter(
         "search",
         .text(1...200),
-        "Only events with all these words in their name, location or description. Ignores case and accents."
+        "Only events with all these words in their name, location or description. Ignores case, accents "
+            + "and punctuation. A word may be a part of a word in the name or location, or the beginning of one in the "
+            + "description."
     )
 
     private let events: Events

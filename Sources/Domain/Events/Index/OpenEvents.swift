@@ -54,7 +54,8 @@ extension Events {
     ) async throws(TransactionError) -> [Event] {
         let now = services.now
         return try await read(.causes(currency), limit: limit, filter) { event in
-            event.details.starts == nil && !event.details.isOver(at: now) && event.currency == currency ?? event.currency
+            event.details.starts == nil && !event.details.isOver(at: now)
+                && event.currency == currency ?? event.currency
         }
     }
 
@@ -108,7 +109,10 @@ extension Events {
             if approved.next == nil { prefixes = approved.items.map { list.prefix(of: $0.record.organization) } }
         }
         guard let first = prefixes.first else { return [] }
-        let page = PageRequest(limit: limit, after: time.map { first.place(of: first.appending($0.milliseconds).bytes) })
+        let page = PageRequest(
+            limit: limit,
+            after: time.map { first.place(of: first.appending($0.milliseconds).bytes) }
+        )
         return try await select(page, filter, snapshot, where: isIncluded) { part throws(TransactionError) in
             try await snapshot.events(listedIn: snapshot.entries(under: prefixes, part))
         }.items.map(\.record)

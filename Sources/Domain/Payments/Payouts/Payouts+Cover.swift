@@ -81,7 +81,7 @@ extension Payouts {
                 "The sales of a cancelled event are refunded to the buyers."
             )
         }
-        guard event.status == .closed || event.details.ends.map({ $0 <= now }) == true else {
+        guard event.status == .closed || event.details.isOver(at: now) else {
             return DomainError(.conflict, "event-not-over", "Sales can be paid out only after the event has ended.")
         }
         return nil

@@ -40,7 +40,7 @@ struct QueryEvaluator: Sendable {
             return left.isNull ? nil : literals.contains { left.compare(to: value(of: $0)) == 0 }
         case .contains(let expression, let part):
             guard case .text(let text) = value(of: expression, in: row) else { return nil }
-            return part.isEmpty || Array(text.caseFolded.utf8).firstRange(of: part) != nil
+            return part.isEmpty || Array(text.searchable.utf8).firstRange(of: part) != nil
         case .isNull(let expression): return value(of: expression, in: row).isNull
         case .not(let inner): return outcome(of: inner, in: row).map { !$0 }
         case .all(let parts): return outcome(of: parts, in: row, decidedBy: false)

@@ -157,7 +157,7 @@ struct QueryChecker {
                 let detail = "“contains” needs text, but “\(value.spelling)” is \(left.type.noun)."
                 fail(.wrongType, detail, at: value.position)
             }
-            return .contains(left.expression, Array(text.caseFolded.utf8))
+            return .contains(left.expression, Array(text.searchable.utf8))
         case .isNull(let value): return resolve(value).map { .isNull($0.expression) }
         case .not(let inner): return self.test(inner).map { .not($0) }
         case .all(let parts): return .all(parts.compactMap { self.test($0) })
@@ -229,9 +229,4 @@ extension QueryType {
         case .boolean: "true or false"
         }
     }
-}
-
-extension String {
-    /// The text without case distinctions. The detour through uppercase maps `ß` to `ss` and `ς` to `σ`.
-    var caseFolded: String { utf8.allSatisfy { $0 < 0x80 } ? lowercased() : lowercased().uppercased().lowercased() }
 }
