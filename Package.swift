@@ -12,7 +12,7 @@ let capabilities: [Target] = [
     .capability("Ledger"),
     .capability("Events", uses: ["Accounts", "Ledger", "Notifications"]),
     .capability("Payments", uses: ["Accounts", "Events", "Ledger", "Notifications"]),
-    .capability("Donations", uses: ["Accounts", "Events", "Ledger", "Notifications", "Payments"]),
+    .capability("Donations", uses: ["Accounts", "Configuration", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("Tickets", uses: ["Accounts", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),

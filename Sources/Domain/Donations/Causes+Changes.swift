@@ -11,16 +11,33 @@ extension Causes {
     ///   - wait: How long to wait if there are no new donations.
     /// - Throws: ``TransactionError`` `snapshotTooOld` if the cursor is more than about an hour old.
     public func news(of id: EventID, after cursor: Timestamp, wait: Duration) async throws -> ChangeBatch<Posting> {
+        try await changes(of: id, after: cursor, wait: wait) { item in
+            guard try KeyReader(item.key).table == .entries else { return nil }
+            let posting = try Posting(item)
+            return posting.entry.kind == .donation && posting.entry.postedAt == nil ? posting : nil
+        }
+    }
+
+    /// Returns an entry for each change that may affect an event's totals: donations, refunds and matching.
+    package func changes(of id: EventID, after cursor: Timestamp, wait: Duration) async throws -> ChangeBatch<EventID> {
+        try await changes(of: id, after: cursor, wait: wait) { _ in id }
+    }
+
+    private func changes<Item>(
+        of id: EventID,
+        after cursor: Timestamp,
+        wait: Duration,
+        _ select: (EntryPage.Entry) throws -> Item?
+    ) async throws -> ChangeBatch<Item> {
         var homes = try await services.database.snapshot().homes(of: id)
         var wait = wait
         while true {
-            let prefixes = [EventKeys.homes(id)] + homes.all.map { LedgerKeys.entries(of: .cause(id), in: $0) }
+            let prefixes =
+                [EventKeys.homes(id), MatchingKeys.pledges(of: id)]
+                + homes.all.map { LedgerKeys.entries(of: .cause(id), in: $0) }
             var isComplete = true
-            let news = try await services.database.news(under: prefixes, after: cursor, wait: wait) { item in
-                guard try KeyReader(item.key).table == .causeHomes else {
-                    let posting = try Posting(item)
-                    return posting.entry.kind == .donation && posting.entry.postedAt == nil ? posting : nil
-                }
+            let news = try await services.database.news(under: prefixes, after: cursor, wait: wait) { item -> Item? in
+                guard try KeyReader(item.key).table == .causeHomes else { return try select(item) }
                 let latest = try Stored<CauseHomes>(item.entry, at: item.key).record
                 isComplete = homes.contains(latest)
                 homes = isComplete ? homes : latest

@@ -37,6 +37,12 @@ public struct Causes: Sendable {
 
         /// The amount that pages show against the goal.
         package var combined: Money { raised.adding(offline) ?? raised }
+
+        /// The cause's matching pledges, oldest first.
+        package var pledges: [MatchingPledge] = []
+
+        /// The minor units that sponsors have matched. They are not part of ``raised``.
+        package var matched: Int64 { pledges.reduce(0) { $0 + $1.matched } }
     }
 
     /// Returns an event's totals.
@@ -55,11 +61,12 @@ public struct Causes: Sendable {
     ) async throws(TransactionError) -> [EventID: Totals] {
         let snapshot = try await services.database.snapshot(at: timestamp)
         let causes = try await causes(ids, snapshot)
-        let keys = causes.map { event, homes in CauseAccount(event.id, event.currency).counters(in: homes) }
+        let keys = causes.map { event, homes, _ in CauseAccount(event.id, event.currency).counters(in: homes) }
         // Payouts still count as raised; refunds do not, and neither does the settlement of a debt.
         let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
-        let spent = causes.map { event, _ in uses.map { EventFunds.spent($0, from: .gifts, of: event.id) } }
-        let offline = causes.map { event, _ in [EventKeys.offlineAmount(event.id), EventKeys.offlineCount(event.id)] }
+        let spent = causes.map { event, _, _ in uses.map { EventFunds.spent($0, from: .gifts, of: event.id) } }
+        let offline = causes.map { event, _, _ in [EventKeys.offlineAmount(event.id), EventKeys.offlineCount(event.id)]
+        }
         let counters: [DomainKey] = causes.indices.flatMap { index in
             [keys[index].balances, spent[index], keys[index].gifts, offline[index]].joined()
         }
@@ -69,7 +76,7 @@ public struct Causes: Sendable {
             return Int64(clamping: values.prefix(count).reduce(Int128(0)) { $0 + Int128($1) })
         }
         var totals: [EventID: Totals] = [:]
-        for ((event, _), keys) in zip(causes, keys) {
+        for ((event, _, pledges), keys) in zip(causes, keys) {
             let raised = Money(takeSum(keys.balances.count + uses.count), event.currency)
             let count = takeSum(keys.gifts.count)
             totals[event.id] = Totals(
@@ -78,7 +85,8 @@ public struct Causes: Sendable {
                 at: snapshot.timestamp,
                 isHidden: event.isHidden,
                 offlineAmount: takeSum(1),
-                offlineCount: takeSum(1)
+                offlineCount: takeSum(1),
+                pledges: pledges
             )
         }
         return totals
@@ -139,21 +147,23 @@ public struct Causes: Sendable {
 
     private func cause(_ id: EventID, _ snapshot: Snapshot) async throws -> (event: Event, homes: CauseHomes) {
         guard let found = try await causes([id], snapshot).first else { throw DomainError.notFound }
-        return found
+        return (found.event, found.homes)
     }
 
     private func causes(
         _ ids: [EventID],
         _ snapshot: Snapshot
-    ) async throws(TransactionError) -> [(event: Event, homes: CauseHomes)] {
-        let keys = ids.flatMap { [EventKeys.event($0), EventKeys.homes($0)] }
+    ) async throws(TransactionError) -> [(event: Event, homes: CauseHomes, pledges: [MatchingPledge])] {
+        let keys = ids.flatMap { [EventKeys.event($0), EventKeys.homes($0), MatchingKeys.pledges(of: $0)] }
         let found = try await snapshot.entries(at: keys)
-        var causes: [(event: Event, homes: CauseHomes)] = []
+        var causes: [(event: Event, homes: CauseHomes, pledges: [MatchingPledge])] = []
         for (index, id) in ids.enumerated() {
-            guard let event = found[2 * index] else { continue }
+            guard let event = found[3 * index] else { continue }
             var homes = CauseHomes(of: id)
-            if let entry = found[2 * index + 1] { homes = try Stored(entry, at: keys[2 * index + 1].bytes).record }
-            causes.append((try Stored(event, at: keys[2 * index].bytes).record, homes))
+            if let entry = found[3 * index + 1] { homes = try Stored(entry, at: keys[3 * index + 1].bytes).record }
+            var pledges = CausePledges()
+            if let entry = found[3 * index + 2] { pledges = try Stored(entry, at: keys[3 * index + 2].bytes).record }
+            causes.append((try Stored(event, at: keys[3 * index].bytes).record, homes, pledges.all))
         }
         return causes
     }

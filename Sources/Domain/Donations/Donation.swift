@@ -31,6 +31,9 @@ public struct Donation: Record, Hashable {
     public package(set) var date: Instant?
     /// The URL at which the donor must confirm the payment. Copied from the payment; not stored in this record.
     public internal(set) var nextAction: String?
+    package internal(set) var options = GiftOptions()
+    /// The number of refunds and chargebacks that were reported to listeners.
+    var revision: UInt64 = 0
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -60,9 +63,16 @@ public struct Donation: Record, Hashable {
         public let amount: Int64
         /// The amount refunded, including pending refunds.
         public internal(set) var refunded: Int64 = 0
+        /// The amount that the donor's bank has charged back and not returned.
+        package internal(set) var disputed: Int64 = 0
+        /// The part of ``disputed`` that is final.
+        package internal(set) var lost: Int64 = 0
         /// The home in which the cause is credited, or nil for the event's own.
         package let home: Home?
         public var unknownFields = UnknownFields()
+
+        /// What the cause holds of a settled share.
+        package var net: Int64 { amount - refunded - disputed }
 
         init(transfer: TransferID, event: EventID, amount: Int64, in home: Home) {
             self.transfer = transfer
@@ -77,6 +87,8 @@ public struct Donation: Record, Hashable {
             amount = try reader.signed(3)
             refunded = try reader.signed(ifPresent: 4) ?? 0
             home = try reader.home(ifPresent: 5)
+            disputed = try reader.signed(ifPresent: 6) ?? 0
+            lost = try reader.signed(ifPresent: 7) ?? 0
         }
 
         public func write(to writer: inout RecordWriter) {
@@ -85,6 +97,8 @@ public struct Donation: Record, Hashable {
             writer.signed(3, amount)
             writer.signed(4, refunded == 0 ? nil : refunded)
             writer.home(5, home)
+            writer.signed(6, disputed == 0 ? nil : disputed)
+            writer.signed(7, lost == 0 ? nil : lost)
         }
     }
 
@@ -93,6 +107,12 @@ public struct Donation: Record, Hashable {
 
     /// The amount refunded, including pending refunds.
     public var refunded: Int64 { legs.reduce(0) { $0 + $1.refunded } }
+
+    /// The amount that the donor's bank has charged back and not returned.
+    package var disputed: Int64 { legs.reduce(0) { $0 + $1.disputed } }
+
+    /// What the causes hold of a settled donation.
+    package var net: Int64 { legs.reduce(0) { $0 + $1.net } }
 
     /// - Parameters:
     ///   - ids: The donation's id, followed by the ids of its transfers.
@@ -107,6 +127,7 @@ public struct Donation: Record, Hashable {
         }
         isAnonymous = gift.isAnonymous
         message = gift.message
+        options = gift.options
     }
 
     public init(from reader: inout RecordReader) throws(RecordError) {
@@ -122,6 +143,8 @@ public struct Donation: Record, Hashable {
         made = try reader.instant(ifPresent: 9)
         recurringGift = try reader.id(ifPresent: 10)
         date = try reader.instant(ifPresent: 11)
+        options = try reader.record(ifPresent: 12) ?? GiftOptions()
+        revision = try reader.number(ifPresent: 13) ?? 0
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -136,6 +159,8 @@ public struct Donation: Record, Hashable {
         writer.instant(9, made)
         writer.id(10, recurringGift)
         writer.instant(11, date)
+        if !options.isEmpty { writer.record(12, options) }
+        writer.number(13, revision == 0 ? nil : revision)
     }
 }
 

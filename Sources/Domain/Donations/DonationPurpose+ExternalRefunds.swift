@@ -10,6 +10,12 @@ extension DonationPurpose: RefundablePurpose {
         let donation = try await services.database.snapshot().record(Donation.self, at: key)?.record
         order.isAnonymous = donation?.isAnonymous ?? true
         let shares = order.shares
-        return { _, txn in try await txn.refund(shares, ofDonationAt: key) }
+        return { _, txn in try await txn.refund(shares, ofDonationAt: key, services) }
+    }
+}
+
+extension DonationPurpose: OwingPurpose {
+    package func chargebackReduced(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
+        { txn in try await recordChargebacks(of: payment, in: txn) }
     }
 }

@@ -27,7 +27,7 @@ struct DonationSettled: Job {
         writer.id(2, donor)
     }
 
-    static func handler(_ notifier: Notifier) -> JobHandler {
+    static func handler(_ notifier: Notifier, _ listeners: DonationListeners) -> JobHandler {
         JobHandler.together(DonationSettled.self) { facts, group in
             let donors = Set(facts.map(\.donor)).sorted()
             let keys = facts.map { DonationKeys.donation($0.donation, of: $0.donor) } + Notifier.keys(of: donors)
@@ -45,7 +45,8 @@ struct DonationSettled: Job {
                 of: Notices.donationReceipt.topic,
                 group.snapshot
             )
-            let events = try await events(of: donations, group.snapshot)
+            let receiving = try await ReceivingCauses(of: donations, group.snapshot)
+            let events = receiving.events
             let causes = try await causes(of: events.map(\.record), group.snapshot)
             let users = try stride(from: facts.count + 1, to: keys.count, by: 2).compactMap { index in
                 try found[index].map { try Stored<User>($0, at: keys[index].bytes) }
@@ -53,7 +54,11 @@ struct DonationSettled: Job {
             let issue = try await IssuedReceipt.issue(donations, donors: users, events: events, group)
             let receipts = try await notifier.notify(donations.map { try receipt($0, causes) }, recipients, group)
             let webhookEvents = webhookEvents(donations, causes)
+            let changes = donations.map { receiving.change(of: $0, isSettlement: true, difference: \.amount) }
+            let matchings = changes.flatMap { receiving.matchings(for: $0, revision: 0) }
+            let report = try await listeners.report(changes, matching: matchings, group)
             return { txn in
+                try await report(txn)
                 try await issue(txn)
                 try await receipts(txn)
                 for (organization, content) in webhookEvents {
@@ -68,15 +73,6 @@ struct DonationSettled: Job {
         let name: String
         /// The event's organization, if it has a subscribed webhook.
         let subscriber: OrganizationID?
-    }
-
-    /// Reads the events of the donations, each once.
-    private static func events(of donations: [Stored<Donation>], _ snapshot: Snapshot) async throws -> [Stored<Event>] {
-        var ids: Set<EventID> = []
-        for donation in donations {
-            for leg in donation.record.legs { ids.insert(leg.event) }
-        }
-        return try await snapshot.existingRecords(at: ids.sorted().map { EventKeys.event($0) })
     }
 
     private static func causes(of events: [Event], _ snapshot: Snapshot) async throws -> [EventID: Cause] {

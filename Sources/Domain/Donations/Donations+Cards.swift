@@ -41,7 +41,7 @@ extension Donations {
     /// - Parameter title: The donation's title on the gateway's page.
     /// - Throws: ``DomainError`` `invalid` if it cannot be paid by card.
     package func order(_ gift: Gift, by source: CardSource, title: String = "Donation") async throws -> CardGift {
-        try gift.validate()
+        try validate(gift)
         guard let payments else {
             throw DomainError.invalid("/source/type", "unsupported-source", Payments.missingGateway)
         }
@@ -192,15 +192,29 @@ public struct DonationPurpose: PaymentPurpose {
         }
     }
 
-    /// Notifies the observers of a lost dispute.
+    /// Records the chargeback in the donation, and notifies the observers of a lost dispute.
     public func disputed(
         _ payment: Payment,
         _ news: DisputeUpdate
     ) async throws -> @Sendable (Transaction) async throws -> Void {
-        guard news == .lost, services.database.level >= .realMoney else { return { _ in } }
+        guard services.database.level >= .realMoney else { return { _ in } }
         return { txn in
-            guard let donation = try await txn.record(Donation.self, at: Self.key(of: payment))?.record else { return }
+            try await recordChargebacks(of: payment, in: txn)
+            guard news == .lost, let donation = try await txn.record(Donation.self, at: Self.key(of: payment))?.record
+            else { return }
             for observer in observers { try await observer.donationChargedBack(donation, at: services.now, in: txn) }
+        }
+    }
+
+    /// Copies the payment's chargebacks, as this transaction has written them, to the legs.
+    func recordChargebacks(of payment: Payment, in txn: Transaction) async throws {
+        let chargebacks = try await txn.chargebacks(of: payment)
+        try await txn.revise(donationAt: Self.key(of: payment), services) { donation in
+            for index in donation.legs.indices {
+                let own = chargebacks.filter { $0.event == donation.legs[index].event }
+                donation.legs[index].disputed = own.reduce(0) { $0 + $1.amount }
+                donation.legs[index].lost = own.reduce(0) { $0 + ($1.isLost ? $1.amount : 0) }
+            }
         }
     }
 

@@ -45,7 +45,7 @@ extension Donations {
     /// - Returns: Nil if no ids are available yet or the donation is invalid. Fall back to ``give(_:once:answer:)``,
     ///   which reports the error.
     public func begin(_ gift: Gift, once key: RequestKey, answer: (Donation) -> RecordedResponse) -> Begun? {
-        guard (try? gift.validate()) != nil else { return nil }
+        guard (try? validate(gift)) != nil else { return nil }
         let placement = placement(of: gift)
         guard let ids = services.ids.mintNow(at: placement.ids) else { return nil }
         let donation = Donation(obscuring(ids, of: gift), gift, in: placement.homes)

@@ -31,6 +31,7 @@ extension DonationsCapability: PersonalDataProvider {
             }
         },
         .tables([.donations, .donors], "the books, without messages"),
+        .tables([.pledges, .matchedGifts], "amounts, and sponsors' names as the organizers published them"),
         .tables([.receipts], "issued receipts keep the donor's name"),
     ]
 
@@ -46,7 +47,7 @@ extension DonationsCapability: PersonalDataProvider {
             "id": .init(donation.id), "status": .text(donation.status.name), "total": .init(donation.total),
             "allocations": .list(allocations), "anonymous": .init(donation.isAnonymous),
             "message": .init(donation.message), "paymentId": .init(donation.payment),
-            "recurringDonationId": .init(donation.recurringGift),
+            "recurringDonationId": .init(donation.recurringGift), "options": donation.options.exported,
             "createdAt": .init(donation.made ?? stored.version.instant),
         ]
     }
@@ -84,12 +85,15 @@ extension DonationsCapability: PersonalDataProvider {
         return page.next
     }
 
-    /// Removes a donation's message, also from the histories of its events.
+    /// Removes a donation's names and its message, also from the histories of its events.
     @Sendable private static func eraseMessage(_ stored: Stored<Donation>, _ context: inout ErasureContext) async throws
     {
         var donation = stored.record
-        guard donation.message != nil else { return }
-        for leg in donation.legs { try await Ledger.eraseMessage(of: leg.transfer, in: leg.home, &context) }
+        guard donation.message != nil || donation.options != donation.options.erased else { return }
+        donation.options = donation.options.erased
+        for leg in donation.legs where donation.message != nil {
+            try await Ledger.eraseMessage(of: leg.transfer, in: leg.home, &context)
+        }
         let events: [Stored<Event>] = try await context.snapshot.records(
             at: donation.legs.map { EventKeys.event($0.event) }
         )

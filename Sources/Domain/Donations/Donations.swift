@@ -37,11 +37,17 @@ public struct Donations: Sendable {
         once key: RequestKey,
         answer: (Donation) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try gift.validate()
+        try validate(gift)
         let placement = placement(of: gift)
         let ids = obscuring(try await services.ids.mint(at: placement.ids), of: gift)
         let donation = Donation(ids, gift, in: placement.homes)
         return try await give(donation, of: gift, once: key, answer(donation))
+    }
+
+    /// Validates a donation, and checks that the cluster can store its options.
+    @inline(never) package func validate(_ gift: Gift) throws(DomainError) {
+        try gift.validate()
+        guard gift.options.isEmpty || services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
 
     /// Returns the homes for a donation's rows, and the homes at which to mint its id and its transfer ids.

@@ -9,6 +9,7 @@ package enum DonationsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         registry.add(Donations(registry.services, payments: registry[Payments.self]))
         registry.add(Causes(registry.services, organizers: registry[(any Organizers).self]))
+        registry.add(MatchingPledges(registry.services, organizers: registry[(any Organizers).self]))
     }
 
     package static func paymentPurpose(in registry: ServiceRegistry) -> any PaymentPurpose {
@@ -16,17 +17,22 @@ package enum DonationsCapability: NotificationProvider, PaymentPurposeProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [DonationRule(), DonationCountRule(), ReceiptRule(), IssuedReceiptRule()]
+        [DonationRule(), DonationCountRule(), ReceiptRule(), IssuedReceiptRule(), MatchingRule()]
     }
 
     package static let requestSubjects = [
-        RequestSubjectRule(.donation, named: "donation", record: Donation.self, at: DonationKeys.donation)
+        RequestSubjectRule(.donation, named: "donation", record: Donation.self, at: DonationKeys.donation),
+        RequestSubjectRule(deletable: .pledges, at: MatchingKeys.pledges(of:)),
     ]
 
     package static let templates = [Notices.donationReceipt]
 
-    package static func notificationHandlers(_ notifier: Notifier) -> [JobHandler] {
-        [DonationSettled.handler(notifier)]
+    package static func notificationHandlers(
+        _ notifier: Notifier,
+        among capabilities: [any Capability.Type]
+    ) -> [JobHandler] {
+        let listeners = DonationListeners(among: capabilities)
+        return [DonationSettled.handler(notifier, listeners), DonationRevised.handler(listeners), GiftMatching.handler]
     }
 }
 

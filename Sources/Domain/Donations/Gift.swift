@@ -11,6 +11,7 @@ public struct Gift: Hashable, Sendable {
     public var isAnonymous: Bool
     /// The donor's message to the causes.
     public var message: String?
+    package var options = GiftOptions()
 
     /// The maximum number of causes per donation. It keeps the commit well within a transaction's operation limit.
     public static let allocationsLimit = 100
@@ -51,7 +52,9 @@ public struct Gift: Hashable, Sendable {
     /// - Throws: One error that lists every violation.
     package func validate() throws(DomainError) {
         // Fast path: most donations have one cause and no message.
-        if allocations.count == 1, 1...Money.greatestAmount ~= allocations[0].amount, message == nil { return }
+        if allocations.count == 1, 1...Money.greatestAmount ~= allocations[0].amount, message == nil, options.isEmpty {
+            return
+        }
         var faults = ValidationErrorCollector()
         if !(1...Self.allocationsLimit).contains(allocations.count) {
             faults.add("/allocations", "out-of-range", "must be 1 to \(Self.allocationsLimit) causes")
@@ -70,6 +73,7 @@ public struct Gift: Hashable, Sendable {
             }
         }
         if let message { faults.check("/message", message, characters: 1...Self.messageLimit, lines: true) }
+        options.validate(isAnonymous: isAnonymous, &faults)
         try faults.finish()
     }
 }

@@ -134,7 +134,7 @@ extension Refunds {
             isAnonymous: donation.isAnonymous
         )
         return try await give(order, once: key) { _, txn in
-            try await txn.refund(shares, ofDonationAt: DonationKeys.donation(donation.id, of: donation.donor))
+            try await txn.refund(shares, ofDonationAt: DonationKeys.donation(donation.id, of: donation.donor), services)
         } answer: { refund, _ in
             answer(refund)
         }
@@ -145,17 +145,13 @@ extension Transaction {
     /// Adds a refund to the legs of a donation.
     ///
     /// - Throws: ``DomainError`` `refund-too-large`, or ``TransactionError``.
-    func refund(_ shares: [RefundOrder.Share], ofDonationAt key: DomainKey) async throws {
-        guard let stored = try await record(Donation.self, at: key) else {
-            throw TransactionError.unreadable("a refunded donation has no record")
+    func refund(_ shares: [RefundOrder.Share], ofDonationAt key: DomainKey, _ services: Services) async throws {
+        try await revise(donationAt: key, services) { donation in
+            for share in shares {
+                guard let index = donation.legs.firstIndex(where: { $0.event == share.event }) else { continue }
+                donation.legs[index].refunded += share.amount
+                if donation.legs[index].refunded > donation.legs[index].amount { throw DomainError.refundTooLarge }
+            }
         }
-        var donation = stored.record
-        donation.made = donation.made ?? stored.version.instant
-        for share in shares {
-            guard let index = donation.legs.firstIndex(where: { $0.event == share.event }) else { continue }
-            donation.legs[index].refunded += share.amount
-            guard donation.legs[index].refunded <= donation.legs[index].amount else { throw DomainError.refundTooLarge }
-        }
-        put(donation, at: key)
     }
 }

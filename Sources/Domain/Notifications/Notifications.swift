@@ -61,7 +61,8 @@ public struct Notifications: Sendable {
                 WebhookDispatch.handler(encoder.webhooks), WebhookDisabled.handler(),
                 WebhookDisabledNotification.handler(notifier),
                 RoleChanged.handler(), OwnersFanOut.handler(), OwnerNotification.handler(notifier, templates),
-            ] + notifier.accountSecurityHandlers + providers.flatMap { $0.notificationHandlers(notifier) }
+            ] + notifier.accountSecurityHandlers
+            + providers.flatMap { $0.notificationHandlers(notifier, among: capabilities) }
             + sending.handlers
     }
 }

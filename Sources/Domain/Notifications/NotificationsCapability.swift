@@ -42,12 +42,19 @@ package protocol NotificationProvider: Capability {
     /// the capability's own services.
     static func notificationHandlers(_ notifier: Notifier) -> [JobHandler]
 
+    /// The same, for handlers that call other capabilities.
+    static func notificationHandlers(_ notifier: Notifier, among capabilities: [any Capability.Type]) -> [JobHandler]
+
     /// Completes a mail of one of ``templates`` before each attempt to send it. Returns nil to drop the mail.
     static func mailContent(for mail: MailContext) async throws -> MailContent?
 }
 
 extension NotificationProvider {
     package static func notificationHandlers(_ notifier: Notifier) -> [JobHandler] { [] }
+
+    package static func notificationHandlers(_ notifier: Notifier, among _: [any Capability.Type]) -> [JobHandler] {
+        notificationHandlers(notifier)
+    }
 
     package static func mailContent(for mail: MailContext) async throws -> MailContent? { MailContent() }
 }

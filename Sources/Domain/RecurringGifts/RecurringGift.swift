@@ -173,6 +173,7 @@ public struct RecurringGift: Record, Hashable {
         card = try reader.record(ifPresent: 21)
         cardChange = try reader.record(ifPresent: 22)
         stopCause = try reader.choice(ifPresent: 23)
+        gift.options = try reader.record(ifPresent: 24) ?? GiftOptions()
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -199,6 +200,7 @@ public struct RecurringGift: Record, Hashable {
         writer.record(21, card)
         writer.record(22, cardChange)
         writer.choice(23, stopCause)
+        if !gift.options.isEmpty { writer.record(24, gift.options) }
     }
 
     /// The stored form of an allocation.

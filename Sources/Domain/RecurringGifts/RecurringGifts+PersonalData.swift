@@ -15,7 +15,7 @@ extension RecurringGiftsCapability: PersonalDataProvider {
                 "allocations": .list(allocations), "interval": .text(recurring.interval.name),
                 "anonymous": .init(gift.isAnonymous), "message": .init(gift.message),
                 "savedCard": .init(recurring.card?.method), "nextAt": .init(recurring.next),
-                "createdAt": .init(recurring.made),
+                "createdAt": .init(recurring.made), "options": gift.options.exported,
             ]
         },
         // Ending one takes its own commit, and has the gateway delete its saved card.
@@ -26,6 +26,7 @@ extension RecurringGiftsCapability: PersonalDataProvider {
         .each("recurring-details", under: RecurringGiftKeys.gifts(of:)) { (stored: Stored<RecurringGift>, context) in
             var recurring = stored.record
             (recurring.gift.message, recurring.card) = (nil, nil)
+            recurring.gift.options = recurring.gift.options.erased
             guard recurring.status == .ended, recurring != stored.record else { return }
             let key = RecurringGiftKeys.gift(recurring.id, of: context.user)
             context.replace(key, version: stored.version, with: recurring)

@@ -40,7 +40,7 @@ public struct RecurringGifts: Sendable {
         answer: @Sendable (RecurringGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
         guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
-        try draft.gift.validate()
+        try donations.validate(draft.gift)
         let id = RecurringGiftID(try await services.ids.mint(at: [Home(of: draft.gift.donor)])[0])
         let snapshot = try await services.database.snapshot()
         let now = snapshot.timestamp.instant

@@ -1,0 +1,63 @@
+package import DomainCore
+
+/// The donor's choices for one gift, or for each gift of a series. They are stored from feature level 3.
+package struct GiftOptions: Record, Hashable {
+    /// The maximum length of a name or tribute, in characters.
+    package static let nameLimit = 200
+
+    /// The person in whose honour the gift is made. The organizers see it.
+    package var tribute: String?
+    /// Whether the cause's public pages may show the donor's name.
+    package var showsName = false
+    /// Whether the organizers may write to the donor.
+    package var allowsContact = false
+    /// The part of the amount that the donor added for the card fee, in minor units.
+    package var coveredFee: Int64 = 0
+    /// Whether a sponsor pays a matching pledge with this gift, which is therefore not matched.
+    package var fulfillsPledge = false
+    package var unknownFields = UnknownFields()
+
+    package init() {}
+
+    package var isEmpty: Bool {
+        tribute == nil && !showsName && !allowsContact && coveredFee == 0 && !fulfillsPledge
+    }
+
+    /// The options that remain after the donor's erasure.
+    package var erased: GiftOptions {
+        var options = self
+        (options.tribute, options.showsName, options.allowsContact) = (nil, false, false)
+        return options
+    }
+
+    package var exported: ExportValue {
+        [
+            "inHonorOf": .init(tribute), "showName": .init(showsName),
+            "allowContact": .init(allowsContact), "coveredFee": .integer(coveredFee),
+            "fulfillsPledge": .init(fulfillsPledge),
+        ]
+    }
+
+    func validate(isAnonymous: Bool, _ faults: inout ValidationErrorCollector) {
+        if let tribute { faults.check("/inHonorOf", tribute, characters: 1...Self.nameLimit) }
+        guard isAnonymous else { return }
+        if showsName { faults.add("/showName", "either-or", "must be false for an anonymous donation") }
+        if allowsContact { faults.add("/allowContact", "either-or", "must be false for an anonymous donation") }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        tribute = try reader.text(ifPresent: 2)
+        showsName = try reader.flag(ifPresent: 3) ?? false
+        allowsContact = try reader.flag(ifPresent: 4) ?? false
+        coveredFee = try reader.signed(ifPresent: 5) ?? 0
+        fulfillsPledge = try reader.flag(ifPresent: 6) ?? false
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(2, tribute)
+        writer.flag(3, showsName ? true : nil)
+        writer.flag(4, allowsContact ? true : nil)
+        writer.signed(5, coveredFee == 0 ? nil : coveredFee)
+        writer.flag(6, fulfillsPledge ? true : nil)
+    }
+}
