@@ -49,6 +49,7 @@ let systemLibraries: [Target] = [
     .systemLibrary(name: "CPrefetch"),
     .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
     .systemLibrary(name: "CRocksDB", pkgConfig: "rocksdb", providers: [.apt(["librocksdb-dev"])]),
+    .systemLibrary(name: "CSpawn"),
     .target(name: "CChecksum"),
 ]
 
@@ -92,7 +93,7 @@ let api: [Target] = [
         "APIRoutes",
         in: "Sources/API/Routes",
         [
-            "APIKit", "BackupFormat", "COpenSSL", "CQREncode", "Domain", "KVStore", "MailParsing", "PDF",
+            "APIKit", "BackupFormat", "COpenSSL", "CQREncode", "CSpawn", "Domain", "KVStore", "MailParsing", "PDF",
             .httpTypes, .hummingbird(), .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"),
         ]
     ),

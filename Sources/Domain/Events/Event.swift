@@ -15,8 +15,12 @@ public struct Event: Record, Hashable {
     public internal(set) var status: Status
     /// The creation time, or nil if the event was created by the commit that wrote this record.
     public internal(set) var made: Instant?
-    /// Whether an admin has hidden the event. Only its organizers and admins then see it, and it takes no money.
-    package internal(set) var isHidden = false
+    package internal(set) var isHiddenByAdmin = false
+    /// Whether the event has not been published yet.
+    package internal(set) var isDraft = false
+    package internal(set) var picture: EventPicture?
+    /// Every slug that the event has had.
+    var slugs: [String] = []
     public var unknownFields = UnknownFields()
 
     /// The state of an event.
@@ -74,7 +78,10 @@ public struct Event: Record, Hashable {
         status = try reader.choice(5)
         details = try reader.record(6)
         made = try reader.instant(ifPresent: 7)
-        isHidden = try reader.flag(ifPresent: 8) ?? false
+        isHiddenByAdmin = try reader.flag(ifPresent: 8) ?? false
+        isDraft = try reader.flag(ifPresent: 9) ?? false
+        picture = try reader.record(ifPresent: 10)
+        slugs = try reader.texts(11)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -85,7 +92,10 @@ public struct Event: Record, Hashable {
         writer.choice(5, status)
         writer.record(6, details)
         writer.instant(7, made)
-        writer.flag(8, isHidden ? true : nil)
+        writer.flag(8, isHiddenByAdmin ? true : nil)
+        writer.flag(9, isDraft ? true : nil)
+        writer.record(10, picture)
+        writer.texts(11, slugs)
     }
 }
 
@@ -105,6 +115,14 @@ public struct EventDetails: Record, Hashable {
     public var location: String?
     /// The maximum number of attendees.
     public var capacity: Int64?
+    /// The long text of the event's page, in Markdown.
+    package var story: String?
+    /// See ``EventSlug``.
+    package var slug: String?
+    /// The amounts that the donation form offers, in minor units. Empty for the default amounts.
+    package var suggestedAmounts: [Int64] = []
+    /// The organizer's text for donors who have given.
+    package var thankYou: String?
     public var unknownFields = UnknownFields()
 
     /// The upper limit of ``capacity``.
@@ -129,6 +147,7 @@ public struct EventDetails: Record, Hashable {
         if let timeZone, !TimeZoneNames.contains(timeZone) {
             faults.add("/timeZone", "unknown-time-zone", "must be a name of the IANA time zone database")
         }
+        validatePresentation(&faults)
     }
 
     public init(from reader: inout RecordReader) throws(RecordError) {
@@ -140,6 +159,10 @@ public struct EventDetails: Record, Hashable {
         timeZone = try reader.text(ifPresent: 6)
         location = try reader.text(ifPresent: 7)
         capacity = try reader.signed(ifPresent: 8)
+        story = try reader.text(ifPresent: 9)
+        slug = try reader.text(ifPresent: 10)
+        suggestedAmounts = try reader.numbers(11).map { Int64(truncatingIfNeeded: $0) }
+        thankYou = try reader.text(ifPresent: 12)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -151,10 +174,23 @@ public struct EventDetails: Record, Hashable {
         writer.text(6, timeZone)
         writer.text(7, location)
         writer.signed(8, capacity)
+        writer.text(9, story)
+        writer.text(10, slug)
+        writer.numbers(11, suggestedAmounts.map { UInt64(truncatingIfNeeded: $0) })
+        writer.text(12, thankYou)
     }
 }
 
 extension Event {
+    /// Whether only its organizers and admins see the event. It then takes no money.
+    package var isHidden: Bool { isHiddenByAdmin || isDraft }
+
+    /// The path of the event's main page.
+    package var pagePath: String { details.starts == nil ? "/causes/\(id)" : "/events/\(id)" }
+
+    /// The path for links and QR codes.
+    package var sharedPath: String { details.slug.map { "/c/" + $0 } ?? pagePath }
+
     /// Whether the event has open-cause markers.
     package var acceptsDonations: Bool { status == .open && !isHidden }
 

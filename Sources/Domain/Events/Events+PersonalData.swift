@@ -11,6 +11,8 @@ extension EventsCapability: PersonalDataProvider {
                 return [
                     "id": .init(event.id), "organizationId": .init(event.namedOrganization),
                     "name": .text(details.name), "description": .init(details.description),
+                    "story": .init(details.story), "thankYou": .init(details.thankYou), "slug": .init(details.slug),
+                    "pictureUrl": .init(event.picture.map { _ in "/v1/events/\(event.id)/picture" }),
                     "location": .init(details.location), "status": .text(event.status.name),
                     "currency": .text(event.currency.code), "goal": .init(details.goal),
                     "startsAt": .init(details.starts), "endsAt": .init(details.ends),
@@ -22,9 +24,14 @@ extension EventsCapability: PersonalDataProvider {
         // Before closing, which copies the event into a job.
         .step("event-descriptions") { context in
             let (events, next) = try await context.snapshot.personalEvents(of: context.user, after: context.cursor)
-            for stored in events where stored.record.details.description != nil {
+            for stored in events {
                 var event = stored.record
-                event.details.description = nil
+                (event.details.description, event.details.story, event.details.thankYou) = (nil, nil, nil)
+                event.picture = nil
+                if event == stored.record { continue }
+                if stored.record.picture != nil {
+                    for size in EventPicture.Size.allCases { context.delete(EventPicture.key(size, of: event.id)) }
+                }
                 event.made = event.made ?? stored.version.instant
                 try await context.registry[Events.self].replace(stored, with: event)
             }
@@ -35,7 +42,8 @@ extension EventsCapability: PersonalDataProvider {
             ["since": .init(approval.since)]
         },
         .delete(under: approval(of:)),
-        .tables([.events], "public; a personal event is closed and loses its description"),
+        .tables([.events, .eventPictures], "public; a personal event is closed and loses its texts and its picture"),
+        .tables([.eventSlugs], "public URLs of events"),
         .tables([.openCauses, .eventList, .giftCounts, .causeHomes], "ids and counts"),
         .tables([.eventsOfOrganizations, .openEvents, .eventIndexProgress], "ids of public events"),
         .tables([.eventWords], "words of public events; those of a description are removed with it"),

@@ -26,6 +26,10 @@ public struct Events: Sendable {
         /// The currency of its donations.
         public var currency: Currency
         public var details: EventDetails
+        /// Whether the event stays unpublished.
+        package var isDraft = false
+        /// Whether an event without a slug gets one from its name.
+        package var derivesSlug = false
 
         public init(
             owner: UserID,
@@ -171,16 +175,23 @@ public struct Events: Sendable {
         var errors = ValidationErrorCollector()
         draft.details.validate(&errors)
         try errors.finish()
+        try requireLevel(isNeeded: draft.isDraft || draft.details.hasPresentation)
         let id: EventID = try await services.ids.mint()
-        let event = Event(
+        var new = Event(
             id: id,
             owner: draft.owner,
             organization: draft.organization,
             currency: draft.currency,
             details: draft.details
         )
+        new.isDraft = draft.isDraft
         return try await requests.run(key, .init(.event, id)) { txn in
+            var event = new
             try await checkOrganizer(draft.owner, of: event, in: txn)
+            if draft.derivesSlug, services.database.level >= .realMoney {
+                try await EventSlug.derive(for: &event, in: txn)
+            }
+            try await EventSlug.claim(for: &event, in: txn)
             try txn.insert(event, at: EventKeys.event(id))
             try txn.insert(EventListing(id), at: EventKeys.listing(id))
             try await EventIndex.update(from: nil, to: event, in: txn)
@@ -213,6 +224,8 @@ public struct Events: Sendable {
             var errors = ValidationErrorCollector()
             event.details.validate(&errors)
             try errors.finish()
+            try requireLevel(isNeeded: event.details.hasPresentation && !stored.record.details.hasPresentation)
+            try await EventSlug.claim(for: &event, in: txn)
             try await EventIndex.update(from: stored.record, to: event, in: txn)
             event.made = event.made ?? stored.version.instant
             txn.put(event, at: EventKeys.event(id))
@@ -221,6 +234,10 @@ public struct Events: Sendable {
             return event
         }
         return Stored(committed.value, version: committed.timestamp)
+    }
+
+    @inline(never) private func requireLevel(isNeeded: Bool) throws {
+        if isNeeded, services.database.level < .realMoney { throw DomainError.upgradeNotFinished }
     }
 
     /// Runs an update that may reduce capacity, and throws `capacity-below-sold` if those places are already sold.
@@ -286,14 +303,14 @@ public struct Events: Sendable {
     /// Opens a new event for donations in every partition, up to a limit.
     private func open(_ event: Event, in txn: Transaction) throws(TransactionError) {
         let homes = services.database.firstHomes(of: event.id)
-        for home in homes.all {
+        for home in homes.all where event.acceptsDonations {
             try txn.insert(EventKeys.open, at: EventKeys.openCause(event.id, event.currency, in: home).bytes)
         }
         if homes != CauseHomes(of: event.id) { try txn.insert(homes, at: EventKeys.homes(event.id)) }
     }
 
-    private func notifyWebhooks(_ type: WebhookEvent, _ event: Event, in txn: Transaction) async throws {
-        guard services.database.level >= .jobs else { return }
+    func notifyWebhooks(_ type: WebhookEvent, _ event: Event, in txn: Transaction) async throws {
+        guard services.database.level >= .jobs, !event.isDraft else { return }
         try await txn.notifyWebhooks(type, EventPayload(event), of: event.organizationID, at: services.now)
     }
 
@@ -304,7 +321,7 @@ public struct Events: Sendable {
         return stored
     }
 
-    private func find(_ id: EventID, for user: UserID, in txn: Transaction) async throws -> Stored<Event> {
+    func find(_ id: EventID, for user: UserID, in txn: Transaction) async throws -> Stored<Event> {
         let stored = try await find(id, in: txn)
         try await checkOrganizer(user, of: stored.record, in: txn)
         return stored

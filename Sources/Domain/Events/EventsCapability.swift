@@ -12,7 +12,9 @@ package enum EventsCapability: NotificationProvider {
         registry.add(Events(registry.services, organizers: organizers, capabilities: registry.capabilities))
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [EventRule(), EventIndexRule()] }
+    package static func verificationRules() -> [any VerificationRule] {
+        [EventRule(), EventIndexRule(), PresentationRule()]
+    }
 
     package static let requestSubjects = [
         RequestSubjectRule(.event, named: "event", record: Event.self) { id, _ in EventKeys.event(id) }

@@ -44,6 +44,18 @@ extension PageRoute {
         route.attachments = attachments
         return route
     }
+
+    /// Returns the route with a form whose files are passed to the handler in ``PageCall/uploads``, and not stored.
+    ///
+    /// - Parameter bytesLimit: The limit that the handler enforces. Twice as much is read, so that a file that is
+    ///   somewhat too large gets an error next to its field, and the typed text is kept.
+    func acceptingUpload(bytesLimit: Int) -> PageRoute {
+        var route = self
+        route.uploadBytesLimit = 2 * bytesLimit + MultipartForm.textBytesLimit
+        return route
+    }
+
+    var multipartBytesLimit: Int? { attachments?.formBytesLimit ?? uploadBytesLimit }
 }
 
 extension Attachments {
@@ -58,8 +70,8 @@ extension PageDispatcher {
         _ route: PageRoute,
         _ request: Request
     ) async throws -> (form: MultipartForm, body: RequestBodies.Large)? {
-        guard let attachments = route.attachments, request.mediaType == "multipart/form-data" else { return nil }
-        let body = try await bodies.readLarge(request, limitBytes: attachments.formBytesLimit)
+        guard let limit = route.multipartBytesLimit, request.mediaType == "multipart/form-data" else { return nil }
+        let body = try await bodies.readLarge(request, limitBytes: limit)
         return (try MultipartForm(body.bytes, contentType: request.headers[.contentType] ?? ""), body)
     }
 }

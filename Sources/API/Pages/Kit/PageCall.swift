@@ -13,6 +13,8 @@ struct PageCall: Sendable {
     var form: Form
     /// The query parameters.
     let query: [String: String]
+    /// The files of a form. See ``PageRoute/acceptingUpload(bytesLimit:)``.
+    var uploads: [FileUpload] = []
 
     // MARK: Caller
 

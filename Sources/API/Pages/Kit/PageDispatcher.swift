@@ -110,7 +110,7 @@ package struct PageDispatcher: Sendable {
         guard !PageSessions.isCrossSite(request) else { throw Problem.crossSiteForm }
         guard let send = route.send else { throw Problem.methodNotAllowed(allowed: [.get, .head]) }
         // Files are read only for a visitor who is signed in.
-        if route.attachments != nil, request.mediaType == "multipart/form-data", visitor.caller == nil {
+        if route.multipartBytesLimit != nil, request.mediaType == "multipart/form-data", visitor.caller == nil {
             if let sessionError = visitor.sessionError { throw sessionError }
             let call = PageCall(
                 request: request,
@@ -136,6 +136,7 @@ package struct PageDispatcher: Sendable {
             query: query
         )
         call.form.fileBytesLimit = route.attachments?.bytesLimit
+        if route.uploadBytesLimit != nil { call.uploads = multipart?.form.files ?? [] }
         if let other = try signInRedirect(route.sending, call, keeping: route.kept) {
             return await response(other, call)
         }

@@ -13,6 +13,7 @@ struct ListingNote: Sendable {
         switch listing {
         case .listed: return nil
         case .awaitingApproval: (label, tone) = ("Not listed yet", "wait")
+        case .draft: (label, tone) = ("Draft", "wait")
         case .hidden: (label, tone) = ("Hidden", "bad")
         }
         explanation = listing.explanation

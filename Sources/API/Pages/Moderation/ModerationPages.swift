@@ -89,7 +89,7 @@ struct ModerationPages: PageGroup {
         let view = One(
             row: Self.row(reviewed),
             owner: event.owner.description,
-            isHidden: event.isHidden,
+            isHidden: event.isHiddenByAdmin,
             needsApproval: platform.policy.listsApprovedOnly,
             isApproved: try await platform.events.isApproved(event.organizationID),
             isOpen: event.status == .open,

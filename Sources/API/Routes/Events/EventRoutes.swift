@@ -6,8 +6,8 @@ internal import HTTPTypes
 struct EventRoutes: RouteGroup {
     static let title = "Events"
     static let about = """
-        An event accepts donations in one currency until it is closed or cancelled. Events are public unless an \
-        admin hides them. The creator and the managers of the event's organization can update it.
+        An event accepts donations in one currency until it is closed or cancelled. Events are public unless they \
+        are drafts or an admin hides them. The creator and the managers of the event's organization can update it.
         """
     static let problems: [ProblemKind] = []
 
@@ -61,12 +61,13 @@ struct EventRoutes: RouteGroup {
                 body: EventSchemas.Draft.read,
                 reply: .recorded(EventSchemas.event, hasVersion: true)
             ) { call in
-                let draft = Events.Draft(
+                var draft = Events.Draft(
                     owner: try call.user(),
                     organization: call.body.organization,
                     currency: call.body.currency,
                     details: call.body.details
                 )
+                draft.isDraft = call.body.isDraft
                 return try await events.make(draft, once: call.key) { event in
                     EventSchemas.event.recorded(RecordResponse(event), location: "/v1/events/\(event.id)")
                 }

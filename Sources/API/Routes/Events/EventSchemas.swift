@@ -20,7 +20,17 @@ package enum EventSchemas {
             .text("location", .orAbsent) { $0.record.details.location },
             .integer("capacity", .orAbsent) { $0.record.details.capacity },
             .member("hidden", .flag, .orAbsent, "True if an admin has hidden the event.") {
-                $0.record.isHidden ? true : nil
+                $0.record.isHiddenByAdmin ? true : nil
+            },
+            .member("draft", .flag, .orAbsent, "True until the event is published.") { $0.record.isDraft ? true : nil },
+            .text("story", .orAbsent, "Markdown.") { $0.record.details.story },
+            .text("slug", .orAbsent, "The event's page is also at `/c/{slug}`.") { $0.record.details.slug },
+            .member("suggestedAmounts", .list(of: .integer), .orAbsent, "Minor units.") { response -> [Int64]? in
+                response.record.details.suggestedAmounts.isEmpty ? nil : response.record.details.suggestedAmounts
+            },
+            .text("thankYou", .orAbsent) { $0.record.details.thankYou },
+            .text("pictureUrl", .orAbsent) { response in
+                response.record.picture.map { _ in "/v1/events/\(response.record.id)/picture" }
             },
             .time("createdAt", .orAbsent, "Absent in the response to the creating request.") {
                 $0.record.made ?? $0.version?.instant
@@ -40,6 +50,7 @@ package enum EventSchemas {
         package let currency: Currency
         package let organization: OrganizationID?
         package let details: EventDetails
+        package var isDraft = false
 
         package init(currency: Currency, organization: OrganizationID?, details: EventDetails) {
             self.currency = currency
@@ -66,7 +77,9 @@ package enum EventSchemas {
                 )
             }
             change.apply(to: &details)
-            return Self(currency: currency, organization: organization, details: details)
+            var draft = Self(currency: currency, organization: organization, details: details)
+            draft.isDraft = body.optional("draft", .flag, or: false, "Whether the event stays unpublished.")
+            return draft
         }
     }
 
@@ -83,6 +96,10 @@ struct EventChange: Sendable {
     let timeZone: Change<String>
     let location: Change<String>
     let capacity: Change<Int64>
+    let story: Change<String>
+    let slug: Change<String>
+    let suggestedAmounts: Change<[Int64]>
+    let thankYou: Change<String>
 
     private static let capacities: ClosedRange<Int64> = 1...EventDetails.greatestCapacity
 
@@ -108,7 +125,27 @@ struct EventChange: Sendable {
                 "An IANA time zone name."
             ),
             location: body.removableChange("location", .text(1...500, bytes: 1...2_000)),
-            capacity: body.removableChange("capacity", .integer(capacities))
+            capacity: body.removableChange("capacity", .integer(capacities)),
+            story: body.removableChange(
+                "story",
+                .text(EventDetails.storyCharacters, lines: true),
+                "Markdown: paragraphs, headings, emphasis, lists, quotations and links. HTML is shown as text."
+            ),
+            slug: body.removableChange(
+                "slug",
+                .text(EventSlug.length),
+                "Normalized to lowercase words and hyphens. It must be free. Former slugs keep working."
+            ),
+            suggestedAmounts: body.removableChange(
+                "suggestedAmounts",
+                .list(of: IntegerRule.amount, 0...EventDetails.suggestedAmountsLimit, unit: "amounts"),
+                "The amounts that the donation form offers."
+            ),
+            thankYou: body.removableChange(
+                "thankYou",
+                .text(EventDetails.thankYouCharacters, lines: true),
+                "Shown to donors after their gift."
+            )
         )
     }
 
@@ -137,6 +174,12 @@ struct EventChange: Sendable {
         timeZone.apply(to: &details.timeZone)
         location.apply(to: &details.location)
         capacity.apply(to: &details.capacity)
+        story.apply(to: &details.story)
+        slug.map(EventSlug.normalized).apply(to: &details.slug)
+        thankYou.apply(to: &details.thankYou)
+        var amounts: [Int64]? = details.suggestedAmounts
+        suggestedAmounts.apply(to: &amounts)
+        details.suggestedAmounts = amounts ?? []
     }
 }
 

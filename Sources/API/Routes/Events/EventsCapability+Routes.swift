@@ -2,5 +2,7 @@ internal import APIKit
 internal import Domain
 
 extension EventsCapability: RouteProvider {
-    package static let routeGroups: [any RouteGroup.Type] = [EventRoutes.self, ModerationRoutes.self]
+    package static let routeGroups: [any RouteGroup.Type] = [
+        EventRoutes.self, PublishingRoutes.self, ModerationRoutes.self,
+    ]
 }

@@ -174,6 +174,7 @@ extension Listing: NamedCase {
         case .awaitingApproval:
             "Its link works, but the start page and the search show approved organizers only. "
                 + "Ask the people who run this site to approve you."
+        case .draft: "Visitors cannot see it, and it takes no gifts and sells no tickets until you publish it."
         case .hidden:
             "An administrator has hidden it. Visitors cannot see it, and it takes no gifts and sells no tickets. "
                 + "Contact the people who run this site."

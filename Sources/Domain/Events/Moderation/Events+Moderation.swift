@@ -51,8 +51,8 @@ extension Events {
         let committed = try await services.database.transact { txn -> (event: Event, unchangedAt: Timestamp?) in
             let stored = try await find(id, in: txn)
             var event = stored.record
-            guard event.isHidden != isHidden else { return (event, stored.version) }
-            event.isHidden = isHidden
+            guard event.isHiddenByAdmin != isHidden else { return (event, stored.version) }
+            event.isHiddenByAdmin = isHidden
             event.made = event.made ?? stored.version.instant
             txn.put(event, at: EventKeys.event(id))
             try await EventIndex.update(from: stored.record, to: event, in: txn)

@@ -25,7 +25,7 @@ extension Events {
         var filter = Filter()
         filter.words = words
         switch listing {
-        case nil: filter.listings = Set(Listing.allCases)
+        case nil: filter.listings = Set(Listing.allCases).subtracting([.draft])
         case .listed: filter.listings = Filter.listed(under: policy).listings
         case .awaitingApproval where !policy.listsApprovedOnly: return Page(items: [], places: [], next: nil)
         case let listing?: filter.listings = [listing]

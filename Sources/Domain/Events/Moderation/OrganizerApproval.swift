@@ -45,9 +45,11 @@ package enum Listing: String, Hashable, Sendable, CaseIterable {
     case awaitingApproval = "awaiting-approval"
     /// Only for its organizers and admins.
     case hidden
+    /// Only for its organizers and admins, until it is published.
+    case draft
 
     init(_ event: Event, isApproved: Bool) {
-        self = event.isHidden ? .hidden : isApproved ? .listed : .awaitingApproval
+        self = event.isHiddenByAdmin ? .hidden : event.isDraft ? .draft : isApproved ? .listed : .awaitingApproval
     }
 }
 

@@ -1,0 +1,93 @@
+internal import APIKit
+internal import CSpawn
+internal import Dispatch
+internal import Glibc
+
+/// Runs a decoder of untrusted input, so that no input can crash the node or exhaust its memory.
+///
+/// The child inherits no environment and no open file. Its input and output are in-memory files, so it needs no
+/// writable directory. `timeout` of coreutils and `prlimit` of util-linux enforce the limits.
+package struct ChildProcess: Sendable {
+    /// The exit status if the program is not installed.
+    package static let notFound: Int32 = 127
+
+    private let memoryBytes: Int
+    private let seconds: Int
+    private let outputBytes: Int
+    private let environment: [String]
+
+    /// - Parameters:
+    ///   - memoryBytes: The limit on the address space, which includes the libraries.
+    ///   - seconds: The limit on processor time. The elapsed time may be ten times as long, for busy machines.
+    ///   - environment: Variables in the form `NAME=value`.
+    package init(memoryBytes: Int, seconds: Int, outputBytes: Int, environment: [String] = []) {
+        self.memoryBytes = memoryBytes
+        self.seconds = seconds
+        self.outputBytes = outputBytes
+        self.environment = environment + ["PATH=/usr/local/bin:/usr/bin:/bin", "LC_ALL=C", "MALLOC_ARENA_MAX=1"]
+    }
+
+    /// Runs a command on a thread of its own. Limit the concurrency with ``ProcessSlots``.
+    ///
+    /// - Returns: The exit status, which is above 128 if a limit has ended the program, and the standard output.
+    /// - Throws: 503 if no process can be started.
+    package func run(
+        _ command: [String],
+        input: ArraySlice<UInt8>
+    ) async throws -> (status: Int32, output: [UInt8]) {
+        let result = await withCheckedContinuation { continuation in
+            DispatchQueue(label: "child-process").async { continuation.resume(returning: runBlocking(command, input)) }
+        }
+        guard let result else { throw Problem.overloaded("The node cannot start a process.") }
+        return result
+    }
+
+    private func runBlocking(_ command: [String], _ input: ArraySlice<UInt8>) -> (status: Int32, output: [UInt8])? {
+        let closeOnExec: UInt32 = 1
+        let (source, sink) = (memfd_create("input", closeOnExec), memfd_create("output", closeOnExec))
+        defer { for file in [source, sink] where file >= 0 { close(file) } }
+        guard source >= 0, sink >= 0,
+            input.withUnsafeBytes({ $0.isEmpty || pwrite(source, $0.baseAddress, $0.count, 0) == $0.count })
+        else { return nil }
+        let limits = [
+            "/usr/bin/timeout", "--signal=KILL", "\(10 * seconds)",
+            "prlimit", "--as=\(memoryBytes)", "--cpu=\(seconds)", "--fsize=\(outputBytes)", "--core=0", "--", "nice",
+        ]
+        guard let child = spawn(limits + command, source, sink) else { return nil }
+        var status: Int32 = 0
+        while waitpid(child, &status, 0) < 0 { if errno != EINTR { return nil } }
+        var output = [UInt8](repeating: 0, count: max(0, lseek(sink, 0, SEEK_END)))
+        guard output.withUnsafeMutableBytes({ $0.isEmpty || pread(sink, $0.baseAddress, $0.count, 0) == $0.count })
+        else { return nil }
+        let signal = status & 0x7F
+        return (signal == 0 ? (status >> 8) & 0xFF : 128 + signal, output)
+    }
+
+    private func spawn(_ command: [String], _ source: Int32, _ sink: Int32) -> pid_t? {
+        var actions = posix_spawn_file_actions_t()
+        posix_spawn_file_actions_init(&actions)
+        defer { posix_spawn_file_actions_destroy(&actions) }
+        posix_spawn_file_actions_adddup2(&actions, source, 0)
+        posix_spawn_file_actions_adddup2(&actions, sink, 1)
+        posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0)
+        posix_spawn_file_actions_addclosefrom_np(&actions, 3)
+
+        // Dispatch's threads block all signals and the node ignores some. The limits work by signals.
+        var attributes = posix_spawnattr_t()
+        posix_spawnattr_init(&attributes)
+        defer { posix_spawnattr_destroy(&attributes) }
+        var signals = sigset_t()
+        sigemptyset(&signals)
+        posix_spawnattr_setsigmask(&attributes, &signals)
+        sigfillset(&signals)
+        posix_spawnattr_setsigdefault(&attributes, &signals)
+        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
+
+        let arguments: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) }
+        let variables: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) }
+        defer { for text in arguments + variables { free(text) } }
+        var child: pid_t = 0
+        let error = posix_spawn(&child, command[0], &actions, &attributes, arguments + [nil], variables + [nil])
+        return error == 0 ? child : nil
+    }
+}

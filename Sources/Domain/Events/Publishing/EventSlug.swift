@@ -1,0 +1,65 @@
+internal import DomainCore
+internal import KVStore
+
+extension Table {
+    /// slug → the event that it names.
+    static let eventSlugs = Table(0x7B)
+}
+
+/// The readable part of an event's short URL, such as `clean-water`.
+///
+/// A slug is never released, because posters and QR codes outlive a change of the URL. An event's former slugs keep
+/// leading to it.
+package enum EventSlug {
+    package static let length = 3...60
+    /// The number of slugs that one event may ever claim.
+    package static let limit = 10
+
+    /// Turns typed text such as `Clean Water!` into `clean-water`. The result may be invalid.
+    package static func normalized(_ text: String) -> String { text.searchWords.joined(separator: "-") }
+
+    package static func isValid(_ slug: String) -> Bool {
+        length.contains(slug.utf8.count)
+            && slug.split(separator: "-", omittingEmptySubsequences: false).allSatisfy(isWord)
+    }
+
+    private static func isWord(_ word: some StringProtocol) -> Bool {
+        !word.isEmpty && word.utf8.allSatisfy { (48...57).contains($0) || (97...122).contains($0) }
+    }
+
+    /// Returns slugs for a name, best first. There are none for a name without Latin letters or digits.
+    package static func candidates(for name: String) -> [String] {
+        var base = ""
+        for word in name.searchWords where isWord(word) {
+            guard base.utf8.count + word.utf8.count < 40 else { break }
+            base += base.isEmpty ? word : "-" + word
+        }
+        return isValid(base) ? [base] + (2...9).map { "\(base)-\($0)" } : []
+    }
+
+    static func key(_ slug: String) -> DomainKey { DomainKey(.eventSlugs, in: Bucket(of: slug)).appending(slug) }
+
+    /// Gives an event the first free slug for its name, unless it has one.
+    static func derive(for event: inout Event, in txn: Transaction) async throws(TransactionError) {
+        guard event.details.slug == nil, event.slugs.isEmpty else { return }
+        for slug in candidates(for: event.details.name) where try await txn.get(key(slug).bytes) == nil {
+            event.details.slug = slug
+            return
+        }
+    }
+
+    /// Claims the event's slug, if it is new.
+    static func claim(for event: inout Event, in txn: Transaction) async throws {
+        guard let slug = event.details.slug, !event.slugs.contains(slug) else { return }
+        let isTaken = try await txn.get(key(slug).bytes) != nil
+        if let error = refusal(isTaken: isTaken, claimed: event.slugs.count) { throw error }
+        event.slugs.append(slug)
+        txn.put(EventListing(event.id), at: key(slug))
+    }
+
+    private static func refusal(isTaken: Bool, claimed: Int) -> DomainError? {
+        if isTaken { return .invalid("/slug", "taken", "is taken by another event") }
+        guard claimed >= limit else { return nil }
+        return .invalid("/slug", "too-many", "must be one of the \(limit) that this event has had")
+    }
+}
