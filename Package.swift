@@ -50,6 +50,7 @@ let systemLibraries: [Target] = [
     .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
     .systemLibrary(name: "CRocksDB", pkgConfig: "rocksdb", providers: [.apt(["librocksdb-dev"])]),
     .systemLibrary(name: "CSpawn"),
+    .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
     .target(name: "CChecksum"),
 ]
 
@@ -84,7 +85,7 @@ let api: [Target] = [
         "APIKit",
         in: "Sources/API/Kit",
         [
-            "COpenSSL", "Domain", "KVStore",
+            "COpenSSL", "CZlib", "Domain", "KVStore",
             .httpTypes, .hummingbird(), .jwt, .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
             .nioExtras("HTTPTypes"),
         ]
@@ -225,8 +226,8 @@ let tests: [Target] = [
     .tests(
         "API",
         [
-            "API", "APIKit", "APIPages", "APIRoutes", "BackupFormat", "Domain", "DomainHarness", "GalaCertificates",
-            "KVStore", "ModelStore", "Raft",
+            "API", "APIKit", "APIPages", "APIRoutes", "BackupFormat", "CZlib", "Domain", "DomainHarness",
+            "GalaCertificates", "KVStore", "ModelStore", "Raft",
             .httpTypes, .hummingbird(), .hummingbird("Testing"), .jwt, .lifecycle, .locks, .logging, .nio("Core"),
             .nio("Embedded"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
         ],

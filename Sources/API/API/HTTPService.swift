@@ -60,6 +60,7 @@ public struct HTTPService: Service {
         router.add(middleware: RequestIdentity())
         router.add(middleware: observation)
         router.add(middleware: ProblemMiddleware())
+        router.add(middleware: ResponseCompression(budget: bodies.budget))
         let limiter = RateLimiter(
             .init(name: "user", quota: options.userRequestsPerSecond, windowSeconds: 1),
             now: options.now

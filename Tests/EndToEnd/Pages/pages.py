@@ -3,7 +3,8 @@
 
 Starts three nodes and the sandbox on free local ports, creates sample users, causes and events, and opens every page at
 phone and desktop size, in light and dark mode. No page may violate WCAG 2.2 AA (axe) or overflow its viewport, even at
-320 px and with text at 200%. The journeys then buy, donate, scan and organize, also while nodes are killed.
+320 px and with text at 200%. The journeys then buy, donate, scan and organize, also while nodes are killed. Every page
+that a visitor receives must pass HTML Tidy.
 
 Exit codes: 0, passed; 1, a check failed; 2, the trial could not run.
 
@@ -15,8 +16,10 @@ EXAMPLES
 """
 import argparse
 import contextlib
+import importlib
 import os
 import pathlib
+import pkgutil
 import signal
 import sys
 import tempfile
@@ -25,21 +28,8 @@ import time
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
 
-from trial import (  # noqa: E402, F401 (importing adds the journeys)
-    accounts,
-    analytics,
-    attachments,
-    checkout,
-    configuration,
-    dispatch,
-    dispatch_journeys,
-    journeys,
-    looks,
-    meetings,
-    pictures,
-    reports,
-    support,
-)
+import trial  # noqa: E402
+from trial import journeys, looks, markup, pictures  # noqa: E402
 from trial.browser import browser  # noqa: E402
 from trial.sample import Sample  # noqa: E402
 from trial.servers import PASSWORD, Site, Trouble  # noqa: E402
@@ -52,6 +42,14 @@ def say(text):
 def choose(only, names):
     """Those that are asked for; all where nothing is."""
     return [name for name in names if not only or any(part in name for part in only)]
+
+
+def load_modules():
+    """Imports every file in trial/, which registers its journeys."""
+    # These add sample data when they list their pages, and the later ones count on that order.
+    first = ["looks", "meetings", "analytics", "configuration", "reports", "support", "dispatch"]
+    modules = {each.name: importlib.import_module("trial." + each.name) for each in pkgutil.iter_modules(trial.__path__)}
+    return [modules.pop(name) for name in first] + list(modules.values())
 
 
 def busy_nodes(site):
@@ -71,20 +69,16 @@ def busy_nodes(site):
 
 def run(site, sample, options):
     faults = []
+    modules = load_modules()
     with browser() as started:
-        scene = journeys.Scene(started, site, sample, {})
+        scene = journeys.Scene(started, site, sample, {}, options.screenshots)
         if not options.only_journeys:
-            pages = looks.pages(sample)
-            pages += meetings.pages(sample)
-            pages += analytics.pages(sample)
-            pages += configuration.pages(sample)
-            pages += reports.pages(sample)
-            pages += support.pages(sample)
-            pages += dispatch.pages(sample)
+            pages = [page for module in modules if hasattr(module, "pages") for page in module.pages(sample)]
             wanted = choose(options.only, [name for name, _, _ in pages])
             for name, person, path in pages:
                 if name in wanted:
                     found = looks.look(started, site, scene.state(person), path, name, options.screenshots)
+                    found += markup.take_faults()
                     say(f"{name}: {'as it must be' if not found else f'{len(found)} faults'}")
                     faults += found
         wanted = choose(options.only, [journey.__name__ for journey in journeys.JOURNEYS])
@@ -99,6 +93,7 @@ def run(site, sample, options):
                 faults.append(f"{journey.__name__} ({journey.__doc__}): {type(error).__name__}: {error}")
                 say("FAILED: " + faults[-1])
                 scene.mend()
+            faults += markup.take_faults()
         if options.pictures:
             pictures.take(scene, options.pictures)
             say(f"pictures are in {options.pictures}")
@@ -127,11 +122,12 @@ def main():
     parser.add_argument("--screenshots", type=folder, metavar="DIR", help="save a screenshot of each page")
     parser.add_argument("--pictures", type=folder, metavar="DIR", help="regenerate the screenshots in docs/pictures")
     parser.add_argument("--serve", action="store_true", help="create the sample data and keep serving until Ctrl-C")
+    parser.add_argument("--first-port", type=int, metavar="PORT", help="use the 9 ports from PORT instead of free ones")
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
         directory = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gala-pages-"))).resolve()
         try:
-            site = stack.enter_context(Site(options.programs, directory))
+            site = stack.enter_context(Site(options.programs, directory, options.first_port))
             sample = Sample(site)
             say(f"three nodes are filled: {site.url}")
             if options.serve:

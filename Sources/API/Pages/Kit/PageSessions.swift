@@ -180,7 +180,3 @@ package struct PageSessions: Sendable {
         return host.map { String($0).lowercased() } != request.head.authority?.lowercased()
     }
 }
-
-extension HTTPField.Name {
-    static let fetchSite = HTTPField.Name("Sec-Fetch-Site") ?? .server
-}

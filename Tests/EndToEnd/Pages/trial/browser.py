@@ -5,8 +5,9 @@ import re
 import shutil
 
 from axe_playwright_python.base import AXE_SCRIPT
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Error, sync_playwright
 
+from . import markup
 from .servers import PASSWORD
 
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"]
@@ -54,15 +55,35 @@ def browser():
             started.close()
 
 
-class Visitor:
-    """A person with a browser. `faults` has what the browser complained about."""
+def has_focus(elements):
+    return elements.evaluate_all("elements => elements.includes(document.activeElement)")
 
-    def __init__(self, browser, site, width=1280, dark=False, script=True, state=None, **more):
+
+def is_page(response):
+    is_html = response.headers.get("content-type", "").startswith("text/html")
+    return is_html and response.request.resource_type == "document" and not 300 <= response.status < 400
+
+
+class Visitor:
+    """A person with a browser.
+
+    `faults` has what the browser complained about. `pages` has the address of each page that the person has faced,
+    including the gateway's; reloads and pages that forward at once do not count. `typed` has the labels of the fields
+    given to `fill`. With `keyboard`, `press`, `follow`, `fill`, `tick` and `select` use only keys.
+    """
+
+    def __init__(
+        self, browser, site, width=1280, dark=False, script=True, state=None, keyboard=False, locale="en-US", **more
+    ):
         self.site = site
+        self.has_script = script
+        self.keyboard = keyboard
+        self.pages = []
+        self.typed = []
         self.faults = []
         self.context = browser.new_context(
             base_url=site.url, viewport={"width": width, "height": 844 if width < 700 else 900}, java_script_enabled=script,
-            color_scheme="dark" if dark else "light", locale="en-US", storage_state=state, reduced_motion="reduce", **more,
+            color_scheme="dark" if dark else "light", locale=locale, storage_state=state, reduced_motion="reduce", **more,
         )
         self.context.set_default_timeout(20_000)
         self.page = self.context.new_page()
@@ -78,6 +99,24 @@ class Visitor:
         page.on("pageerror", lambda error: self.faults.append(f"script: {error}"))
         page.on("console", self.hear)
         page.on("request", self.see)
+        page.on("response", self.count)
+        page.on("requestfinished", self.keep_markup)
+
+    def count(self, response):
+        if not is_page(response) or response.request.frame.parent_frame:
+            return
+        address = response.url.split("?")[0]
+        if not response.headers.get("refresh", "").startswith("0;") and self.pages[-1:] != [address]:
+            self.pages.append(address)
+
+    def keep_markup(self, request):
+        if request.resource_type != "document" or not request.url.startswith(self.site.url + "/"):
+            return
+        # The browser drops a page's text when it has gone on to the next page.
+        with contextlib.suppress(Error):
+            response = request.response()
+            if response and is_page(response):
+                markup.RECEIVED.append((request.url.removeprefix(self.site.url), response.text()))
 
     def hear(self, message):
         # An answer of 4xx or 5xx is part of some trials; everything else is a mistake of the page.
@@ -103,12 +142,64 @@ class Visitor:
         return self
 
     def press(self, name, exact=False):
-        self.page.locator("main").get_by_role("button", name=name, exact=exact).first.click()
-        self.page.wait_for_load_state()
+        self.activate(self.page.locator("main").get_by_role("button", name=name, exact=exact).first)
 
     def follow(self, name, exact=False):
-        self.page.locator("main").get_by_role("link", name=name, exact=exact).first.click()
+        self.activate(self.page.locator("main").get_by_role("link", name=name, exact=exact).first)
+
+    def activate(self, element):
+        if self.keyboard:
+            self.tab_to(element)
+            element.press("Enter")
+        else:
+            element.click()
         self.page.wait_for_load_state()
+
+    def field(self, label):
+        """The first visible field with this label, which may also be a locator."""
+        found = self.page.get_by_label(label) if isinstance(label, (str, re.Pattern)) else label
+        return found.locator("visible=true").first
+
+    def fill(self, label, text):
+        self.typed.append(label)
+        if not self.keyboard:
+            return self.field(label).fill(text)
+        self.tab_to(self.field(label))
+        self.page.keyboard.press("Control+A")
+        self.page.keyboard.type(text)
+
+    def tick(self, label):
+        """Checks a checkbox or a radio button."""
+        field = self.field(label)
+        if not self.keyboard:
+            return field.check()
+        if field.get_attribute("type") == "radio":
+            # Tab stops once in a group, and the arrow keys move within it.
+            self.tab_to(self.page.locator(f"input[type=radio][name='{field.get_attribute('name')}']"))
+            self.press_until("ArrowDown", lambda: has_focus(field), field)
+        else:
+            self.tab_to(field)
+        if not field.is_checked():
+            self.page.keyboard.press("Space")
+
+    def select(self, label, value):
+        field = self.field(label)
+        if not self.keyboard:
+            return field.select_option(value)
+        self.tab_to(field)
+        self.page.keyboard.press("Home")
+        self.press_until("ArrowDown", lambda: field.input_value() == value, f"{value} in {field}")
+
+    def tab_to(self, elements):
+        elements.first.wait_for()
+        self.press_until("Tab", lambda: has_focus(elements), elements)
+
+    def press_until(self, key, is_reached, goal):
+        for _ in range(150):
+            if is_reached():
+                return
+            self.page.keyboard.press(key)
+        raise Fault(f"the key {key} does not reach {goal} on {self.page.url}")
 
     def text(self):
         return self.page.locator("main").inner_text()

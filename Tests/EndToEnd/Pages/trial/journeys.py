@@ -17,7 +17,8 @@ def journey(function):
 class Scene:
     """What journeys need: a browser, the site, what is in it, and the sessions of its people."""
 
-    def __init__(self, browser, site, sample, states):
+    def __init__(self, browser, site, sample, states, screenshots=None):
+        self.screenshots = screenshots
         self.browser, self.site, self.sample, self.states = browser, site, sample, states
 
     def visitor(self, person=None, **more):
@@ -31,6 +32,13 @@ class Scene:
             with Visitor(self.browser, self.site) as visitor:
                 self.states[person.username] = visitor.sign_in(person).context.storage_state()
         return self.states[person.username]
+
+    def inspect(self, visitor, name):
+        """Checks a page that only a journey can reach, and saves its screenshot if the trial saves any."""
+        if self.screenshots:
+            visitor.page.screenshot(path=self.screenshots / f"{name}.png", full_page=True)
+        faults = visitor.too_wide() + (visitor.violations() if visitor.has_script else [])
+        expect(not faults, f"{name}: {faults}")
 
     def mend(self):
         """Starts nodes again that a journey has left dead."""

@@ -91,12 +91,26 @@ class Balancer:
             writer.close()
 
 
+class SiteCluster(Cluster):
+    """Three nodes, on the ports from `first_port` if that is set."""
+
+    first_port = None
+
+    def choose_ports(self):
+        super().choose_ports()
+        if self.first_port:
+            names = ["smtp", "sandbox", *(f"{kind}{node}" for kind in ("http", "peer") for node in NODES)]
+            self.variables.update({name: f"127.0.0.1:{port}" for port, name in enumerate(names, self.first_port + 1)})
+            self.variables["endpoints"] = ",".join(f"http://{self.address(node)}" for node in NODES)
+
+
 class Site:
     """The product as people meet it: `url` leads to whichever node is up."""
 
-    def __init__(self, programs, directory):
+    def __init__(self, programs, directory, first_port=None):
         self.directory = directory
-        self.cluster = Cluster(programs, directory, {str(node): settings(node) for node in NODES}, has_tls=False)
+        self.cluster = SiteCluster(programs, directory, {str(node): settings(node) for node in NODES}, has_tls=False)
+        self.cluster.first_port = first_port
         self.sandbox = None
         self.killed = set()
         # A debug build reads the pages' templates and styles from here each time: what is changed shows at once.
@@ -105,8 +119,7 @@ class Site:
 
     def __enter__(self):
         variables = self.cluster.variables
-        names = ("site", "smtp", "sandbox")
-        variables.update({name: f"127.0.0.1:{port}" for name, port in zip(names, free_ports(len(names)))})
+        variables["site"] = f"127.0.0.1:{self.cluster.first_port or free_ports(1)[0]}"
         self.url = "http://" + variables["site"]
         security = ["--directory", ".", "--credentials", "admin.json", "--cluster-id", "pages"]
         run_program(self.cluster.programs, "gala", ["create-admin", *security], self.directory)

@@ -1,0 +1,38 @@
+"""Checks with HTML Tidy every page that a visitor receives, as the server sent it."""
+
+import re
+import shutil
+import subprocess
+
+# Attributes of the HTML standard that Tidy 5.6 does not know, or not on every element.
+KNOWN = re.compile(
+    r'proprietary attribute "(autocapitalize|autofocus|decoding|enterkeyhint|fetchpriority|inputmode|loading|minlength'
+    r'|playsinline|capture|property|aria-[a-z]+)"'
+)
+
+# Address and text of the pages that have not been checked yet.
+RECEIVED = []
+
+
+def problems(html):
+    """Returns Tidy's errors and warnings, each with the markup at its position."""
+    if not shutil.which("tidy"):
+        return ["tidy not found: install Debian's package"]
+    command = ["tidy", "-quiet", "-errors", "-utf8", "--drop-empty-elements", "no"]
+    output = subprocess.run(command, input=html, capture_output=True, text=True, check=False).stderr
+    lines = html.split("\n")
+    found = []
+    for line, column, message in re.findall(r"line (\d+) column (\d+) - (.*)", output):
+        if not KNOWN.search(message):
+            found.append(f"{message}: {lines[min(int(line), len(lines)) - 1][int(column) - 1 :][:120]}")
+    return found
+
+
+def take_faults():
+    """Checks the pages received since the last call, and reports each kind of fault once."""
+    faults = {}
+    for html, address in {html: address for address, html in RECEIVED}.items():
+        for problem in problems(html):
+            faults.setdefault(re.sub(r"\d+", "0", problem), f"markup of {address}: {problem}")
+    RECEIVED.clear()
+    return list(faults.values())
