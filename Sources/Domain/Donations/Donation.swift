@@ -34,6 +34,8 @@ public struct Donation: Record, Hashable {
     package internal(set) var options = GiftOptions()
     /// The number of refunds and chargebacks that were reported to listeners.
     var revision: UInt64 = 0
+    /// Set if the donor is a guest user, until they are erased.
+    package var guest: GuestMark?
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -125,6 +127,7 @@ public struct Donation: Record, Hashable {
             let home = homes.home(for: Bucket(of: allocation.event))
             return Leg(transfer: TransferID(transfer), event: allocation.event, amount: allocation.amount, in: home)
         }
+        guest = gift.guest
         isAnonymous = gift.isAnonymous
         message = gift.message
         options = gift.options
@@ -145,6 +148,7 @@ public struct Donation: Record, Hashable {
         date = try reader.instant(ifPresent: 11)
         options = try reader.record(ifPresent: 12) ?? GiftOptions()
         revision = try reader.number(ifPresent: 13) ?? 0
+        guest = try reader.record(ifPresent: 30)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -161,6 +165,7 @@ public struct Donation: Record, Hashable {
         writer.instant(11, date)
         if !options.isEmpty { writer.record(12, options) }
         writer.number(13, revision == 0 ? nil : revision)
+        writer.record(30, guest)
     }
 }
 

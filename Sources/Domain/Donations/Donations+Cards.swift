@@ -32,6 +32,8 @@ extension Donations {
         once key: RequestKey,
         answer: @Sendable (Donation) -> RecordedResponse
     ) async throws -> IdempotentResult {
+        var gift = gift
+        gift.guest = key.guest
         let order = try await order(gift, by: source)
         return try await pay(order, once: key) { donation, _ in answer(donation) }
     }

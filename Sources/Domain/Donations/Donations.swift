@@ -1,3 +1,4 @@
+internal import DomainAccounts
 public import DomainCore
 internal import DomainEvents
 internal import DomainLedger
@@ -74,6 +75,7 @@ public struct Donations: Sendable {
         and more: (Transaction) throws(TransactionError) -> Void = { _ in }
     ) async throws -> IdempotentResult {
         precondition(key.caller == gift.donor, "the caller must be the donor")
+        if gift.donor.isGuest { throw DomainError.guestHasNoWallet() }
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.donation, donation.id), after: first) { txn in
             try write(donation, in: txn)
@@ -194,6 +196,6 @@ public struct Donations: Sendable {
         at timestamp: Timestamp? = nil
     ) async throws(TransactionError) -> Page<Stored<Donation>> {
         let snapshot = try await services.database.snapshot(at: timestamp)
-        return try await snapshot.records(under: DonationKeys.history(of: user), page)
+        return try await snapshot.records(ofUserAndGuest: user, under: DonationKeys.history(of:), page)
     }
 }

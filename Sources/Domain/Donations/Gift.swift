@@ -12,6 +12,8 @@ public struct Gift: Hashable, Sendable {
     /// The donor's message to the causes.
     public var message: String?
     package var options = GiftOptions()
+    /// Set if the donor is a guest user.
+    package var guest: GuestMark?
 
     /// The maximum number of causes per donation. It keeps the commit well within a transaction's operation limit.
     public static let allocationsLimit = 100

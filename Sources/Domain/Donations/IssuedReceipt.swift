@@ -101,7 +101,7 @@ struct ReceiptNames {
         }
         return IssuedReceipt(
             donation.id,
-            donor: donors[donation.donor]?.record.profile.name ?? erasedName,
+            donor: donation.guest?.name ?? donors[donation.donor]?.record.profile.name ?? erasedName,
             shares: shares
         )
     }

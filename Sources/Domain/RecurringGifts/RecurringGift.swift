@@ -174,6 +174,7 @@ public struct RecurringGift: Record, Hashable {
         cardChange = try reader.record(ifPresent: 22)
         stopCause = try reader.choice(ifPresent: 23)
         gift.options = try reader.record(ifPresent: 24) ?? GiftOptions()
+        gift.guest = try reader.record(ifPresent: 30)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -201,6 +202,7 @@ public struct RecurringGift: Record, Hashable {
         writer.record(22, cardChange)
         writer.choice(23, stopCause)
         if !gift.options.isEmpty { writer.record(24, gift.options) }
+        writer.record(30, gift.guest)
     }
 
     /// The stored form of an allocation.

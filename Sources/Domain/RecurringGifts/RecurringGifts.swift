@@ -1,3 +1,4 @@
+internal import DomainAccounts
 public import DomainCore
 public import DomainDonations
 internal import DomainEvents
@@ -40,6 +41,8 @@ public struct RecurringGifts: Sendable {
         answer: @Sendable (RecurringGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
         guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
+        var draft = draft
+        draft.gift.guest = key.guest
         try donations.validate(draft.gift)
         let id = RecurringGiftID(try await services.ids.mint(at: [Home(of: draft.gift.donor)])[0])
         let snapshot = try await services.database.snapshot()
@@ -128,7 +131,7 @@ public struct RecurringGifts: Sendable {
         return try await page.select(
             where: { $0.record.status != .declined && $0.record.status != .ended },
             in: { part throws(TransactionError) in
-                try await snapshot.records(under: RecurringGiftKeys.gifts(of: user), part)
+                try await snapshot.records(ofUserAndGuest: user, under: RecurringGiftKeys.gifts(of:), part)
             }
         )
     }

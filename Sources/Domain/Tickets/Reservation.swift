@@ -31,6 +31,8 @@ public struct Reservation: Record, Hashable {
     public internal(set) var promoCode: String?
     /// Whether an organizer gave the places away. They do not count towards the per-user limit.
     public internal(set) var isComplimentary = false
+    /// Set if the holder is a guest user, until they are erased.
+    package var guest: GuestMark?
     /// The refunds, oldest first.
     public internal(set) var refunds: [Refund] = []
     public var unknownFields = UnknownFields()
@@ -208,6 +210,7 @@ public struct Reservation: Record, Hashable {
         payment = try reader.id(ifPresent: 14)
         paymentEnds = try reader.instant(ifPresent: 15)
         isComplimentary = try reader.flag(ifPresent: 16) ?? false
+        guest = try reader.record(ifPresent: 30)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -227,5 +230,6 @@ public struct Reservation: Record, Hashable {
         writer.id(14, payment)
         writer.instant(15, paymentEnds)
         writer.flag(16, isComplimentary ? true : nil)
+        writer.record(30, guest)
     }
 }

@@ -10,6 +10,8 @@ public struct RequestKey: Hashable, Sendable {
     public let key: String
     /// A digest of the normalized body.
     public let fingerprint: [UInt8]
+    /// The visit that makes the request, if the caller is a guest user. See ``scoped(to:)``.
+    package internal(set) var guest: GuestMark?
 
     /// The maximum key length in bytes. The minimum is 1.
     public static let keyBytesLimit = 255

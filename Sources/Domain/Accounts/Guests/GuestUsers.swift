@@ -1,0 +1,103 @@
+package import DomainCore
+package import KVStore
+
+/// The index entry from an address to its guest user.
+///
+/// A guest user has a ``User`` record, so that mails, receipts and lists treat them like any other user. They have no
+/// entry under a user name or in the ``AddressIndex``, so nobody can log in as them or reset their password.
+package struct GuestEntry: Record {
+    package let user: UserID
+    /// The last time that somebody typed the address.
+    package var usedAt: Instant
+    package var unknownFields = UnknownFields()
+
+    init(_ user: UserID, usedAt: Instant) {
+        self.user = user
+        self.usedAt = usedAt
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        user = try reader.id(1)
+        usedAt = try reader.instant(2)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, user)
+        writer.instant(2, usedAt)
+    }
+
+    package static func key(of address: FoldedAddress) -> DomainKey {
+        DomainKey(.guestAddresses, in: Bucket(of: address.text)).appending(address.text)
+    }
+}
+
+extension Table {
+    /// address, folded → ``GuestEntry``; in the address's bucket
+    package static let guestAddresses = Table(0x72)
+}
+
+extension User {
+    /// The name of every guest user. A name that one visitor has typed must not be shown to the next.
+    package static let guestName = "Guest"
+}
+
+extension SecretMaker {
+    package func randomNumber() -> UInt64 { random(8).reduce(0) { $0 << 8 | UInt64($1) } }
+}
+
+extension UserID {
+    package static func guest(random secrets: any SecretMaker) -> UserID { .guest(secrets.randomNumber()) }
+}
+
+extension Transaction {
+    /// Returns the guest user of a valid address, and creates them if there is none. Needs level 3.
+    ///
+    /// It writes in both cases, so that its duration says little about the address.
+    package func guestUser(for address: String, newID: UserID) async throws(TransactionError) -> UserID {
+        precondition(newID.isGuest, "the id must be a guest user's")
+        let folded = FoldedAddress(address)
+        let (key, now) = (GuestEntry.key(of: folded), try await now())
+        if var entry = try await record(GuestEntry.self, at: key)?.record {
+            entry.usedAt = now
+            put(entry, at: key)
+            return entry.user
+        }
+        guard let username = Username("guest-\(newID)") else { preconditionFailure("an id is a valid user name") }
+        // The folded spelling, because the first visitor's spelling would be shown to later ones.
+        let profile = Profile(name: User.guestName, email: folded.text)
+        try insert(
+            User(id: newID, username: username, profile: profile, roles: .donor, createdAt: now),
+            at: .user(newID)
+        )
+        // No password has this hash. Erasure and blocking expect the record.
+        try insert(Credentials(passwordHash: ""), at: .credentials(newID))
+        put(GuestEntry(newID, usedAt: now), at: key)
+        return newID
+    }
+}
+
+extension RecordView {
+    /// Returns the guest user of the address that an account has confirmed, if there is one.
+    package func guestUser(of account: UserID) async throws(TransactionError) -> UserID? {
+        guard !account.isGuest, let user = try await record(User.self, at: .user(account))?.record,
+            user.isEmailConfirmed
+        else { return nil }
+        return try await record(GuestEntry.self, at: GuestEntry.key(of: user.address))?.record.user
+    }
+}
+
+extension Snapshot {
+    /// Returns one page of a user's records, merged with those of their guest user.
+    package func records<R: Record>(
+        _ type: R.Type = R.self,
+        ofUserAndGuest user: UserID,
+        under prefix: (UserID) -> DomainKey,
+        _ page: PageRequest
+    ) async throws(TransactionError) -> Page<Stored<R>> {
+        guard let guest = try await guestUser(of: user) else { return try await records(under: prefix(user), page) }
+        let found = try await entries(under: [prefix(user), prefix(guest)], page)
+        var items: [Stored<R>] = []
+        for entry in found.items { items.append(try Stored(entry.entry, at: entry.key)) }
+        return Page(items: items, places: found.places, next: found.next)
+    }
+}
