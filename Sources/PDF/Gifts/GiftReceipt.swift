@@ -39,6 +39,11 @@ public struct GiftReceipt: Sendable {
     /// The amount refunded or being refunded; zero if none.
     public var returned: Amount
     public var shares: [Share]
+    package var issuer: DocumentIssuer?
+    /// The IANA name of the zone that dates it; nil for UTC.
+    package var timeZone: String?
+    /// Replaces ``source``. The receipt then shows only the date of ``givenAt``, in UTC.
+    package var offlineMethod: OfflinePaymentMethod?
 
     public init(
         platform: String,
@@ -66,20 +71,16 @@ public struct GiftReceipt: Sendable {
     public func document(in language: DocumentLanguage, _ size: PaperSize = .a4) -> Document {
         let strings = ReceiptStrings.in(language)
         let isReturned = returned.minorUnits >= total.minorUnits
-        let time = LocalTime(milliseconds: givenAt, zone: nil)
+        let time = LocalTime(milliseconds: givenAt, zone: offlineMethod == nil ? timeZone : nil)
+        let clock = offlineMethod == nil ? ", \(time.time(in: language)) \(time.zone.map { "(\($0))" } ?? "UTC")" : ""
         var facts = [
             LabeledValue(DocumentText(own: strings.number), DocumentText(own: number)),
-            LabeledValue(
-                DocumentText(own: strings.date),
-                DocumentText(own: "\(time.date(in: language)), \(time.time(in: language)) UTC")
-            ),
-            LabeledValue(
-                DocumentText(own: strings.paidWith),
-                DocumentText(own: source == .wallet ? strings.wallet : strings.card)
-            ),
+            LabeledValue(DocumentText(own: strings.date), DocumentText(own: time.date(in: language) + clock)),
         ]
-        if let donor {
-            facts.insert(LabeledValue(DocumentText(own: strings.from), DocumentText(written: donor)), at: 2)
+        if let donor { facts.append(LabeledValue(DocumentText(own: strings.from), DocumentText(written: donor))) }
+        let online = source == .wallet ? strings.wallet : strings.card
+        if let method = offlineMethod == nil ? online : offlineMethod?.name(in: language) {
+            facts.append(LabeledValue(DocumentText(own: strings.paidWith), DocumentText(own: method)))
         }
         return Document(
             title: "\(strings.title) \(number)",
@@ -89,8 +90,8 @@ public struct GiftReceipt: Sendable {
             size: size,
             foot: "\(platform) · \(site)",
             parts: [
-                [
-                    .sign(DocumentText(written: platform)), .space(44), .title(DocumentText(own: strings.title)),
+                DocumentIssuer.letterhead(issuer, or: platform) + [
+                    .title(DocumentText(own: strings.title)),
                     .space(4),
                     .paragraph(DocumentText(own: isReturned ? strings.returnedAll : strings.thanks), .lead), .space(28),
                     .facts(facts), .space(30), .table(table(strings, language)), .space(24),

@@ -25,6 +25,33 @@ public struct GiftStatement: Sendable {
     public var year: Int
     /// The gifts, oldest first.
     public var entries: [Entry]
+    package var issuer: DocumentIssuer?
+    /// The donor's postal address, with line breaks.
+    package var donorAddress: String?
+    /// Replaces ``year``. The entries' times then stand for local dates.
+    package var period: Period?
+
+    /// A tax year.
+    package struct Period: Hashable, Sendable {
+        /// For example `2026/27`.
+        let label: String
+        /// The first and the last day, as milliseconds in UTC.
+        let first: Int64
+        let last: Int64
+        let zone: String?
+
+        package init(label: String, first: Int64, last: Int64, zone: String?) {
+            self.label = label
+            self.first = first
+            self.last = last
+            self.zone = zone
+        }
+
+        func text(in language: DocumentLanguage) -> String {
+            let days = [first, last].map { LocalTime(milliseconds: $0, zone: nil).date(in: language) }
+            return days.joined(separator: " – ") + (zone.map { " (\($0))" } ?? "")
+        }
+    }
 
     public init(platform: String, site: String, donor: String?, year: Int, entries: [Entry]) {
         self.platform = platform
@@ -36,16 +63,19 @@ public struct GiftStatement: Sendable {
 
     /// Lays out the statement.
     public func document(in language: DocumentLanguage, _ size: PaperSize = .a4) -> Document {
-        let (strings, ofYear) = (ReceiptStrings.in(language), StatementStrings(language, year))
-        var blocks: [Block] = [
-            .sign(DocumentText(written: platform)), .space(44), .title(DocumentText(own: ofYear.title)),
-        ]
+        let (strings, ofYear) = (ReceiptStrings.in(language), StatementStrings(language, period?.label ?? "\(year)"))
+        var blocks = DocumentIssuer.letterhead(issuer, or: platform) + [Block.title(DocumentText(own: ofYear.title))]
         if let donor { blocks += [.space(4), .paragraph(DocumentText(written: donor), .lead, .left)] }
+        if let donorAddress {
+            blocks.append(.paragraph(DocumentText(written: donorAddress, lines: true), .body, .left))
+        }
         blocks.append(.space(30))
         if entries.isEmpty {
             blocks.append(.paragraph(DocumentText(own: ofYear.nothing)))
         } else {
-            let note = DocumentText(own: "\(ofYear.dates) \(ofYear.nothingInReturn)")
+            let note = DocumentText(
+                own: "\(period.map { $0.text(in: language) + "." } ?? ofYear.dates) \(ofYear.nothingInReturn)"
+            )
             blocks += [.table(table(strings, language)), .space(24), .paragraph(note, TextStyle(9.5, colour: .soft))]
         }
         return Document(
@@ -105,7 +135,7 @@ private struct StatementStrings {
     let dates: String
     let nothingInReturn: String
 
-    init(_ language: DocumentLanguage, _ year: Int) {
+    init(_ language: DocumentLanguage, _ year: String) {
         switch language {
         case .english:
             title = "Your gifts in \(year)"
