@@ -14,7 +14,7 @@ let capabilities: [Target] = [
     .capability("Payments", uses: ["Accounts", "Events", "Ledger", "Notifications"]),
     .capability("Donations", uses: ["Accounts", "Configuration", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
-    .capability("Tickets", uses: ["Accounts", "Events", "Ledger", "Notifications", "Payments"]),
+    .capability("Tickets", uses: ["Accounts", "Calendar", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),
     .capability("Meetings", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Events", "Notifications"]),
     .capability("Support", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Notifications"]),

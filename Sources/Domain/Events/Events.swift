@@ -230,6 +230,12 @@ public struct Events: Sendable {
             event.made = event.made ?? stored.version.instant
             txn.put(event, at: EventKeys.event(id))
             try await notifyObservers(of: event, previousStatus: stored.record.status, in: txn)
+            let (old, new) = (stored.record.details, event.details)
+            if services.database.level >= .realMoney,
+                (old.starts, old.ends, old.location) != (new.starts, new.ends, new.location)
+            {
+                for observer in observers { try await observer.eventMoved(event, at: services.now, in: txn) }
+            }
             try await notifyWebhooks(.eventUpdated, event, in: txn)
             return event
         }

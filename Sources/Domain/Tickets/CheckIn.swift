@@ -17,6 +17,9 @@ public struct CheckIn: Record, Hashable {
     public let at: Instant
     /// The scanner's time for an offline scan uploaded later, otherwise nil. It does not affect the result.
     public let scannedAt: Instant?
+    /// When staff made the ticket valid again. Belongs to feature level 3.
+    package internal(set) var undoneAt: Instant?
+    package internal(set) var undoneBy: UserID?
     public var unknownFields = UnknownFields()
 
     /// The result of scanning an existing ticket.
@@ -73,6 +76,8 @@ public struct CheckIn: Record, Hashable {
         at = try reader.instant(9)
         scannedAt = try reader.instant(ifPresent: 10)
         event = try reader.id(11)
+        undoneAt = try reader.instant(ifPresent: 12)
+        undoneBy = try reader.id(ifPresent: 13)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -90,6 +95,8 @@ public struct CheckIn: Record, Hashable {
         writer.instant(9, at)
         writer.instant(10, scannedAt)
         writer.id(11, event)
+        writer.instant(12, undoneAt)
+        writer.id(13, undoneBy)
     }
 }
 
@@ -117,7 +124,7 @@ struct CheckInIndexEntry: Record {
 
 /// A scan submitted by a scanner.
 public struct Scan: Hashable, Sendable {
-    /// The scanned ticket code.
+    /// The scanned ticket code, or the short code on the ticket if ``event`` is set.
     public var code: String
     /// The name of the gate.
     public var gate: String

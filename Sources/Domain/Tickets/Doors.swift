@@ -8,7 +8,7 @@ public struct Doors: Sendable {
     /// The maximum number of attempts for a scan if the ticket changes concurrently.
     private static let maxAttempts = 8
 
-    private let context: TicketContext
+    let context: TicketContext
 
     private var services: Services { context.services }
 
@@ -20,7 +20,7 @@ public struct Doors: Sendable {
     ///
     /// - Throws: ``TransactionError``. After `unknown`, the same scan can safely be resent.
     public func scan(_ scan: Scan, by user: UserID) async throws -> ScanResult {
-        guard let (code, signature) = TicketCode.read(scan.code) else { return .unknown }
+        guard let (code, signature) = try await code(of: scan, by: user) else { return .unknown }
         var attempts = 0
         while true {
             attempts += 1
@@ -31,6 +31,17 @@ public struct Doors: Sendable {
                 guard attempts < Self.maxAttempts else { throw TransactionError.conflict(key: key) }
             }
         }
+    }
+
+    private func code(of scan: Scan, by user: UserID) async throws -> (TicketCode, [UInt8])? {
+        if let (code, signature) = TicketCode.read(scan.code) { return (code, signature) }
+        guard let id = scan.event, let short = ShortTicketCode(scan.code) else { return nil }
+        // Others must not learn whether a guess is right.
+        let snapshot = try await services.database.snapshot()
+        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record,
+            try await context.isStaff(user, event, in: snapshot)
+        else { return nil }
+        return try await context.fullCode(of: short, at: id)
     }
 
     private func scan(
@@ -79,7 +90,10 @@ public struct Doors: Sendable {
                 ticket.use = Ticket.Use(gate: scan.gate, at: now)
                 txn.put(ticket, at: key)
                 try TicketCounts.addUse(of: ticket, in: txn)
-                try txn.schedule(TicketCheckedIn(checkIn), at: Home(of: code.event), due: services.now)
+                // The job of an admission that was undone may be waiting under the same key.
+                let (job, due) = (TicketCheckedIn(checkIn), services.now)
+                txn.cancel(job, at: Home(of: code.event), due: due)
+                try txn.schedule(job, at: Home(of: code.event), due: due)
             }
             try txn.insert(checkIn, at: TicketKeys.scan(scan.nonce, of: code.ticket, at: code.event))
             for isFlagged in checkIn.isFlagged ? [false, true] : [false] {
@@ -160,7 +174,7 @@ extension TicketContext {
         return try await organizers.isMember(user, of: organization, in: view)
     }
 
-    fileprivate func requireStaff(_ user: UserID, _ event: EventID, in view: some RecordView) async throws {
+    func requireStaff(_ user: UserID, _ event: EventID, in view: some RecordView) async throws {
         guard let event = try await view.record(Event.self, at: EventKeys.event(event))?.record,
             try await isStaff(user, event, in: view)
         else { throw DomainError.notFound }

@@ -13,16 +13,18 @@ struct PlacePools {
         let returned: Int64
         let free: Int64
         var taken: Int64 = 0
+        /// Places set aside for entries whose ticket type is not on sale yet.
+        var kept: Int64 = 0
 
-        var left: Int64 { returned + free - taken }
-        /// Returned places are offered first.
-        var takenOfReturned: Int64 { min(taken, returned) }
+        var left: Int64 { returned + free - taken - kept }
     }
 
     /// Whether a waitlist entry can be served.
     enum Eligibility: Hashable {
         /// Enough places are available for the whole entry.
         case fits
+        /// Enough places are available, and the sale starts at this time.
+        case fitsLater(Instant)
         /// The entry must keep waiting.
         case mustWait
         /// The sale has ended, so the entry can never be served.
@@ -45,8 +47,9 @@ struct PlacePools {
             return .saleEnded
         }
         if let ends = type.details.saleEnds ?? sales.ends, ends <= now { return .saleEnded }
-        let isOnSale = type.isOnSale(at: now, eventEnds: sales.ends)
-        return isOnSale && min(ofEvent.left, pool.left) >= queued.quantity ? .fits : .mustWait
+        guard min(ofEvent.left, pool.left) >= queued.quantity else { return .mustWait }
+        if let starts = type.details.saleStarts, now < starts { return .fitsLater(starts) }
+        return .fits
     }
 
     /// Whether the event has no places left to offer.
@@ -55,6 +58,13 @@ struct PlacePools {
     mutating func take(_ queued: QueuedEntry) {
         ofEvent.taken += queued.quantity
         ofTypes[queued.type]?.taken += queued.quantity
+    }
+
+    /// Keeps places from newcomers until the entry can be offered them. An earlier page's may be gone by now.
+    mutating func keep(_ queued: QueuedEntry) {
+        let quantity = min(queued.quantity, ofEvent.left, ofTypes[queued.type]?.left ?? 0)
+        ofEvent.kept += quantity
+        ofTypes[queued.type]?.kept += quantity
     }
 
     /// Deducts the offered places from the counters.
@@ -71,9 +81,10 @@ struct PlacePools {
         _ isLast: Bool,
         _ txn: Transaction
     ) throws(TransactionError) {
-        let rest = isLast ? pool.returned - pool.takenOfReturned : 0
-        let fewer = pool.takenOfReturned + rest
-        let more = rest - (pool.taken - pool.takenOfReturned)
+        // Returned places are offered first.
+        let remaining = isLast ? pool.kept : max(pool.kept, pool.returned - pool.taken)
+        let fewer = pool.returned - remaining
+        let more = fewer - pool.taken
         if fewer != 0 {
             try txn.add(-fewer, to: TicketKeys.places(.returned, of: sales.event, type).bytes, floor: 0)
         }

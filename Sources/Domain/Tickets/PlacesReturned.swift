@@ -20,6 +20,8 @@ struct PlacesReturned: Job {
     let revision: UInt64
     /// The cursor into a long queue, or nil for the start.
     let after: [UInt8]?
+    /// The entries before the cursor for which places are kept until their sale starts. Belongs to feature level 3.
+    fileprivate var kept: [QueuedEntry] = []
     var subject: UInt64 { event.rawValue }
     var unknownFields = UnknownFields()
 
@@ -36,25 +38,34 @@ struct PlacesReturned: Job {
         event = try reader.id(1)
         revision = try reader.number(2)
         after = try reader.bytes(ifPresent: 3)
+        kept = try reader.records(4)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, event)
         writer.number(2, revision)
         writer.bytes(3, after)
+        writer.records(4, kept)
     }
 
     static func handler(_ reservations: Reservations) -> JobHandler {
         JobHandler.commit(PlacesReturned.self) { job, run in
-            guard let pools = try await PlacePools(of: job.event, run.snapshot) else { return { _ in } }
+            guard var pools = try await PlacePools(of: job.event, run.snapshot) else { return { _ in } }
             let queue: Page<Stored<QueuedEntry>> = try await run.snapshot.records(
                 under: TicketKeys.queue(of: job.event),
                 job.page
             )
             // Mint a reservation id for each candidate now, because ids cannot be minted inside a transaction.
-            let users = queue.items.map(\.record).filter { pools.eligibility(of: $0, run.now) == .fits }.prefix(
-                offersLimit
-            )
+            // Kept places count as in the round, so that the first candidate is served and every round makes progress.
+            for queued in job.kept { pools.keep(queued) }
+            var users: [QueuedEntry] = []
+            for queued in queue.items.map(\.record) where users.count < offersLimit {
+                switch pools.eligibility(of: queued, run.now) {
+                case .fits: users.append(queued)
+                case .fitsLater where reservations.services.database.level >= .realMoney: pools.keep(queued)
+                case .fitsLater, .mustWait, .saleEnded: break
+                }
+            }
             let homes = users.map { Home(of: $0.user) }
             let ids = homes.isEmpty ? [] : try await reservations.services.ids.mint(at: homes)
             let reservationIDs = Dictionary(
@@ -100,9 +111,15 @@ private struct OfferRound {
         let queue: Page<Stored<QueuedEntry>> = try await txn.records(under: TicketKeys.queue(of: job.event), job.page)
         var ended = 0
         var isUnfinished = false
+        var kept = job.kept
+        for queued in kept { pools.keep(queued) }
         for queued in queue.items.map(\.record) where !isUnfinished {
             let eligibility = pools.eligibility(of: queued, now)
             if eligibility == .mustWait { continue }
+            if case .fitsLater(let starts) = eligibility {
+                if try keep(for: queued, until: starts) { kept.append(queued) }
+                continue
+            }
             guard ended < maxDequeued, eligibility == .saleEnded || reservationIDs[queued.entry] != nil else {
                 isUnfinished = true
                 continue
@@ -112,9 +129,10 @@ private struct OfferRound {
                 try await offer(id, to: queued)
             } else {
                 try await end(queued)
+                try announceEnd(to: queued)
             }
         }
-        let isOver = !isUnfinished && (queue.next == nil || pools.isEmpty)
+        let isOver = !isUnfinished && (queue.next == nil || pools.isEmpty && pools.sales.status == .open)
         try pools.settle(isLast: isOver, in: txn)
         if pools.sales.hasWaitlist, job.after == nil, ended == queue.items.count, queue.next == nil {
             var sales = pools.sales
@@ -122,7 +140,25 @@ private struct OfferRound {
             txn.put(sales, at: TicketKeys.sales(of: sales.event))
         }
         if isOver { return nil }
-        return PlacesReturned(job.event, cause: job.revision &+ 1, after: isUnfinished ? job.after : queue.next)
+        var next = PlacesReturned(job.event, cause: job.revision &+ 1, after: isUnfinished ? job.after : queue.next)
+        next.kept = isUnfinished ? job.kept : Array(kept.prefix(10_000))
+        return next
+    }
+
+    /// Sets places aside for an entry, and schedules the round that offers them.
+    private mutating func keep(for queued: QueuedEntry, until starts: Instant) throws(TransactionError) -> Bool {
+        guard reservations.services.database.level >= .realMoney else { return false }
+        pools.keep(queued)
+        let (job, home) = (PlacesReturned(pools.sales.event, cause: .max / 2), Home(of: pools.sales.event))
+        txn.cancel(job, at: home, due: starts)
+        try txn.schedule(job, at: home, due: starts)
+        return true
+    }
+
+    private func announceEnd(to queued: QueuedEntry) throws(TransactionError) {
+        guard reservations.services.database.level >= .realMoney else { return }
+        let news: TicketNews.News = pools.sales.status == .cancelled ? .cancelled : .waitlistClosed
+        try TicketNews(news, of: pools.sales.event, for: queued.user, about: queued.entry).schedule(at: now, in: txn)
     }
 
     private func entry(_ queued: QueuedEntry) async throws(TransactionError) -> WaitlistEntry {

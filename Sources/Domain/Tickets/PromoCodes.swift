@@ -1,3 +1,4 @@
+internal import DomainAccounts
 public import DomainCore
 internal import DomainEvents
 internal import KVStore
@@ -47,6 +48,8 @@ public struct PromoCodes: Sendable {
             var made = code
             made.made = try await txn.now()
             try txn.insert(made, at: codeKey)
+            let owner = event.organizationID
+            try await context.services.recordActivity(.promoCodeCreated, by: user, for: owner, event: event.id, in: txn)
             return answer(Used(code: made, currency: event.currency, discount: 0, tickets: 0))
         } explaining: { _, refused in
             guard refused == codeKey.bytes else { return nil }
@@ -72,6 +75,39 @@ public struct PromoCodes: Sendable {
         let found = try await context.services.database.snapshot().record(PromoCode.self, at: key)
         let now = try await context.now()
         return found?.record.applies(toAnyOf: draft.items.map(\.type), at: now) ?? false
+    }
+
+    /// Returns for how many of a draft's places its code still has uses and budget, counting the smallest discounts
+    /// first.
+    package func coveredPlaces(in draft: ReservationDraft) async throws -> Int {
+        let snapshot = try await context.services.database.snapshot()
+        let key = TicketKeys.promoCode(PromoCode.folded(draft.promoCode ?? ""), of: draft.event)
+        guard let code = try await snapshot.record(PromoCode.self, at: key)?.record,
+            let offer = try await Offers.read(draft.event, snapshot)
+        else { return 0 }
+        let wanted = draft.items.compactMap { item in
+            offer.type(item.type).map {
+                Reservation.Item(type: $0.id, quantity: item.quantity, price: $0.details.price, terms: 0)
+            }
+        }
+        let step = context.payments.step(of: offer.sales.currency)
+        let items = (try? code.discounted(wanted, step: step, at: snapshot.timestamp.instant)) ?? []
+        var used = try await snapshot.uses(of: code)
+        var covered = 0
+        for discount in items.flatMap({ Array(repeating: $0.discount, count: Int($0.quantity)) }).sorted()
+        where discount > 0 {
+            used = (used.discount + discount, used.tickets + 1)
+            guard used.discount <= code.budget ?? .max, used.tickets <= code.ticketLimit ?? .max else { break }
+            covered += 1
+        }
+        return covered
+    }
+
+    /// Returns the error for a draft that asks for more than its code has left.
+    func refusal(of draft: ReservationDraft) async throws -> DomainError {
+        let covered = try await coveredPlaces(in: draft)
+        guard covered > 0 else { return .promoExhausted }
+        return DomainError(.conflict, "promo-exhausted", "The promo code covers only \(covered) of these places.")
     }
 
     /// Returns an event's promo codes in alphabetical order. Restricted to its organizers.
@@ -132,6 +168,7 @@ extension PromoCode {
 }
 
 extension DomainError {
+    static let promoExhausted = DomainError(.conflict, "promo-exhausted", "The promo code is used up.")
     static let unknownPromoCode = DomainError.invalid(
         "/promoCode",
         "unknown-promo-code",

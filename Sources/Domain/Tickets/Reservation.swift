@@ -35,6 +35,8 @@ public struct Reservation: Record, Hashable {
     package var guest: GuestMark?
     /// The refunds, oldest first.
     public internal(set) var refunds: [Refund] = []
+    /// One for each place, or none. The sale moves them into the tickets. Belongs to feature level 3.
+    var attendees: [TicketAttendee] = []
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -154,8 +156,7 @@ public struct Reservation: Record, Hashable {
     var ownedPlaces: [TicketTypeID: Int64] {
         guard !refunds.isEmpty else { return placesByType }
         let gone = Set(refunds.flatMap(\.tickets))
-        let types = items.flatMap { Array(repeating: $0.type, count: Int($0.quantity)) }
-        return zip(tickets, types).reduce(into: [:]) { if !gone.contains($1.0) { $0[$1.1, default: 0] += 1 } }
+        return zip(tickets, typesOfPlaces).reduce(into: [:]) { if !gone.contains($1.0) { $0[$1.1, default: 0] += 1 } }
     }
 
     init(
@@ -210,6 +211,7 @@ public struct Reservation: Record, Hashable {
         payment = try reader.id(ifPresent: 14)
         paymentEnds = try reader.instant(ifPresent: 15)
         isComplimentary = try reader.flag(ifPresent: 16) ?? false
+        attendees = try reader.records(20)
         guest = try reader.record(ifPresent: 30)
     }
 
@@ -230,6 +232,7 @@ public struct Reservation: Record, Hashable {
         writer.id(14, payment)
         writer.instant(15, paymentEnds)
         writer.flag(16, isComplimentary ? true : nil)
+        writer.records(20, attendees)
         writer.record(30, guest)
     }
 }

@@ -44,7 +44,7 @@ public struct ReservationPurpose: PaymentPurpose {
                 if reservation.status == .processing { try await reservation.endHold(.cancel, at: now, in: txn) }
                 return .tooLate
             }
-            let made = reservation.makeTickets(tickets)
+            let made = reservation.makeTickets(tickets, services)
             try reservation.take(.pay)
             txn.put(reservation, at: key)
             try await Ledger.resolve(sale, to: .posted(entry), in: txn)

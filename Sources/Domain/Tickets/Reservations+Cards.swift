@@ -65,6 +65,7 @@ extension Reservations {
             }
             try held.requireHold(at: try await txn.now())
             guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
+            try held.requireAnswers(for: offer.sales)
             offer.check(in: txn)
             try hold(held, paidBy: payment, as: sale, in: txn)
         } explaining: { reason, refused in

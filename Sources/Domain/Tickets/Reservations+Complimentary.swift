@@ -49,7 +49,7 @@ extension Reservations {
                 expires: now
             )
             reservation.isComplimentary = true
-            let made = reservation.makeTickets(tickets)
+            let made = reservation.makeTickets(tickets, services)
             try reservation.take(.pay)
             try write(reservation, in: txn)
             try reservation.sell(made, services, in: txn)

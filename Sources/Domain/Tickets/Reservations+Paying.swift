@@ -70,6 +70,10 @@ extension Reservations {
         guard let offer = try await context.offers.offer(of: reservation.event, insteadOf: stale) else {
             throw TransactionError.unreadable("places of event \(reservation.event) are held, and it sells none")
         }
+        // A refusal checks no version, so it must not rest on questions from the cache.
+        if stale == nil, !reservation.hasAnswers(for: offer.sales) {
+            return try await self.offer(of: reservation, insteadOf: offer.version)
+        }
         return offer
     }
 
@@ -83,6 +87,7 @@ extension Reservations {
     ) throws -> (Reservation, [Ticket]) {
         try held.requireHold(at: now)
         guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
+        try held.requireAnswers(for: offer.sales)
         offer.check(in: txn)
         txn.cancel(HoldExpiry(held), at: Home(of: held.holder), due: held.holdEnds)
         var reservation = held
@@ -99,7 +104,7 @@ extension Reservations {
             try Ledger.post(transfer, in: txn)
             reservation.sale = transfer.id
         }
-        let tickets = reservation.makeTickets(ids.dropFirst().map { TicketID($0) })
+        let tickets = reservation.makeTickets(ids.dropFirst().map { TicketID($0) }, services)
         try reservation.take(.pay)
         txn.put(reservation, at: TicketKeys.reservation(held.id, of: held.holder))
         try reservation.sell(tickets, services, in: txn)

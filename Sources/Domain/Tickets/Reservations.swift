@@ -41,6 +41,7 @@ public struct Reservations: Sendable {
             return .concluded(.answered(answer(plan.shown(context))))
         } explaining: { _, refusedKey in
             let refusal = Self.refusal(at: refusedKey)
+            if refusal == .promoExhausted { return try await PromoCodes(context).refusal(of: draft) }
             guard refusal == nil || refusal == .limitReached else { return refusal }
             // The offer may be stale. That also applies to `limit-reached`: the partition that counts the user's places
             // cannot know that the limit has changed. Plan again with the current offer.
@@ -98,7 +99,8 @@ public struct Reservations: Sendable {
                 let limit = "must cost at most \(Money.greatestAmount) minor units in total"
                 throw DomainError.invalid("/items", "out-of-range", limit)
             }
-            guard reservation.total.amount == 0 else {
+            // Free places are held as well while the organizer's questions are answered.
+            guard reservation.total.amount == 0, offer.sales.questions?.isEmpty ?? true else {
                 return .success(Plan(offer: offer, reservation: reservation, tickets: [], promoCode: promoCode))
             }
             let tickets = try await makeTickets(of: &reservation)
@@ -197,7 +199,7 @@ public struct Reservations: Sendable {
         switch reader.table {
         case .ticketPlaces: return DomainError(.conflict, "sold-out", "Not enough places are left.")
         case .placesOfUsers: return .limitReached
-        case .promoUses: return DomainError(.conflict, "promo-exhausted", "The promo code is used up.")
+        case .promoUses: return .promoExhausted
         default: return nil
         }
     }
@@ -208,7 +210,8 @@ public struct Reservations: Sendable {
     /// run several times.
     private func makeTickets(of reservation: inout Reservation) async throws -> [Ticket] {
         let homes = Array(repeating: Home(of: reservation.event), count: Int(reservation.places))
-        let tickets = reservation.makeTickets(try await services.ids.mint(at: homes).sorted().map { TicketID($0) })
+        let ids = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
+        let tickets = reservation.makeTickets(ids, services)
         try reservation.take(.pay)
         return tickets
     }
@@ -216,7 +219,7 @@ public struct Reservations: Sendable {
 
 extension Reservation {
     /// Assigns `ids` to the reservation and returns one ticket per place, in the order of the items.
-    mutating func makeTickets(_ ids: [TicketID]) -> [Ticket] {
+    mutating func makeTickets(_ ids: [TicketID], _ services: Services) -> [Ticket] {
         precondition(ids.count == places, "there must be one ticket id per place")
         var left = ids[...]
         tickets = ids
@@ -225,6 +228,11 @@ extension Reservation {
             for id in left.prefix(Int(item.quantity)) { made.append(Ticket(id: id, of: self, item)) }
             left = left.dropFirst(Int(item.quantity))
         }
+        for place in made.indices {
+            made[place].attendee = attendee(at: place)
+            made[place].hasShortCode = services.database.level >= .realMoney
+        }
+        attendees = []
         return made
     }
 
@@ -243,6 +251,7 @@ extension Reservation {
             try txn.insert(ticket, at: TicketKeys.ticket(ticket.id, of: event))
             try txn.insert(indexEntry, at: TicketKeys.event(of: ticket.id))
             try txn.insert(indexEntry, at: TicketKeys.ticket(ticket.id, of: holder))
+            if ticket.hasShortCode { try txn.insert(indexEntry, at: ShortTicketCode.key(ticket.id, of: event)) }
         }
         try txn.schedule(TicketsBought(self), at: Home(of: holder), due: now)
     }

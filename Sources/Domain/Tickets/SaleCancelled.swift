@@ -52,6 +52,9 @@ struct ReservationCancelled: FanOutPart {
                         return
                     }
                     try await held.abandon(.cancel, at: run.now, in: txn)
+                    guard context.services.database.level >= .realMoney else { return }
+                    try TicketNews(.cancelled, of: held.event, for: held.holder, about: held.id)
+                        .schedule(at: run.now, in: txn)
                 }
             }
             guard stored.record.isSold else { return { _ in } }

@@ -22,6 +22,12 @@ public struct Ticket: Record, Hashable {
     let termsRevision: UInt64
     /// The time of sale, if ``TicketCounts`` includes the ticket. Belongs to feature level 3.
     var countedAt: Instant?
+    /// The name and the answers that the holder gave. Belongs to feature level 3.
+    package internal(set) var attendee: TicketAttendee?
+    /// Whether the ticket is in the index of ``ShortTicketCode``. Belongs to feature level 3.
+    var hasShortCode = false
+    /// Whether the holder got the ticket by their mail address. Belongs to feature level 3.
+    var isPassedByMail = false
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -100,6 +106,9 @@ public struct Ticket: Record, Hashable {
         use = try reader.record(ifPresent: 10)
         termsRevision = try reader.number(ifPresent: 11) ?? 0
         countedAt = try reader.instant(ifPresent: 12)
+        attendee = try reader.record(ifPresent: 13)
+        hasShortCode = try reader.flag(ifPresent: 14) ?? false
+        isPassedByMail = try reader.flag(ifPresent: 15) ?? false
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -115,5 +124,8 @@ public struct Ticket: Record, Hashable {
         writer.record(10, use)
         writer.number(11, termsRevision == 0 ? nil : termsRevision)
         writer.instant(12, countedAt)
+        writer.record(13, attendee)
+        writer.flag(14, hasShortCode ? true : nil)
+        writer.flag(15, isPassedByMail ? true : nil)
     }
 }

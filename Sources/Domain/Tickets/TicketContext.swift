@@ -55,6 +55,7 @@ struct TicketContext: Sendable {
     func shown(_ ticket: Ticket, to user: UserID, _ sales: TicketSales) -> VisibleTicket {
         let code = ticket.holder == user ? TicketCode(ticket) : nil
         var ticket = ticket
+        if ticket.buyer == user, ticket.holder != user { ticket.attendee = nil }
         // The stored status is updated later, when the ticket is refunded.
         if sales.status == .cancelled, ticket.status != .refunded { ticket.status = .cancelled }
         return VisibleTicket(

@@ -304,7 +304,7 @@ extension Snapshot {
     }
 
     /// Returns an event that another record refers to. Throws if it is missing.
-    fileprivate func event(_ id: EventID) async throws(TransactionError) -> Event {
+    func event(_ id: EventID) async throws(TransactionError) -> Event {
         guard let found = try await record(Event.self, at: EventKeys.event(id)) else {
             throw .unreadable("event \(id) is missing")
         }

@@ -37,18 +37,11 @@ public struct TicketHolders: Sendable {
     /// - Throws: ``DomainError`` `not-found`, also for another user's ticket; or ``TransactionError``.
     public func ticket(_ id: TicketID, for user: UserID) async throws -> VisibleTicket {
         let snapshot = try await services.database.snapshot()
-        let ticket = try await find(id, in: snapshot).record
+        let ticket = try await snapshot.ticket(id).record
         if ticket.holder != user {
             _ = try await context.event(ticket.event, organizedBy: user, or: .notFound, in: snapshot)
         }
         return try await context.tickets([(id, ticket.event)], for: user, snapshot)[0]
-    }
-
-    private func find(_ id: TicketID, in view: some RecordView) async throws -> Stored<Ticket> {
-        guard let indexEntry = try await view.record(TicketIndexEntry.self, at: TicketKeys.event(of: id))?.record,
-            let found = try await view.record(Ticket.self, at: TicketKeys.ticket(id, of: indexEntry.event))
-        else { throw DomainError.notFound }
-        return found
     }
 
     // MARK: Transferring
@@ -67,7 +60,7 @@ public struct TicketHolders: Sendable {
     ) async throws -> IdempotentResult {
         let user = key.caller
         return try await requests.run(key, .init(.ticketChange, id)) { txn in
-            let stored = try await find(id, in: txn)
+            let stored = try await txn.ticket(id)
             guard stored.record.holder == user else { throw DomainError.notFound }
             guard let receiver = try await txn.record(UsernameEntry.self, at: .username(username))?.record.user else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
@@ -79,6 +72,43 @@ public struct TicketHolders: Sendable {
             }
             return answer(VisibleTicket(ticket: ticket, code: nil))
         }
+    }
+
+    /// Transfers a ticket to the guest user of a mail address. The result does not reveal whether the address is known.
+    ///
+    /// - Parameter name: The new name on the ticket.
+    /// - Returns: The outcome. Refusals: `not-transferable`.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    package func give(
+        _ id: TicketID,
+        toAddress address: String,
+        name: String?,
+        once key: RequestKey,
+        answer: (VisibleTicket) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        try validate(address, name)
+        let (user, newID) = (key.caller, UserID.guest(random: context.secrets))
+        return try await requests.run(key, .init(.ticketChange, id)) { txn in
+            let stored = try await txn.ticket(id)
+            guard stored.record.holder == user else { throw DomainError.notFound }
+            let receiver = try await txn.guestUser(for: address, newID: newID)
+            var ticket = try await transfer(stored.record, to: receiver, in: txn)
+            let response = answer(VisibleTicket(ticket: ticket, code: nil))
+            (ticket.attendee, ticket.isPassedByMail) = (name.map { TicketAttendee(name: $0) }, true)
+            txn.put(ticket, at: TicketKeys.ticket(id, of: ticket.event))
+            try TicketNews(.received, of: ticket, for: receiver, giver: user).schedule(at: services.now, in: txn)
+            try TicketNews(.passedOn, of: ticket, for: user, giver: user).schedule(at: services.now, in: txn)
+            return response
+        }
+    }
+
+    @inline(never)
+    private func validate(_ address: String, _ name: String?) throws(DomainError) {
+        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
+        var faults = ValidationErrorCollector()
+        if let rule = Profile.violatedRule(ofNewAddress: address) { faults.add("/email", "no-address", rule) }
+        if let name { faults.check("/name", name, characters: 1...TicketAttendee.nameLimit) }
+        try faults.finish()
     }
 
     private func transfer(_ old: Ticket, to receiver: UserID, in txn: Transaction) async throws -> Ticket {
@@ -97,6 +127,7 @@ public struct TicketHolders: Sendable {
         var ticket = old
         ticket.holder = receiver
         ticket.revision += 1
+        (ticket.attendee, ticket.isPassedByMail) = (nil, false)
         txn.put(ticket, at: TicketKeys.ticket(ticket.id, of: ticket.event))
         txn.delete(TicketKeys.ticket(ticket.id, of: old.holder))
         txn.put(TicketIndexEntry(ticket), at: TicketKeys.ticket(ticket.id, of: receiver))

@@ -121,8 +121,12 @@ package enum TicketKeys {
 
     static func ticket(_ id: TicketID, of user: UserID) -> DomainKey { tickets(of: user).appendingNewestFirst(id) }
 
+    static func scans(of ticket: TicketID, at event: EventID) -> DomainKey {
+        DomainKey(.scans, in: Bucket(of: event)).appending(event).appending(ticket)
+    }
+
     static func scan(_ nonce: String, of ticket: TicketID, at event: EventID) -> DomainKey {
-        DomainKey(.scans, in: Bucket(of: event)).appending(event).appending(ticket).appending(nonce)
+        scans(of: ticket, at: event).appending(nonce)
     }
 
     static func promoCodes(of event: EventID) -> DomainKey {

@@ -70,6 +70,10 @@ enum TicketRecord {
             try item.require(TicketKeys.ticket(ticket.id, of: ticket.event))
             self = .ticket(ticket)
         case .ticketEvents: self = .ticketByID(try item.record())
+        case .shortTicketCodes:
+            let indexEntry: TicketIndexEntry = try item.record()
+            try item.require(ShortTicketCode.key(indexEntry.ticket, of: indexEntry.event))
+            self = .ticketByID(indexEntry)
         case .ticketsOfUsers: self = .ticketByUser(try item.record(), UserID(try reader.number()))
         case .scans:
             let checkIn: CheckIn = try item.record()
@@ -125,7 +129,7 @@ enum TicketRecord {
         case .reservation(let reservation): return Self.expectations(of: reservation)
         case .holder(let holder): return [Self.reservation(holder)]
         case .listing(let holder, _): return [Self.reservation(holder)]
-        case .ticket(let ticket): return Self.expectations(of: ticket)
+        case .ticket(let ticket): return Self.expectations(of: ticket) + Self.shortCode(of: ticket)
         case .ticketByID(let indexEntry), .ticketByUser(let indexEntry, _):
             var user: UserID?
             if case .ticketByUser(_, let holder) = self { user = holder }
@@ -139,7 +143,8 @@ enum TicketRecord {
             let key = TicketKeys.ticket(checkIn.ticket, of: checkIn.event)
             return [
                 Expectation("check-in", key, "ticket \(checkIn.ticket), which was scanned,") { (ticket: Ticket) in
-                    checkIn.result != .valid || ticket.use == Ticket.Use(gate: checkIn.gate, at: checkIn.at)
+                    checkIn.result != .valid || checkIn.undoneAt != nil
+                        || ticket.use == Ticket.Use(gate: checkIn.gate, at: checkIn.at)
                 }
             ]
         case .checkInIndexEntry(let indexEntry, let event):
@@ -236,6 +241,12 @@ enum TicketRecord {
             )
         }
         return expected
+    }
+
+    private static func shortCode(of ticket: Ticket) -> [Expectation] {
+        guard ticket.hasShortCode else { return [] }
+        let key = ShortTicketCode.key(ticket.id, of: ticket.event)
+        return [Expectation("ticket", key, "the short code of ticket \(ticket.id)") { (_: TicketIndexEntry) in true }]
     }
 
     private static func expectations(of ticket: Ticket) -> [Expectation] {

@@ -26,6 +26,10 @@ struct TicketSales: Record, Hashable {
     var hasWaitlist = false
     /// Whether the event is hidden. It then accepts no new reservations.
     var isHidden: Bool
+    /// Belongs to feature level 3.
+    var questions: TicketQuestions?
+    /// The due time of the latest ``EventMoved``. Belongs to feature level 3.
+    var moveAnnouncedAt: Instant?
     var unknownFields = UnknownFields()
 
     /// The size used if no limit is set. It exceeds anything that can be sold.
@@ -53,6 +57,8 @@ struct TicketSales: Record, Hashable {
         secret = try reader.bytes(7)
         publicKey = try reader.bytes(8)
         hasWaitlist = try reader.flag(ifPresent: 9) ?? false
+        questions = try reader.record(ifPresent: 10)
+        moveAnnouncedAt = try reader.instant(ifPresent: 11)
         isHidden = try reader.flag(ifPresent: 105) ?? false
     }
 
@@ -66,6 +72,8 @@ struct TicketSales: Record, Hashable {
         writer.bytes(7, secret)
         writer.bytes(8, publicKey)
         writer.flag(9, hasWaitlist ? true : nil)
+        writer.record(10, questions)
+        writer.instant(11, moveAnnouncedAt)
         writer.flag(105, isHidden ? true : nil)
     }
 }

@@ -74,6 +74,8 @@ public struct TicketTypes: Sendable {
             try txn.add(size - details.blocked, to: TicketKeys.places(.free, of: event.id, id).bytes, floor: 0)
             try txn.insert(type, at: TicketKeys.type(id, of: event.id))
             txn.put(sales, at: salesKey)
+            let owner = event.organizationID
+            try await services.recordActivity(.ticketTypeCreated, by: user, for: owner, event: event.id, in: txn)
             return answer(type)
         } explaining: { reason, key in
             TransactionError.refused(reason, key: key).isCapacityBelowSold ? .capacityBelowSold : nil
@@ -96,7 +98,8 @@ public struct TicketTypes: Sendable {
     ) async throws -> Stored<TicketType> {
         do {
             let committed = try await services.database.transact { txn in
-                _ = try await context.event(event, organizedBy: user, or: .forbidden, in: txn)
+                let owner = try await context.event(event, organizedBy: user, or: .forbidden, in: txn).organizationID
+                try await services.recordActivity(.ticketTypeChanged, by: user, for: owner, event: event, in: txn)
                 let (key, salesKey) = (TicketKeys.type(id, of: event), TicketKeys.sales(of: event))
                 guard let stored = try await txn.record(TicketType.self, at: key),
                     let sales = try await txn.record(TicketSales.self, at: salesKey)

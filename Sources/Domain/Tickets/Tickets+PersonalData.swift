@@ -21,21 +21,38 @@ extension TicketsCapability: PersonalDataProvider {
         },
         .each("reservations", under: TicketKeys.reservations(of:)) { (stored: Stored<Reservation>, context) in
             var reservation = stored.record
-            if reservation.status == .held {
-                return try await context.registry[Tickets.self].reservations.release(reservation.id, by: context.user)
-            }
-            for index in reservation.refunds.indices { reservation.refunds[index].reason = nil }
-            guard reservation != stored.record else { return }
+            var version = stored.version
             let key = TicketKeys.reservation(reservation.id, of: context.user)
-            context.replace(key, version: stored.version, with: reservation)
+            if reservation.status == .held {
+                let reservations = context.registry[Tickets.self].reservations
+                try await reservations.release(reservation.id, by: context.user)
+                guard
+                    let released = try await reservations.services.database.snapshot().record(Reservation.self, at: key)
+                else { return }
+                (reservation, version) = (released.record, released.version)
+            }
+            let old = reservation
+            reservation.attendees = []
+            for index in reservation.refunds.indices { reservation.refunds[index].reason = nil }
+            guard reservation != old else { return }
+            context.replace(key, version: version, with: reservation)
+        },
+        .each("ticket-attendees", under: TicketKeys.tickets(of:)) { (listed: Stored<TicketIndexEntry>, context) in
+            let key = TicketKeys.ticket(listed.record.ticket, of: listed.record.event)
+            guard let stored = try await context.snapshot.record(Ticket.self, at: key), stored.record.attendee != nil
+            else { return }
+            var ticket = stored.record
+            ticket.attendee = nil
+            context.replace(key, version: stored.version, with: ticket)
         },
         .step("ticket-transfers", eraseNameInTransfers),
         .tables(
             [
                 .reservations, .reservationHolders, .reservationsOfEvents, .placesOfUsers, .tickets, .ticketEvents,
                 .ticketsOfUsers, .scans, .checkIns, .flaggedCheckIns, .waitlist, .waitlistQueue, .waiting,
+                .shortTicketCodes,
             ],
-            "ids, amounts and times; a holder's name is read from their account"
+            "ids, amounts and times; the names and answers on tickets are erased"
         ),
         .tables([.ticketSales, .ticketTypes, .ticketPlaces, .promoCodes, .promoUses], "an event's offers"),
         .tables([.ticketCounts], "counts"),
@@ -57,8 +74,15 @@ extension TicketsCapability: PersonalDataProvider {
             "id": .init(reservation.id), "eventId": .init(reservation.event), "status": .text(reservation.status.name),
             "items": .list(items), "total": .init(reservation.total), "promoCode": .init(reservation.promoCode),
             "ticketIds": .list(reservation.tickets.map { .init($0) }), "refunds": .list(refunds),
-            "createdAt": .init(reservation.made),
+            "attendees": .list(reservation.attendees.map(exported)), "createdAt": .init(reservation.made),
         ]
+    }
+
+    private static func exported(_ attendee: TicketAttendee?) -> ExportValue {
+        let answers = (attendee?.answers ?? []).map { answer -> ExportValue in
+            ["questionId": .integer(Int64(answer.question)), "answer": .text(answer.text)]
+        }
+        return ["name": .init(attendee?.name), "answers": .list(answers)]
     }
 
     @Sendable private static func exportTickets(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
@@ -70,7 +94,7 @@ extension TicketsCapability: PersonalDataProvider {
             [
                 "id": .init(ticket.id), "eventId": .init(ticket.event), "ticketTypeId": .init(ticket.type),
                 "status": .text(ticket.status.name), "price": .init(ticket.price), "usedAt": .init(ticket.use?.at),
-                "gate": .init(ticket.use?.gate),
+                "gate": .init(ticket.use?.gate), "attendee": exported(ticket.attendee),
             ]
         }
         return (rows, listed.next)

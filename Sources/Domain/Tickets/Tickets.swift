@@ -13,6 +13,8 @@ public struct Tickets: Sendable {
     public let waitlist: Waitlist
     public let holders: TicketHolders
     public let doors: Doors
+    package let attendees: TicketAttendees
+    package let guests: GuestList
     /// The handlers for this capability's jobs.
     public let handlers: [JobHandler]
 
@@ -51,11 +53,14 @@ public struct Tickets: Sendable {
         waitlist = Waitlist(context)
         holders = TicketHolders(context)
         doors = Doors(context)
+        attendees = TicketAttendees(context: context)
+        guests = GuestList(context: context)
         let notifier = Notifier(settings: notifications)
         handlers = [
             HoldExpiry.handler(), TicketsBought.handler(notifier), TicketTransferred.handler(notifier),
             TicketCheckedIn.handler(), SaleCancelled.handler(), ReservationCancelled.handler(context),
             TicketsRefunded.handler(notifier), PlacesReturned.handler(reservations), PlacesOffered.handler(notifier),
+            TicketNews.handler(notifier), EventMoved.handler(),
         ]
     }
 }

@@ -44,8 +44,13 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
 
     package static let templates = [
         Notices.tickets, Notices.ticketTransferred, Notices.ticketsRefunded, Notices.ticketsCancelled,
-        Notices.ticketEnded, Notices.ticketCancelled, Notices.placesOffered,
+        Notices.ticketEnded, Notices.ticketCancelled, Notices.placesOffered, Notices.ticketReceived, Notices.eventMoved,
+        Notices.cancelledBeforePurchase, Notices.waitlistClosed, Notices.ticketPassedOn,
     ]
+
+    package static func mailContent(for mail: MailContext) async throws -> MailContent? {
+        try await TicketMail.content(for: mail)
+    }
 }
 
 extension TicketsCapability: EventObserver {
@@ -56,6 +61,11 @@ extension TicketsCapability: EventObserver {
         in txn: Transaction
     ) async throws(TransactionError) {
         try await txn.changeTicketSales(of: event, at: now)
+    }
+
+    package static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
+    {
+        try await EventMoved.announce(event.id, at: now, in: txn)
     }
 
     package static func businessError(for error: TransactionError) -> DomainError? {

@@ -37,6 +37,10 @@ public struct TicketDocument: Sendable {
     /// When the ticket was issued, in milliseconds since 1970.
     public var madeAt: Int64
     public var code: Code
+    /// The code for typing at the door.
+    package var shortCode: String?
+    /// The organization's legal name, address and number.
+    package var issuer: [String] = []
 
     public init(
         platform: String,
@@ -111,6 +115,10 @@ public struct TicketDocument: Sendable {
         if case .valid = code {
             blocks.append(.paragraph(DocumentText(own: strings.advice), TextStyle(9.5, colour: .soft)))
         }
+        if !issuer.isEmpty {
+            let text = DocumentText(written: issuer.joined(separator: " · "))
+            blocks += [.space(12), .paragraph(text, TextStyle(9.5, colour: .soft))]
+        }
         return blocks
     }
 
@@ -119,8 +127,12 @@ public struct TicketDocument: Sendable {
         let reason: String
         switch code {
         case .valid(let pattern):
-            return [
-                .pattern(pattern), .space(12), .paragraph(DocumentText(own: strings.number), .small, .centre),
+            var blocks: [Block] = [.pattern(pattern), .space(12)]
+            if let shortCode {
+                blocks += [.paragraph(DocumentText(own: shortCode), TextStyle(24, isBold: true), .centre), .space(12)]
+            }
+            return blocks + [
+                .paragraph(DocumentText(own: strings.number), .small, .centre),
                 .paragraph(number, TextStyle(13, isBold: true), .centre),
             ]
         case .used: reason = strings.used

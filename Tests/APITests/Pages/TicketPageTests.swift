@@ -65,7 +65,7 @@ struct TicketTown {
             let more = try await browser.send(form, ["places1": "3"])
             #expect(more.address != held.address)
             #expect(
-                try await browser.send(more.form(more.address + "/release")).text.contains("You gave the places back")
+                try await browser.send(more.form(more.address + "/release")).text.contains("The places were given back")
             )
 
             let pay = try held.form()

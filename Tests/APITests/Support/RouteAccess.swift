@@ -29,6 +29,7 @@ enum RouteAccess: Sendable {
 
     static let parts: [Part] = [
         .backup,
+        .ticketGuests,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
         .orders, .billing, .webPush,
     ]

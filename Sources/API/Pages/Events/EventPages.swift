@@ -74,14 +74,14 @@ struct EventPages: PageGroup {
 
     @Sendable private func showCalendar(_ call: PageCall) async throws -> PageReply {
         let stored = try await platform.events.event(call.id("event"), visibleTo: try? call.actor())
-        guard let file = CalendarFile(stored.record, changed: stored.version.instant, site: platform.site) else {
+        guard let file = EventCalendarFile(stored, site: platform.site) else {
             throw Problem.notFound()
         }
         return .other(
             Response(
                 status: .ok,
                 headers: [.contentType: "text/calendar; charset=utf-8", .cacheControl: "no-cache"],
-                body: .init(byteBuffer: ByteBuffer(string: file.text))
+                body: .init(byteBuffer: ByteBuffer(bytes: file.bytes))
             )
         )
     }
@@ -104,6 +104,18 @@ struct EventPages: PageGroup {
             }
             return .redirect("/reservations/\(try answer.made(ReservationID.self))")
         } catch let error as DomainError {
+            if error.matches(ReservationRoutes.promoExhausted),
+                case let count = try await platform.tickets.promoCodes.coveredPlaces(in: draft), count > 0
+            {
+                var form = call.form.renewed()
+                let text = tr(
+                    count,
+                    "This code is good for only {n} more place.",
+                    "This code is good for only {n} more places."
+                )
+                form.refuse("code", tr("Code"), text)
+                throw FormRejection(form: form, status: 409)
+            }
             throw FormRejection(form: Self.explained(error, call.form.renewed()), status: Problem(error).status.code)
         } catch TransactionError.unknown {
             return ConfirmingView(

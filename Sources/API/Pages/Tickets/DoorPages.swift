@@ -11,7 +11,9 @@ struct DoorPages: PageGroup {
     /// The number of tickets that a phone downloads per request.
     private static let listSize = PageRequest.limits.upperBound
 
-    private let platform: Platform
+    static let defaultGate = "Entrance"
+
+    let platform: Platform
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
@@ -25,13 +27,14 @@ struct DoorPages: PageGroup {
             PageRoute(sendingTo: "/events/{event}/door/scans", scan),
             PageRoute("/events/{event}/door/flagged", for: .users, show: showFlagged),
             PageRoute("/events/{event}/door/worker.js", show: worker),
-        ]
+        ] + guestRoutes
     }
 
     private struct View: Sendable {
         let event: String
         let name: String
         let place: String?
+        let warning: String?
         let verdicts: [ScanResultView]
     }
 
@@ -41,12 +44,14 @@ struct DoorPages: PageGroup {
         _ = try await platform.tickets.doors.list(of: id, for: call.user(), PageRequest(limit: 1))
         let event = try await platform.events.event(id).record
         var form = call.form
-        form.suggest("Entrance", for: "gate")
+        form.suggest(Self.defaultGate, for: "gate")
+        let warning = event.doorWarning(at: platform.services.now)
         let view = View(
             event: id.description,
             name: event.details.name,
             place: event.details.location,
-            verdicts: ScanResultView.all(of: id)
+            warning: warning,
+            verdicts: ScanResultView.all(of: id, warning: warning)
         )
         return .page("door", view, title: "Door: " + event.details.name, form: form, style: "door")
     }
@@ -70,21 +75,49 @@ struct DoorPages: PageGroup {
     /// Handles a scan submitted without JavaScript. The form's attempt id is the nonce, so a resubmission gets the same
     /// result.
     @Sendable private func check(_ call: PageCall) async throws -> PageReply {
-        let event: EventID = try call.id("event")
         let (result, gate) = try await scan(call, nonce: call.form.attempt)
-        let record = try await platform.events.event(event).record
-        let found = try await ScanDetails(result, platform)
-        var verdict = ScanResultView(found.result, of: event)
-        verdict.detail = found.words(EventTimeFormatter(record, platform.services.now))
-        verdict.next = "/events/\(event)/door?gate=\(URLText.encoded(gate))"
+        if let search = try await searchForNumber(result, gate: gate, call) { return .redirect(search) }
+        return try await verdict(result, gate: gate, call)
+    }
+
+    func verdict(_ result: ScanResult, gate: String, _ call: PageCall) async throws -> PageReply {
+        let event = try await platform.events.event(call.id("event")).record
+        if case .known(let checkIn) = result, checkIn.undoneAt != nil {
+            // A form from before the undo was sent again. Its recorded result no longer holds.
+            return .redirect(
+                "/events/\(event.id)/door/guests?q=\(checkIn.ticket)&gate=\(URLText.encoded(gate))&undone=1"
+            )
+        }
+        let found = try await ScanDetails(result, for: call.user(), platform)
+        var verdict = ScanResultView(found.result, of: event.id)
+        verdict.detail = found.words(EventTimeFormatter(event, platform.services.now))
+        verdict.next = "/events/\(event.id)/door?gate=\(URLText.encoded(gate))"
+        if case .known(let checkIn) = result, checkIn.result == .valid {
+            verdict.warning = event.doorWarning(at: platform.services.now)
+            verdict.undo = .init(of: event.id, ticket: "\(checkIn.ticket)", usedAt: "\(checkIn.at)", gate: gate)
+        }
         return .page("verdict", verdict, title: verdict.title, style: "door")
+    }
+
+    /// Returns the address of a ticket in the guest list if its number was typed. A number is no secret, so it admits
+    /// nobody by itself.
+    private func searchForNumber(_ result: ScanResult, gate: String, _ call: PageCall) async throws -> String? {
+        let event: EventID = try call.id("event")
+        guard result == .unknown, let number = TicketID(typed: call.form.text("code") ?? ""),
+            try await platform.tickets.guests.entry(number, of: event, for: call.user()) != nil
+        else { return nil }
+        return "/events/\(event)/door/guests?q=\(number)&gate=\(URLText.encoded(gate))"
     }
 
     /// Handles a scan from `door.js` and responds with JSON.
     @Sendable private func scan(_ call: PageCall) async throws -> PageReply {
         let nonce = call.form.text("nonce") ?? call.form.attempt
         guard (1...64).contains(nonce.utf8.count) else { throw Problem.malformed("The nonce has 1 to 64 bytes.") }
-        let found = try await ScanDetails(try await scan(call, nonce: nonce).result, platform)
+        let (result, gate) = try await scan(call, nonce: nonce)
+        if let search = try await searchForNumber(result, gate: gate, call) {
+            return .other(.json(JSON.object([("search", .string(search))]), headers: [.cacheControl: "no-store"]))
+        }
+        let found = try await ScanDetails(result, for: call.user(), platform)
         return .other(.json(found.json, headers: [.cacheControl: "no-store"]))
     }
 

@@ -23,5 +23,5 @@ struct EventCatalog: Sendable {
     }
 
     /// Returns a ticket type's name, or a generic label if the type is unknown.
-    func name(_ type: TicketTypeID) -> String { types[type]?.details.name ?? "Ticket" }
+    func name(_ type: TicketTypeID) -> String { types[type]?.details.name ?? tr("Ticket") }
 }

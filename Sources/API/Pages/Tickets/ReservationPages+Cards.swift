@@ -26,7 +26,7 @@ extension ReservationPages {
     func beginCardPayment(_ call: PageCall, _ id: ReservationID) async throws -> PageReply {
         let total = try await platform.tickets.reservations.reservation(id, for: call.user()).reservation.total
         if let fault = platform.cardFault(in: total) {
-            throw FormRejection(form: call.form.withNotice(fault + " Please pay from your wallet"))
+            throw FormRejection(form: call.form.withNotice(fault + " " + tr("Please pay from your wallet")))
         }
         if platform.cardPage != nil { return .redirect("/reservations/\(id)/card") }
         let back = call.site(or: platform.site) + "/reservations/\(id)"
@@ -45,15 +45,18 @@ extension ReservationPages {
     /// Returns the page for a hold that has ended although its card was charged, or may still be.
     static func latePayment(_ shown: VisibleReservation, _ links: [ResultView.Link]) -> ResultView? {
         guard shown.status == .expired || shown.status == .cancelled, let payment = shown.payment else { return nil }
-        let headline = shown.status == .expired ? "Your places are no longer held" : "The event does not take place"
+        let headline =
+            shown.status == .expired ? tr("Your places are no longer held") : tr("The event does not take place")
         switch payment.status {
         case .declined: return nil
         case .processing:
-            let lead = "Your bank has not answered yet. If it pays and you get no places, the money is refunded."
+            let lead = tr("Your bank has not answered yet. If it pays and you get no places, the money is refunded.")
             return ResultView(.waiting, headline, lead, links)
         case .succeeded:
             guard shown.reservation.tickets.isEmpty else { return nil }
-            let lead = "Your payment of \(MoneyText.exact(payment.money)) came too late for places, so it is refunded."
+            let lead = tr(
+                "Your payment of \(MoneyText.exact(payment.money)) came too late for places, so it is refunded."
+            )
             return ResultView(.off, headline, lead, links)
         }
     }
@@ -84,7 +87,7 @@ extension ReservationPages {
             provider: card == nil ? provider : nil,
             card: card
         )
-        return .page("hold-card", view, title: "Pay by card")
+        return .page("hold-card", view, title: tr("Pay by card"))
     }
 
     @Sendable private func payFromCard(_ call: PageCall) async throws -> PageReply {

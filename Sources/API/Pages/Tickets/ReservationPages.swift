@@ -35,10 +35,32 @@ struct ReservationPages: PageGroup {
         }
         let catalog = try await EventCatalog([reservation.event], platform)
         guard let event = catalog.events[reservation.event] else { throw Problem.notFound() }
-        let what = "\(MoneyText.short(reservation.total)) for \(event.details.name)"
-        if let page = CheckoutView.page(of: shown.payment, for: what, cancel: "Pay another way", call) { return page }
+        let what = tr("\(MoneyText.short(reservation.total)) for \(event.details.name)")
+        if let page = CheckoutView.page(of: shown.payment, for: what, cancel: tr("Pay another way"), call) {
+            return page
+        }
+        if shown.status == .paid, event.status != .cancelled { return try await purchase(shown, event, catalog, call) }
         guard shown.status == .held else { return outcome(of: shown, event, catalog) }
         return try await held(reservation, event, catalog, call.form)
+    }
+
+    private func purchase(
+        _ shown: VisibleReservation,
+        _ event: Event,
+        _ catalog: EventCatalog,
+        _ call: PageCall
+    ) async throws -> PageReply {
+        let tickets = shown.tickets ?? []
+        let count = tickets.count { $0.code != nil && $0.ticket.isLive }
+        let places = CountText.number(Int64(count))
+        let headline =
+            count == 0 ? tr("Your reservation") : tr(count, "You have \(places) place", "You have \(places) places")
+        var view = try await PurchaseView(headline, tickets, event, catalog, call, platform)
+        let (refunded, total) = (shown.reservation.refunded, shown.reservation.total)
+        if refunded.amount > 0 {
+            view.refunded = tr("\(MoneyText.exact(refunded)) of \(MoneyText.exact(total)) was refunded.")
+        }
+        return view.page
     }
 
     private func held(
@@ -52,7 +74,8 @@ struct ReservationPages: PageGroup {
             .first { $0.available.currency == reservation.currency }?.available ?? .zero(reservation.currency)
         let seconds = reservation.expires.duration(since: platform.services.now).components.seconds
         let hasCards = platform.acceptsCards
-        let view = HoldView(reservation, event, catalog, wallet: wallet, hasCards: hasCards, seconds: max(0, seconds))
+        var view = HoldView(reservation, event, catalog, wallet: wallet, hasCards: hasCards, seconds: max(0, seconds))
+        view.attendees = try await AttendeesView(reservation, catalog, form, platform)
         var form = form
         form.suggest(view.missing == nil ? "wallet" : "card", for: "source")
         return .page(
@@ -67,21 +90,22 @@ struct ReservationPages: PageGroup {
 
     private func outcome(of shown: VisibleReservation, _ event: Event, _ catalog: EventCatalog) -> PageReply {
         let (reservation, now) = (shown.reservation, platform.services.now)
-        let places = CountText.of(reservation.places, "place")
         let when = event.details.starts.map {
             TimeText.span($0, event.details.ends, in: event.details.timeZone, now: now)
         }
         let what = [event.details.name, when, event.details.location].compactMap(\.self).joined(separator: ", ")
         let types = catalog.types.values.filter { $0.event == event.id }.sorted { $0.id < $1.id }
         let again = PlaceChoice.address(of: event.id, reservation.items, types)
-        let page = ResultView.Link("/events/\(event.id)", "Back to the event", isQuiet: true)
+        let page = ResultView.Link("/events/\(event.id)", tr("Back to the event"), isQuiet: true)
         if shown.status == .processing, let bank = shown.payment?.nextAction {
             return ResultView(
                 .waiting,
-                "Your bank wants you to confirm",
-                "Confirm the payment on your bank’s page. The places stay yours meanwhile, and you come back here afterwards.",
+                tr("Your bank wants you to confirm"),
+                tr(
+                    "Confirm the payment on your bank’s page. The places stay yours meanwhile, and you come back here afterwards."
+                ),
                 [page]
-            ).leading(to: bank, "Continue to your bank").page()
+            ).leading(to: bank, tr("Continue to your bank")).page()
         }
         if let view = Self.latePayment(shown, [page]) { return view.page() }
         let view: ResultView =
@@ -89,44 +113,46 @@ struct ReservationPages: PageGroup {
             case .held, .processing:
                 ResultView(
                     .waiting,
-                    "Your payment is being confirmed",
-                    "Your bank has not answered yet. The places stay yours meanwhile, and you pay once. This page tells you as "
-                        + "soon as we know.",
+                    tr("Your payment is being confirmed"),
+                    tr(
+                        "Your bank has not answered yet. The places stay yours meanwhile, and you pay once. This page tells you as soon as we know."
+                    ),
                     [page]
                 )
             case .refunded where reservation.refunds.last?.isByBank == true:
                 ResultView(
                     .off,
-                    "Your bank took the payment back",
-                    "\(what). The tickets are not valid any more.",
+                    tr("Your bank took the payment back"),
+                    what + ". " + tr("The tickets are not valid any more."),
                     [page]
                 )
-            case .paid where event.status == .cancelled, .refunded where event.status == .cancelled:
-                ResultView(.off, "The event does not take place", "\(what). \(Self.repayment(of: shown))", [page])
-            case .paid:
-                ResultView(.lit, "You have \(places)", what + ".", [.init("/me/tickets", "Show the tickets"), page])
+            // A paid reservation comes here only if its event was cancelled.
+            case .paid,
+                .refunded where event.status == .cancelled:
+                ResultView(.off, tr("The event does not take place"), "\(what). \(Self.repayment(of: shown))", [page])
             case .expired:
                 ResultView(
                     .off,
-                    "Your places are no longer held",
-                    "The time is over. You paid nothing, and what you chose is still filled in.",
-                    [.init(again, "Hold them again")]
+                    tr("Your places are no longer held"),
+                    tr("The time is over. You paid nothing, and what you chose is still filled in."),
+                    [.init(again, tr("Hold them again"))]
                 )
             case .released:
                 ResultView(
                     .off,
-                    "You gave the places back",
-                    "You paid nothing.",
-                    [.init(again, "Hold them again"), page]
+                    tr("The places were given back"),
+                    tr("You paid nothing."),
+                    [.init(again, tr("Hold them again")), page]
                 )
             case .cancelled:
-                ResultView(.off, "The event does not take place", "\(what). You paid nothing.", [page])
+                ResultView(.off, tr("The event does not take place"), what + ". " + tr("You paid nothing."), [page])
             case .refunded:
                 ResultView(
                     .off,
-                    "You gave these places back",
-                    "\(MoneyText.exact(reservation.refunded)) went back to you.",
-                    [.init("/me", "To your page"), page]
+                    tr("These tickets are not valid any more"),
+                    reservation.refunded.amount > 0
+                        ? tr("\(MoneyText.exact(reservation.refunded)) was refunded.") : tr("You paid nothing."),
+                    [page]
                 )
             }
         return view.page()
@@ -135,15 +161,17 @@ struct ReservationPages: PageGroup {
     /// Describes the refund of a reservation whose event was cancelled.
     private static func repayment(of shown: VisibleReservation) -> String {
         let total = shown.reservation.total
-        guard total.amount > 0 else { return "You paid nothing." }
+        guard total.amount > 0 else { return tr("You paid nothing.") }
         let isDisputed = (shown.payment?.disputed ?? 0) > 0
-        return isDisputed ? "Your bank has taken the payment back." : "You get \(MoneyText.exact(total)) back in all."
+        return isDisputed
+            ? tr("Your bank has taken the payment back.") : tr("You get \(MoneyText.exact(total)) back in all.")
     }
 
     // MARK: Paying
 
     @Sendable private func pay(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
+        try await saveAttendees(call, id)
         if call.form.text("source") == "card" { return try await beginCardPayment(call, id) }
         let source = JSONInput.object([.init(name: "type", value: .string("wallet"))])
         let body = JSONInput.object([.init(name: "source", value: source)])
@@ -170,21 +198,26 @@ struct ReservationPages: PageGroup {
         } catch let error as DomainError where Self.stateErrorCodes.contains(where: error.matches) {
             // The reservation's page shows its current state.
         } catch let error as DomainError where error.matches(.insufficientFunds) {
-            throw FormRejection(form: call.form.renewed().withNotice("Your wallet has too little money"), status: 409)
+            throw FormRejection(
+                form: call.form.renewed().withNotice(tr("Your wallet has too little money")),
+                status: 409
+            )
         } catch TransactionError.unknown {
             return ConfirmingView(
-                "We are confirming your payment",
-                "One of our servers is being replaced. Your places stay held, and you pay once, however often you look.",
+                tr("We are confirming your payment"),
+                tr(
+                    "One of our servers is being replaced. Your places stay held, and you pay once, however often you look."
+                ),
                 call
             ).reply
         } catch {
-            throw FormRejection(card: error, call.form, outcome: "You paid nothing, and the places are still held")
+            throw FormRejection(card: error, call.form, outcome: tr("You paid nothing, and the places are still held"))
                 ?? error
         }
         return .redirect("/reservations/\(id)" + query)
     }
 
-    private static let stateErrorCodes = [
+    static let stateErrorCodes = [
         ReservationRoutes.alreadyPaid, ReservationRoutes.inProgress, ReservationRoutes.holdExpired,
     ]
     private static let unreleasable = [ReservationRoutes.alreadyPaid, ReservationRoutes.inProgress]
@@ -214,6 +247,8 @@ struct HoldView: Sendable {
     /// The wallet's shortfall; nil if the balance is sufficient.
     let missing: String?
     let hasCards: Bool
+    let isFree: Bool
+    var attendees: AttendeesView?
 
     struct Line: Sendable {
         let text: String
@@ -228,8 +263,8 @@ struct HoldView: Sendable {
         hasCards: Bool,
         seconds: Int64
     ) {
-        let places = CountText.capital(CountText.of(reservation.places, "place"))
-        headline = "\(places) \(reservation.places == 1 ? "is" : "are") held for you"
+        let count = CountText.capital(CountText.number(reservation.places))
+        headline = tr(reservation.places, "\(count) place is held for you", "\(count) places are held for you")
         name = event.details.name
         id = reservation.id.description
         self.event = event.id.description
@@ -238,18 +273,20 @@ struct HoldView: Sendable {
         let currency = reservation.currency
         lines = reservation.items.map { item in
             let each = MoneyText.short(Money(item.price, currency))
-            let name = "\(item.quantity) × \(catalog.name(item.type)), \(each)" + (item.quantity > 1 ? " each" : "")
+            let name =
+                "\(item.quantity) × \(catalog.name(item.type)), " + (item.quantity > 1 ? tr("\(each) each") : each)
             guard item.discount > 0 else {
                 return Line(text: name, amount: MoneyText.exact(Money(item.quantity * item.price, currency)))
             }
             let less = MoneyText.short(Money(item.discount, currency))
             return Line(
-                text: "\(name), \(less) less with your code",
+                text: name + ", " + tr("\(less) less with your code"),
                 amount: MoneyText.exact(Money(item.quantity * item.toPay, currency))
             )
         }
         total = MoneyText.exact(reservation.total)
-        button = "Pay " + MoneyText.short(reservation.total)
+        isFree = reservation.total.amount == 0
+        button = isFree ? tr("Get the tickets") : tr("Pay \(MoneyText.short(reservation.total))")
         self.wallet = MoneyText.exact(wallet)
         let less = reservation.total.amount - wallet.amount
         missing = less > 0 ? MoneyText.short(Money(less, currency)) : nil

@@ -14,6 +14,25 @@ struct ScanResultView: Sendable {
     var next: String
     /// The text for each cancellation reason, for results that `door.js` renders itself.
     var reasons: [Reason] = []
+    var warning: String?
+    var undo: Undo?
+
+    /// The form that undoes an admission.
+    struct Undo: Sendable {
+        let action: String
+        let ticket: String
+        let usedAt: String
+        let gate: String
+
+        init(of event: EventID, ticket: String = "", usedAt: String = "", gate: String = "") {
+            action = "/events/\(event)/door/undo"
+            self.ticket = ticket
+            self.usedAt = usedAt
+            self.gate = gate
+        }
+    }
+
+    static let unknown = "No ticket for this event has this code. Check the typing, or search for the guest’s name."
 
     struct Reason: Sendable {
         let name: String
@@ -32,17 +51,18 @@ struct ScanResultView: Sendable {
             detail = "This ticket is not for this event."
         case "unchecked":
             (title, tone, icon) = ("Please wait", "seen", "offline")
-            detail = "There is no connection, and this phone does not know the ticket. Try again in a moment."
+            detail = "There is no connection, and this phone cannot check this code. Scan the QR code, or try again."
         default:
             (title, tone, icon) = ("No ticket", "no", "cross")
-            detail = "Gala did not issue this code. Ask the guest to open the ticket again."
+            detail = Self.unknown
         }
     }
 
     /// Returns a view for every possible result.
-    static func all(of event: EventID) -> [ScanResultView] {
+    static func all(of event: EventID, warning: String?) -> [ScanResultView] {
         let results = ["valid", "already-redeemed", "cancelled", "wrong-event", "unknown", "unchecked"]
         var all = results.map { ScanResultView($0, of: event) }
+        (all[0].warning, all[0].undo) = (warning, Undo(of: event))
         all[2].reasons = CheckIn.Reason.allCases.map { Reason(name: $0.name, text: $0.words) }
         return all
     }
@@ -55,6 +75,8 @@ struct ScanDetails: Sendable {
     private let checkIn: CheckIn?
     /// The name of the ticket type.
     private let type: String?
+    /// The guest's name.
+    private var guest: String?
 
     private init(_ result: String, _ checkIn: CheckIn?, type: String?) {
         self.result = result
@@ -72,13 +94,14 @@ struct ScanDetails: Sendable {
         self.init(result, checkIn, type: type)
     }
 
-    init(_ scan: ScanResult, _ platform: Platform) async throws {
+    init(_ scan: ScanResult, for user: UserID, _ platform: Platform) async throws {
         switch scan {
         case .unknown: self.init("unknown", nil, type: nil)
         case .wrongEvent: self.init("wrong-event", nil, type: nil)
         case .known(let checkIn):
-            let type = try await platform.tickets.types.type(checkIn.type, of: checkIn.event).record
-            self.init(checkIn, type: type.details.name)
+            let entry = try await platform.tickets.guests.entry(checkIn.ticket, of: checkIn.event, for: user)
+            self.init(checkIn, type: entry?.typeName)
+            guest = entry?.name
         }
     }
 
@@ -98,11 +121,11 @@ struct ScanDetails: Sendable {
     /// Returns a short explanation for door staff.
     func words(_ clock: EventTimeFormatter) -> String {
         switch checkIn?.result {
-        case .valid: type ?? ""
+        case .valid: [guest, type].compactMap(\.self).joined(separator: ", ")
         case .alreadyRedeemed(let use):
             "Scanned at \(clock.text(use.at)) at “\(use.gate)”. Did the guest step out for a moment?"
         case .cancelled(let reason): reason.words
-        case nil: result == "unknown" ? "Gala did not issue this code." : "This ticket is not for this event."
+        case nil: result == "unknown" ? ScanResultView.unknown : "This ticket is not for this event."
         }
     }
 
@@ -110,6 +133,7 @@ struct ScanDetails: Sendable {
         .object([
             ("result", .string(result)), ("ticket", .optional(checkIn?.ticket.description)), ("type", .optional(type)),
             ("gate", .optional(use?.gate)), ("at", .optional(use?.at.description)), ("reason", .optional(reason?.name)),
+            ("guest", .optional(guest)),
         ])
     }
 }
@@ -118,9 +142,9 @@ extension CheckIn.Reason {
     fileprivate var words: String {
         switch self {
         case .transferred: "The guest has passed this ticket on. Whoever has it now has a new code."
-        case .refunded: "This ticket was given back."
+        case .refunded: "This ticket was given back or refunded."
         case .eventCancelled: "The event was cancelled."
-        case .disputed: "The payment for this ticket was taken back."
+        case .disputed: "The payment for this ticket is disputed, or was taken back."
         }
     }
 }

@@ -19,6 +19,8 @@ struct TicketPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/me/tickets", for: .users, show: showAll),
+            PageRoute("/tickets/{ticket}", for: .users, show: show),
+            PageRoute("/tickets/{ticket}/details", for: .users, show: showDetails, send: saveDetails),
             PageRoute("/tickets/{ticket}/pass-on", for: .users, show: showPassingOn, send: passOn),
             PageRoute("/tickets/{ticket}/give-back", for: .users, show: showGivingBack, send: giveBack),
         ]
@@ -28,25 +30,14 @@ struct TicketPages: PageGroup {
 
     private struct View: Sendable {
         let nav = AccountNav(current: .tickets)
-        let passes: [PassView]
-        let others: [Other]
+        let list: TicketListView
         /// The URL of the next page.
         let more: String?
-    }
-
-    /// A ticket that is no longer valid for admission.
-    private struct Other: Sendable {
-        let name: String
-        let what: String
-        let state: String
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let page = try await platform.tickets.holders.list(of: call.user(), call.page(limit: Self.pageSize))
         let catalog = try await EventCatalog(page.items.map(\.ticket.event), platform)
-        let now = platform.services.now
-        var passes: [PassView] = []
-        var others: [Other] = []
         // Sort by start time, keeping each event's tickets together.
         let sorted = page.items.sorted { a, b in
             let (first, second) = (
@@ -54,24 +45,69 @@ struct TicketPages: PageGroup {
             )
             return (first ?? .latest, a.ticket.event, a.ticket.id) < (second ?? .latest, b.ticket.event, b.ticket.id)
         }
-        for shown in sorted {
-            guard let event = catalog.events[shown.ticket.event] else { continue }
-            let type = catalog.name(shown.ticket.type)
-            if shown.ticket.status == .valid, !event.details.isOver(at: now), let code = shown.code {
-                passes.append(PassView(shown.ticket, code: code, event, catalog.types[shown.ticket.type], now: now))
-            } else {
-                let when = event.details.starts.map {
-                    ", " + TimeText.span($0, nil, in: event.details.timeZone, now: now)
-                }
-                others.append(Other(name: event.details.name, what: type + (when ?? ""), state: shown.ticket.state))
-            }
-        }
-        let view = View(
-            passes: passes,
-            others: others,
-            more: call.next(page)
+        let list = try await TicketListView(sorted, othersTitle: tr("Earlier"), catalog, platform)
+        return .page("tickets", View(list: list, more: call.next(page)), title: tr("Your tickets"))
+    }
+
+    // MARK: One ticket
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let shown = try await platform.tickets.holders.ticket(call.id("ticket"), for: call.user())
+        guard shown.code != nil else { return .redirect(Self.inGuestList(shown.ticket)) }
+        let catalog = try await EventCatalog([shown.ticket.event], platform)
+        guard let event = catalog.events[shown.ticket.event] else { throw Problem.notFound() }
+        return try await PurchaseView(tr("Your ticket"), [shown], event, catalog, call, platform).page
+    }
+
+    private static func inGuestList(_ ticket: Ticket) -> String { "/organize/\(ticket.event)/guests?q=\(ticket.id)" }
+
+    /// Returns the page that lists a ticket for the caller. A guest has no list of all their tickets.
+    private func back(from ticket: Ticket, _ call: PageCall) -> String {
+        if call.optionalUser?.isGuest == true { return "/tickets/\(ticket.id)" }
+        return ticket.holder == call.optionalUser ? "/me/tickets" : Self.inGuestList(ticket)
+    }
+
+    /// The link that follows a ticket's loss.
+    private func next(after ticket: Ticket, _ call: PageCall) -> [ResultView.Link] {
+        [
+            call.optionalUser?.isGuest == true
+                ? .init("/events/\(ticket.event)", tr("Back to the event")) : .init("/me/tickets", tr("Your tickets"))
+        ]
+    }
+
+    private struct Details: Sendable {
+        let eventName: String
+        let guest: AttendeeFields
+        let back: String
+    }
+
+    @Sendable private func showDetails(_ call: PageCall) async throws -> PageReply {
+        let ticket = try await platform.tickets.holders.ticket(call.id("ticket"), for: call.user()).ticket
+        let catalog = try await EventCatalog([ticket.event], platform)
+        let questions = try await platform.tickets.attendees.questions(of: ticket.event)
+        let view = Details(
+            eventName: catalog.events[ticket.event]?.details.name ?? "",
+            guest: AttendeeFields(
+                catalog.name(ticket.type),
+                place: 0,
+                questions,
+                for: ticket.type,
+                ticket.attendee,
+                call.form
+            ),
+            back: back(from: ticket, call)
         )
-        return .page("tickets", view, title: "Your tickets")
+        return .page("ticket-details", view, title: tr("Name and details"))
+    }
+
+    @Sendable private func saveDetails(_ call: PageCall) async throws -> PageReply {
+        let ticket = try await platform.tickets.holders.ticket(call.id("ticket"), for: call.user()).ticket
+        let questions = try await platform.tickets.attendees.questions(of: ticket.event)
+        let attendee = try call.read { AttendeeFields.read(&$0, place: 0, questions, for: ticket.type) }
+        try await call.repeating {
+            try await platform.tickets.attendees.setAttendee(attendee, of: ticket.id, by: call.user())
+        }
+        return .redirect(back(from: ticket, call))
     }
 
     // MARK: Transfers
@@ -82,6 +118,7 @@ struct TicketPages: PageGroup {
         let type: String
         /// The price paid; nil for a free ticket.
         let price: String?
+        let back: String
     }
 
     private func one(_ call: PageCall) async throws -> (view: One, ticket: Ticket) {
@@ -91,51 +128,70 @@ struct TicketPages: PageGroup {
         let view = One(
             name: catalog.events[ticket.event]?.details.name ?? "",
             type: catalog.name(ticket.type),
-            price: ticket.price.amount > 0 ? MoneyText.exact(ticket.price) : nil
+            price: ticket.price.amount > 0 ? MoneyText.exact(ticket.price) : nil,
+            back: back(from: ticket, call)
         )
         return (view, ticket)
     }
 
     @Sendable private func showPassingOn(_ call: PageCall) async throws -> PageReply {
-        .page("pass-on", try await one(call).view, title: "Pass a ticket on")
+        .page("pass-on", try await one(call).view, title: tr("Pass a ticket on"))
     }
 
     @Sendable private func passOn(_ call: PageCall) async throws -> PageReply {
         let id: TicketID = try call.id("ticket")
-        let typed = try call.read { $0.required("username", "User name", .text(1...64)) }
-        let key = try call.key(
-            for: .transferTicket.with(id),
-            choosing: .object([.init(name: "username", value: .string(typed))])
-        )
+        let label = tr("Who gets it?")
+        let (typed, name) = try call.read { form in
+            (
+                form.required("username", label, .text(1...254)),
+                form.optional("receiver", tr("Their name"), .text(1...TicketAttendee.nameLimit))
+            )
+        }
+        let isAddress = typed.contains("@")
+        var members = [JSONInput.Member(name: isAddress ? "email" : "username", value: .string(typed))]
+        if isAddress, let name { members.append(.init(name: "name", value: .string(name))) }
+        let key = try call.key(for: .transferTicket.with(id), choosing: .object(members))
+        let (holders, answer) = (platform.tickets.holders, { TicketSchemas.ticket.recorded($0, status: 200) })
         do {
-            guard let username = Username(typed) else {
-                throw DomainError(.absent, ProblemKind.unknownUser.code, "There is no such user.")
-            }
             _ = try await call.runIdempotent {
-                try await platform.tickets.holders.give(id, to: username, once: key) { ticket in
-                    TicketSchemas.ticket.recorded(ticket, status: 200)
+                if isAddress {
+                    return try await holders.give(id, toAddress: typed, name: name, once: key, answer: answer)
                 }
+                guard let username = Username(typed) else {
+                    throw DomainError(.absent, ProblemKind.unknownUser.code, "There is no such user.")
+                }
+                return try await holders.give(id, to: username, once: key, answer: answer)
             }
-        } catch let error as DomainError where error.matches(.unknownUser) {
+        } catch let error as DomainError where error.matches(.unknownUser) || error.faults.first?.pointer == "/email" {
             var form = call.form.renewed()
-            form.refuse("username", "User name", "Nobody here is called “\(typed)”. Ask for the exact user name.")
+            let unknown = tr("Nobody here is called “\(typed)”. Use their e-mail address.")
+            form.refuse(
+                "username",
+                label,
+                isAddress ? tr("Please enter one e-mail address, such as ada@example.org.") : unknown
+            )
             throw FormRejection(form: form)
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. The ticket goes to \(typed) once, however often you look."
-            return ConfirmingView("We are passing the ticket on", lead, call).reply
+            let lead = tr(
+                "One of our servers is being replaced. The ticket goes to \(typed) once, however often you look."
+            )
+            return ConfirmingView(tr("We are passing the ticket on"), lead, call).reply
         }
         return ResultView(
             .lit,
-            "The ticket is passed on",
-            "\(typed) has it now, with a new code. Yours does not open the door any more.",
-            [.init("/me/tickets", "Your tickets")]
+            tr("The ticket is passed on"),
+            tr("\(typed) has it now, with a new code. Yours does not open the door any more."),
+            [
+                call.optionalUser?.isGuest == true
+                    ? .init("/#events", tr("Find an event")) : .init("/me/tickets", tr("Your tickets"))
+            ]
         ).page()
     }
 
     // MARK: Refunds
 
     @Sendable private func showGivingBack(_ call: PageCall) async throws -> PageReply {
-        .page("give-back", try await one(call).view, title: "Give a ticket back")
+        .page("give-back", try await one(call).view, title: tr("Give a ticket back"))
     }
 
     @Sendable private func giveBack(_ call: PageCall) async throws -> PageReply {
@@ -148,55 +204,16 @@ struct TicketPages: PageGroup {
         do {
             _ = try await call.runIdempotent { try await platform.refund(ticket.reservation, draft, once: key) }
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. The ticket goes back once, however often you look."
-            return ConfirmingView("We are taking the ticket back", lead, call).reply
+            let lead = tr("One of our servers is being replaced. The ticket goes back once, however often you look.")
+            return ConfirmingView(tr("We are taking the ticket back"), lead, call).reply
         }
-        let money = view.price.map { "\($0) goes back to where it came from. " } ?? ""
+        let money = view.price.map { tr("\($0) goes back to where it came from.") + " " } ?? ""
         return ResultView(
             .lit,
-            "The ticket is given back",
-            money + "The place is free for somebody else.",
-            [.init("/me/tickets", "Your tickets")]
+            tr("The ticket is given back"),
+            money + tr("The place is free for somebody else."),
+            next(after: ticket, call)
         ).page()
-    }
-}
-
-/// A ticket that is valid for admission.
-struct PassView: Sendable {
-    let id: String
-    let name: String
-    let when: String?
-    let location: String?
-    let type: String
-    let code: String
-    /// The QR code as trusted SVG markup.
-    let picture: String
-    let canPassOn: Bool
-    let canGiveBack: Bool
-
-    init(_ ticket: Ticket, code: String, _ event: Event, _ type: TicketType?, now: Instant) {
-        id = ticket.id.description
-        name = event.details.name
-        when = event.details.starts.map { TimeText.span($0, event.details.ends, in: event.details.timeZone, now: now) }
-        location = event.details.location
-        self.type = type?.details.name ?? "Ticket"
-        self.code = code
-        picture = QRCode(code).svg
-        canPassOn = type?.terms(of: ticket).isTransferable ?? false
-        canGiveBack = ticket.holder == ticket.buyer && type?.terms(of: ticket).isRefundable(at: now) ?? false
-    }
-}
-
-extension Ticket {
-    /// A short label that explains why the ticket is not valid for admission.
-    fileprivate var state: String {
-        switch status {
-        case .valid: "Over"
-        case .used: "Used"
-        case .refunded: "Given back"
-        case .cancelled: "Cancelled"
-        case .suspended: "On hold: the payment is disputed"
-        }
     }
 }
 

@@ -42,13 +42,14 @@ struct WaitlistPages: PageGroup {
         let own = try await PageRequest.all { try await platform.tickets.waitlist.list(of: user, $0) }
         if let shown = own.first(where: { $0.entry.type == type.id && [.waiting, .offered].contains($0.status) }) {
             if let reservation = shown.entry.reservation { return .redirect("/reservations/\(reservation)") }
+            let count = CountText.number(shown.entry.quantity)
             let waiting = Waiting(
                 event: id.description,
                 entry: shown.entry.id.description,
-                places: CountText.of(shown.entry.quantity, "place"),
+                places: tr(shown.entry.quantity, "\(count) place", "\(count) places"),
                 name: type.details.name
             )
-            return .page("waiting", waiting, title: "You are on the waitlist")
+            return .page("waiting", waiting, title: tr("You are on the waitlist"))
         }
         let chosen = call.form.text("places").flatMap { Int64($0) } ?? 1
         let view = View(
@@ -58,7 +59,7 @@ struct WaitlistPages: PageGroup {
             price: MoneyText.price(type.price),
             options: (1...type.details.placesPerUser).map { .init(count: $0, isChosen: $0 == chosen) }
         )
-        return .page("waitlist", view, title: "Join the waitlist")
+        return .page("waitlist", view, title: tr("Join the waitlist"))
     }
 
     private func type(of event: EventID, _ call: PageCall) async throws -> TicketType {
@@ -70,7 +71,7 @@ struct WaitlistPages: PageGroup {
         let event: EventID = try call.id("event")
         let type = try await type(of: event, call)
         let maxPlaces = type.details.placesPerUser
-        let count = try call.read { $0.requiredNumber("places", "How many places?", 1...maxPlaces) }
+        let count = try call.read { $0.requiredNumber("places", tr("How many places?"), 1...maxPlaces) }
         let body = JSONInput.object([
             .init(name: "ticketTypeId", value: .string(type.id.description)),
             .init(name: "quantity", value: .integer(count)),

@@ -96,7 +96,8 @@ package struct PDFRoutes: RouteGroup {
             ) { call in
                 let facts = try await facts.ticket(call.id("ticket"), for: call.user())
                 let size = try call.parameter(Self.size) ?? PaperSize(defaultFor: facts.ticket.price.currency)
-                let document = TicketDocument.document([ticket(facts)], in: DocumentLanguage(facts.language), size)
+                let page = TicketDocument(facts, platform: platformName, site: site)
+                let document = TicketDocument.document([page], in: DocumentLanguage(facts.language), size)
                 return try await print(document, as: "ticket-\(facts.ticket.id)", call.context)
             },
         ]
@@ -170,38 +171,6 @@ package struct PDFRoutes: RouteGroup {
             year: facts.year,
             entries: entries
         )
-    }
-
-    private func ticket(_ facts: DocumentContents.Admission) -> TicketDocument {
-        let details = facts.event.details
-        return TicketDocument(
-            platform: platformName,
-            site: site,
-            number: facts.ticket.id.description,
-            event: details.name,
-            organization: facts.organization,
-            starts: details.starts.map { Int64($0.milliseconds) },
-            ends: details.ends.map { Int64($0.milliseconds) },
-            timeZone: details.timeZone,
-            place: details.location,
-            type: facts.type,
-            price: Amount(facts.ticket.price),
-            holder: facts.holder,
-            madeAt: Int64(facts.changed.milliseconds),
-            code: code(facts)
-        )
-    }
-
-    private func code(_ facts: DocumentContents.Admission) -> TicketDocument.Code {
-        switch facts.ticket.status {
-        case .valid:
-            let code = QRCode(facts.code)
-            return .valid(SquarePattern(code.modules, rowLength: code.width))
-        case .used: return .used
-        case .refunded: return .refunded
-        case .cancelled: return .cancelled
-        case .suspended: return .suspended
-        }
     }
 }
 

@@ -76,7 +76,7 @@ package struct ReservationRoutes: RouteGroup {
             reply: .recorded(ReservationSchemas.reservation, statuses: [200, 202]),
             problems: [
                 .paymentDeclined, .insufficientFunds, .balanceLimit, .tooManyUnsettled, .eventClosed, Self.alreadyPaid,
-                Self.inProgress, Self.holdExpired,
+                Self.inProgress, Self.holdExpired, TicketGuestRoutes.attendeesMissing,
             ] + ProblemKind.cardProblems
         ) { call in
             let (id, key): (ReservationID, RequestKey) = (try call.id("reservation"), call.requiredKey)

@@ -60,14 +60,24 @@ struct TicketRoutes: RouteGroup {
     private var give: Route {
         Route(
             .transferTicket,
-            "Transfers a ticket to another user. The ticket gets a new code, and the old one becomes invalid.",
+            "Transfers a ticket to a user or a mail address. The ticket gets a new code, and the old one becomes invalid.",
             for: .users(foreign: 404),
             key: .required,
             body: TicketSchemas.Receiver.read,
             reply: .recorded(TicketSchemas.ticket, statuses: [200]),
-            problems: [Self.notTransferable, .unknownUser]
+            problems: [Self.notTransferable, .unknownUser, .upgradeNotFinished]
         ) { call in
-            guard let username = Username(call.body.username.trimmed) else {
+            if let address = call.body.email?.trimmed {
+                return try await holders.give(
+                    call.id("ticket"),
+                    toAddress: address,
+                    name: call.body.name,
+                    once: call.requiredKey
+                ) {
+                    TicketSchemas.ticket.recorded($0, status: 200)
+                }
+            }
+            guard let username = Username(call.body.username?.trimmed ?? "") else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             return try await holders.give(call.id("ticket"), to: username, once: call.requiredKey) { ticket in

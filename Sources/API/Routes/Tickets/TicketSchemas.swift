@@ -11,6 +11,10 @@ package enum TicketSchemas {
             .choice("status", Ticket.Status.allCases.map(\.name)) { $0.ticket.status.name },
             .member("price", .money, "The price paid.") { $0.ticket.price },
             .text("code", .orAbsent, "The admission code. Visible to the holder only.") { $0.code },
+            .text("shortCode", .orAbsent, "The code for typing. Visible to the holder only.") {
+                $0.shortCode?.description
+            },
+            .member("attendee", TicketGuestSchemas.attendee, .orAbsent) { $0.ticket.attendee },
         ]
     )
 
@@ -43,6 +47,7 @@ package enum TicketSchemas {
             .time("at", "When the server received the scan.") { $0.at },
             .time("scannedAt", .orAbsent, "The scanner's time, for an offline scan.") { $0.scannedAt },
             .flag("flagged", "True if an offline scan admitted an invalid ticket.") { $0.isFlagged },
+            .time("undoneAt", .orAbsent, "When staff made the ticket valid again.") { $0.undoneAt },
         ]
     )
 
@@ -58,7 +63,11 @@ package enum TicketSchemas {
 
     @Sendable package static func scan(_ body: inout Body) -> Scan {
         Scan(
-            code: body.required("code", .bytes(1...1_000, example: "AQAZnZf2ow"), "The scanned code."),
+            code: body.required(
+                "code",
+                .bytes(1...1_000, example: "AQAZnZf2ow"),
+                "The scanned code or, with `eventId`, the short code."
+            ),
             gate: body.required("gate", .text(1...100), "The door's name."),
             nonce: body.required(
                 "nonce",
@@ -71,10 +80,21 @@ package enum TicketSchemas {
     }
 
     struct Receiver: Sendable {
-        let username: String
+        let username: String?
+        let email: String?
+        let name: String?
 
         @Sendable static func read(_ body: inout Body) -> Self {
-            Self(username: body.required("username", .bytes(1...70, example: "ada"), "The recipient."))
+            let receiver = Self(
+                username: body.optional("username", .bytes(1...70, example: "ada"), "The recipient's user name."),
+                email: body.alternative("email", .bytes(1...320, example: "ada@example.org"), "Or their mail address."),
+                name: body.alternative("name", .text(1...TicketAttendee.nameLimit), "With `email`: the new name.")
+            )
+            let (hasUser, hasAddress) = (receiver.username != nil, receiver.email != nil)
+            body.check(hasUser || hasAddress, at: "username", code: "missing", "is required")
+            body.check(!hasUser || !hasAddress, at: "email", code: "either-or", "cannot be used with username")
+            body.check(receiver.name == nil || hasAddress, at: "name", code: "either-or", "requires email")
+            return receiver
         }
     }
 }

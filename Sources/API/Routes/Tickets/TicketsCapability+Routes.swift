@@ -4,5 +4,6 @@ internal import Domain
 extension TicketsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         TicketTypeRoutes.self, PromoCodeRoutes.self, ReservationRoutes.self, WaitlistRoutes.self, TicketRoutes.self,
+        TicketGuestRoutes.self,
     ]
 }

@@ -128,10 +128,12 @@ public struct DocumentContents: Sendable {
         public let organization: String?
         /// The name of the ticket type.
         public let type: String
-        /// The holder's name, or nil for an operator account.
+        /// The name on the ticket or else the holder's, or nil if there is none.
         public let holder: String?
         /// The holder's language.
         public let language: Language
+        /// The organization's legal name, address and number.
+        package let issuer: [String]
     }
 
     /// Returns the content of a ticket for its holder.
@@ -148,7 +150,11 @@ public struct DocumentContents: Sendable {
         else { throw TransactionError.unreadable("ticket \(id) has no type") }
         let events = try await snapshot.all(Event.self, at: [EventKeys.event(ticket.event)])
         let names = try await snapshot.organizationNames(of: events)
-        let (holder, language) = try await snapshot.reader(user)
+        var (holder, language) = try await snapshot.reader(user)
+        if user.isGuest {
+            let key = TicketKeys.reservation(ticket.reservation, of: user)
+            holder = try await snapshot.record(Reservation.self, at: key)?.record.guest?.name
+        }
         return Admission(
             ticket: ticket,
             code: code,
@@ -156,8 +162,9 @@ public struct DocumentContents: Sendable {
             event: events[0],
             organization: events[0].organization.flatMap { names[$0] },
             type: type.record.details.name,
-            holder: holder,
-            language: language
+            holder: ticket.attendee?.name ?? holder,
+            language: language,
+            issuer: try await snapshot.identity(of: events[0].organizationID)?.lines ?? []
         )
     }
 }

@@ -100,8 +100,8 @@ package struct TicketCounts: Hashable, Sendable {
         try txn.add(delta, to: key(.soldInPeriod, ticket.event).appending(QuarterHour(of: time).number).bytes)
     }
 
-    static func addUse(of ticket: Ticket, in txn: Transaction) throws(TransactionError) {
-        if ticket.countedAt != nil { try txn.add(1, to: key(.used, ticket.event).bytes) }
+    static func addUse(_ delta: Int64 = 1, of ticket: Ticket, in txn: Transaction) throws(TransactionError) {
+        if ticket.countedAt != nil { try txn.add(delta, to: key(.used, ticket.event).bytes) }
     }
 
     /// Counts one page of an event's tickets of earlier releases. Needs feature level 3.

@@ -89,7 +89,7 @@ def tickets_are_bought_shown_and_scanned(scene):
         expect(guest.wallet() == 3_000, f"{guest.wallet()} cents are left of 10,000 after places for 7,000")
         own = guest.get("/v1/users/me/tickets")["items"]
         expect(len(own) == 2, f"{len(own)} tickets instead of 2")
-        visitor.follow("Show the tickets")
+        visitor.follow("All your tickets")
         expect(page.locator(".pass svg[role=img]").count() == 2, "the page does not show two codes")
         codes = page.locator(".pass code").all_text_contents()
     with scene.visitor(s.gil, width=390) as staff:
@@ -219,7 +219,7 @@ def a_code_makes_tickets_cheaper(scene):
         visitor.press("Hold these places")
         visitor.sees("$17.50")
         visitor.press("Give the places back")
-        visitor.sees("You gave the places back")
+        visitor.sees("The places were given back")
 
 
 @journey

@@ -83,7 +83,8 @@ async function isSigned(code) {
 
 async function judge(text) {
   const code = decode(text);
-  if (!code) return { result: "unknown" };
+  // Only the server can check a short code or a ticket's number.
+  if (!code) return { result: text.length <= 30 ? "unchecked" : "unknown" };
   if (code.event !== event) return { result: "wrong-event" };
   const signed = await isSigned(code), known = list.tickets[code.ticket];
   if (signed === false) return { result: "unknown" };
@@ -93,7 +94,7 @@ async function judge(text) {
   const [revision, status, at, gate] = known;
   if (revision !== code.revision) return { result: "cancelled", reason: "transferred" };
   if (status === "used") return { result: "already-redeemed", at, gate };
-  if (status !== "valid") return { result: "cancelled", reason: status };
+  if (status !== "valid") return { result: "cancelled", reason: status === "refunded" ? status : status === "suspended" ? "disputed" : "cancelled" };
   return { result: "valid", ticket: code.ticket, revision };
 }
 
@@ -114,6 +115,7 @@ async function scan(text) {
   let found;
   try {
     found = await ask(`${here}/scans`, { code: text, gate, nonce: made.nonce }, 2500);
+    if (found.search) { location.assign(found.search); return; }
     online(true);
     const known = list.tickets[found.ticket];
     if (known && found.at) list.tickets[found.ticket] = [known[0], "used", found.at, found.gate];
@@ -138,8 +140,14 @@ const clock = at => new Date(at).toLocaleTimeString([], { hour: "numeric", minut
 function show(found) {
   const template = document.getElementById(found.result), page = template.content.cloneNode(true);
   const detail = page.querySelector("[data-detail]");
-  if (found.result === "valid") detail.textContent = found.type ?? "";
-  if (found.result === "cancelled") detail.textContent = template.getAttribute("data-" + found.reason) ?? "";
+  if (found.result === "valid") {
+    detail.textContent = [found.guest, found.type].filter(Boolean).join(", ");
+    // An admission without a connection has no time on the server yet.
+    const undo = page.querySelector(".undo");
+    if (found.at) for (const [name, value] of [["ticket", found.ticket], ["usedAt", found.at], ["gate", found.gate]]) undo.elements[name].value = value;
+    else undo.remove();
+  }
+  if (found.result === "cancelled") detail.textContent = template.getAttribute("data-" + found.reason) ?? "This ticket was cancelled.";
   if (found.result === "already-redeemed") {
     const where = found.gate ? ` at ${found.gate}` : "";
     detail.textContent = `${found.at ? `Scanned at ${clock(found.at)}${where}.` : "Scanned before."} Did the guest step out for a moment?`;
@@ -193,12 +201,16 @@ async function upload() {
   }
 }
 
+// Admissions by name and undone ones happen on other pages.
+let isListChanged = /\/door\/(guests|admit)/.test(document.referrer);
+
 async function work() {
   try {
     await upload();
     // Larger lists are refreshed less often.
     const age = Date.now() - list.at;
-    if (age > Math.max(60000, Object.keys(list.tickets).length * 60)) await refresh();
+    if (isListChanged || age > Math.max(60000, Object.keys(list.tickets).length * 60)) await refresh();
+    isListChanged = false;
     online(true);
   } catch (error) {
     if (error instanceof SignedOut) { if (navigator.onLine) location.reload(); return; }
@@ -210,8 +222,39 @@ async function work() {
 // ---------- camera ----------
 let camera = null;
 
+// Reads codes on the server, for browsers without a BarcodeDetector. A form holds at most 64 KiB.
+function serverDetector() {
+  const canvas = document.createElement("canvas");
+  canvas.width = canvas.height = 560;
+  return {
+    pause: 350,
+    async detect(video) {
+      const side = Math.min(video.videoWidth, video.videoHeight);
+      if (!side) return [];
+      canvas.getContext("2d").drawImage(video, (video.videoWidth - side) / 2, (video.videoHeight - side) / 2, side, side, 0, 0, 560, 560);
+      let frame;
+      for (const quality of [0.6, 0.35, 0.15]) {
+        frame = canvas.toDataURL("image/jpeg", quality).split(",")[1].replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+        if (frame.length < 60000) break;
+      }
+      try {
+        const { codes } = await ask(`${here}/frames`, { frame }, 5000);
+        help.textContent = aim;
+        return codes.map(rawValue => ({ rawValue }));
+      } catch {
+        help.textContent = "The server cannot read the camera’s picture now. Type the code.";
+        await new Promise(resume => setTimeout(resume, 2000));
+        return [];
+      }
+    },
+  };
+}
+
 async function see() {
-  const detector = new BarcodeDetector({ formats: ["qr_code"] });
+  // Some browsers have the class but no formats.
+  const formats = await globalThis.BarcodeDetector?.getSupportedFormats?.().catch(() => []);
+  const isBuiltIn = "BarcodeDetector" in globalThis && (formats?.includes("qr_code") ?? true);
+  const detector = isBuiltIn ? new BarcodeDetector({ formats: ["qr_code"] }) : serverDetector();
   const frame = door.querySelector(".scan"), video = document.createElement("video");
   video.muted = video.playsInline = true;
   video.srcObject = await navigator.mediaDevices.getUserMedia({ video: { facingMode: "environment" } });
@@ -226,27 +269,30 @@ async function see() {
       if (found && (found.rawValue !== last || Date.now() - since > 4000)) await scan(found.rawValue);
       if (found) [last, since] = [found.rawValue, Date.now()];
     }
-    setTimeout(look, 150);
+    setTimeout(look, detector.pause ?? 150);
   };
   look();
 }
 
 const start = door.querySelector("[data-camera]"), help = door.querySelector("[data-help]");
-if ("BarcodeDetector" in globalThis && navigator.mediaDevices) {
+const aim = "Hold a ticket in front of the camera";
+if (navigator.mediaDevices) {
   start.hidden = false;
   start.addEventListener("click", async () => {
     try {
       await see();
       start.hidden = true;
-      help.textContent = "Hold a ticket in front of the camera";
+      help.textContent = aim;
       navigator.wakeLock?.request("screen").catch(() => {});
     } catch { help.textContent = "The camera cannot be used. Allow it in the browser’s settings, or type the code."; }
   });
 } else {
-  help.textContent = "This browser cannot read codes with its camera. Use a hand scanner, or type the code.";
+  help.textContent = "The camera needs an HTTPS address. Use a hand scanner, or type the code.";
 }
 
 form.elements.gate.value = read("gate", form.elements.gate.value);
+const search = door.querySelector("[role=search]");
+search.addEventListener("submit", () => { search.elements.gate.value = form.elements.gate.value; });
 form.elements.code.focus();
 count();
 tell();

@@ -1,30 +1,33 @@
 /// Writes the content lines of an iCalendar object (RFC 5545, section 3.1).
 ///
 /// No value can start a line of its own: text is escaped, and control characters are removed from everything.
-struct CalendarWriter {
-    private(set) var bytes: [UInt8] = []
+package struct CalendarWriter {
+    package private(set) var bytes: [UInt8] = []
 
     private static let maxLineBytes = 75
 
-    var text: String { String(decoding: bytes, as: UTF8.self) }
+    package init() {}
 
-    mutating func component(_ name: String, _ body: (inout CalendarWriter) -> Void) {
+    package var text: String { String(decoding: bytes, as: UTF8.self) }
+
+    package mutating func component(_ name: String, _ body: (inout CalendarWriter) -> Void) {
         property("BEGIN", name)
         body(&self)
         property("END", name)
     }
 
     /// Writes a property whose value is not escaped, such as a time, a rule or a URI.
-    mutating func property(_ name: String, _ parameters: KeyValuePairs<String, String?> = [:], _ value: String) {
+    package mutating func property(_ name: String, _ parameters: KeyValuePairs<String, String?> = [:], _ value: String)
+    {
         var line = name
         for case (let name, let value?) in parameters { line += ";\(name)=\(Self.parameter(value))" }
         fold(line + ":" + value)
     }
 
-    mutating func property(_ name: String, _ value: String) { property(name, [:], value) }
+    package mutating func property(_ name: String, _ value: String) { property(name, [:], value) }
 
     /// Writes a property of the type TEXT, unless it is nil or empty.
-    mutating func text(_ name: String, _ value: String?) {
+    package mutating func text(_ name: String, _ value: String?) {
         guard let value, !value.isEmpty else { return }
         var escaped = String.UnicodeScalarView()
         var previous: Unicode.Scalar?
@@ -40,10 +43,10 @@ struct CalendarWriter {
         property(name, String(escaped))
     }
 
-    mutating func append(_ other: CalendarWriter) { bytes += other.bytes }
+    package mutating func append(_ other: CalendarWriter) { bytes += other.bytes }
 
     /// Returns the `mailto:` URI of an address (RFC 6068).
-    static func mailto(_ address: String) -> String {
+    package static func mailto(_ address: String) -> String {
         address.utf8.reduce(into: "mailto:") { uri, byte in
             let isPlain = (33...126).contains(byte) && !"\"#%&,/:;<=>?[\\]^`{|}".utf8.contains(byte)
             let hex = String(byte, radix: 16, uppercase: true)

@@ -1,0 +1,43 @@
+internal import DomainCalendar
+internal import DomainCore
+package import DomainTickets
+internal import KVStore
+
+/// An event's guest list as CSV, with a column for each of its questions.
+package struct GuestListCSV: Sendable {
+    private static let columns = [
+        "Name", "E-mail", "Bought by", "Ticket type", "Status", "Price", "Currency", "Admitted at", "Ticket number",
+        "Reservation",
+    ]
+
+    private let writer: CSVWriter
+    private let questions: [TicketQuestion]
+
+    package init(zone: String?, questions: [TicketQuestion]) {
+        writer = CSVWriter(formatter: QueryFormatter(NamedTimeZone(storedOrUTC: zone)))
+        self.questions = questions
+    }
+
+    package var header: [UInt8] {
+        ByteWriter.array { bytes in
+            bytes.append(CSVWriter.byteOrderMark)
+            writer.write((Self.columns + questions.map(\.label)).map { .text($0) }, to: &bytes)
+        }
+    }
+
+    package func rows(_ entries: [GuestListEntry]) -> [UInt8] {
+        ByteWriter.array { bytes in
+            for entry in entries { writer.write(row(entry), to: &bytes) }
+        }
+    }
+
+    private func row(_ entry: GuestListEntry) -> [QueryValue] {
+        let ticket = entry.ticket
+        let fixed: [QueryValue] = [
+            .init(text: entry.name), .init(text: entry.email), .init(text: entry.buyerName), .text(entry.typeName),
+            .text(ticket.status.name), .money(ticket.price), .text(ticket.price.currency.code),
+            ticket.use.map { .time($0.at) } ?? .null, .init(id: ticket.id), .init(id: ticket.reservation),
+        ]
+        return fixed + questions.map { QueryValue(text: ticket.attendee?.answer(to: $0)) }
+    }
+}

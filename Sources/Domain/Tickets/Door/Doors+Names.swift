@@ -1,0 +1,47 @@
+package import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Admission without a code, and its correction.
+extension Doors {
+    /// Throws `not-found` unless the user is staff of the event.
+    package func requireStaff(_ user: UserID, of event: EventID) async throws {
+        try await context.requireStaff(user, event, in: context.services.database.snapshot())
+    }
+
+    /// Admits the holder of a ticket that staff have found in the guest list, as a scan of its current code would.
+    ///
+    /// - Throws: ``DomainError`` `not-found`, also if the user is not staff; or ``TransactionError``.
+    package func admit(_ id: TicketID, gate: String, nonce: String, by user: UserID) async throws -> ScanResult {
+        let snapshot = try await context.services.database.snapshot()
+        let ticket = try await snapshot.ticket(id).record
+        try await context.requireStaff(user, ticket.event, in: snapshot)
+        guard let sales = try await snapshot.record(TicketSales.self, at: TicketKeys.sales(of: ticket.event)),
+            let code = context.shown(ticket, to: ticket.holder, sales.record).code
+        else { throw TransactionError.unreadable("ticket \(id) has no sales record") }
+        return try await scan(Scan(code: code, gate: gate, nonce: nonce), by: user)
+    }
+
+    /// Makes a used ticket valid again. Its scan stays in the list, marked as undone. Idempotent.
+    ///
+    /// - Parameter usedAt: The time of the admission to undo, so that a late retry leaves a newer one alone. Nil for any.
+    /// - Throws: ``DomainError``: `not-found`, also if the user is not staff, or `upgrade-not-finished`.
+    package func undoAdmission(_ id: TicketID, usedAt: Instant?, by user: UserID) async throws {
+        let database = context.services.database
+        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+        _ = try await database.transact { txn in
+            var ticket = try await txn.ticket(id).record
+            try await context.requireStaff(user, ticket.event, in: txn)
+            // A refunded ticket that was used keeps its place, so its admission stays.
+            guard ticket.status == .used, let use = ticket.use, usedAt ?? use.at == use.at else { return }
+            let scans: [Stored<CheckIn>] = try await txn.allRecords(under: TicketKeys.scans(of: id, at: ticket.event))
+            for var scan in scans.map(\.record) where scan.result == .valid && scan.undoneAt == nil {
+                (scan.undoneAt, scan.undoneBy) = (try await txn.now(), user)
+                txn.put(scan, at: TicketKeys.scan(scan.nonce, of: id, at: ticket.event))
+            }
+            try TicketCounts.addUse(-1, of: ticket, in: txn)
+            (ticket.status, ticket.use) = (.valid, nil)
+            txn.put(ticket, at: TicketKeys.ticket(id, of: ticket.event))
+        }
+    }
+}

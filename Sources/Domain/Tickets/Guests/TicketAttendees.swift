@@ -1,0 +1,114 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// The organizer's questions, and the names and answers on tickets. Every change can be repeated.
+package struct TicketAttendees: Sendable {
+    let context: TicketContext
+
+    var services: Services { context.services }
+
+    // MARK: Questions
+
+    package func questions(of event: EventID) async throws -> TicketQuestions {
+        let sales = try await services.database.snapshot().record(TicketSales.self, at: TicketKeys.sales(of: event))
+        return sales?.record.questions ?? TicketQuestions()
+    }
+
+    /// Replaces an event's questions. Sold tickets stay valid without the new answers.
+    ///
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `no-ticket-types`, `upgrade-not-finished`.
+    package func setQuestions(
+        _ questions: TicketQuestions,
+        of event: EventID,
+        by user: UserID
+    ) async throws -> TicketQuestions {
+        try requireLevel()
+        return try await services.database.transact { txn in
+            let owner = try await context.event(event, organizedBy: user, or: .forbidden, in: txn).organizationID
+            guard let offer = try await Offers.read(event, txn) else {
+                throw DomainError(.conflict, "no-ticket-types", "The event needs a ticket type first.")
+            }
+            var sales = offer.sales
+            let new = try questions.replacing(sales.questions ?? TicketQuestions(), types: offer.types.map(\.id))
+            if new == sales.questions ?? TicketQuestions() { return new }
+            sales.questions = new
+            try await services.recordActivity(.ticketQuestionsChanged, by: user, for: owner, event: event, in: txn)
+            txn.put(sales, at: TicketKeys.sales(of: event))
+            return new
+        }.value
+    }
+
+    // MARK: Answers
+
+    /// Sets the attendees of held places, one for each place in the order of the items.
+    ///
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`, or why the places are not held.
+    package func setAttendees(_ attendees: [TicketAttendee], of id: ReservationID, by user: UserID) async throws {
+        try requireLevel()
+        _ = try await services.database.transact { txn in
+            let key = TicketKeys.reservation(id, of: user)
+            guard var held = try await txn.record(Reservation.self, at: key)?.record else { throw DomainError.notFound }
+            try held.requireHold(at: try await txn.now())
+            let questions = try await txn.ticketSales(of: held.event).questions ?? TicketQuestions()
+            held.attendees = try questions.checked(attendees, types: held.typesOfPlaces) { "/attendees/\($0)" }
+            txn.put(held, at: key)
+        }
+    }
+
+    /// Sets the attendee of a ticket, for its holder or an organizer.
+    ///
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `not-changeable`, `upgrade-not-finished`.
+    package func setAttendee(_ attendee: TicketAttendee, of id: TicketID, by user: UserID) async throws {
+        try requireLevel()
+        _ = try await services.database.transact { txn in
+            var ticket = try await txn.ticket(id).record
+            guard let event = try await txn.record(Event.self, at: EventKeys.event(ticket.event))?.record,
+                let type = try await txn.record(TicketType.self, at: TicketKeys.type(ticket.type, of: event.id))?.record
+            else { throw TransactionError.unreadable("ticket \(id) has no type") }
+            let isOrganizer = try await context.organizers.mayOrganize(user, event, in: txn)
+            try Self.checkChange(of: ticket, type, to: attendee, by: user, isOrganizer: isOrganizer)
+            let questions = try await txn.ticketSales(of: event.id).questions ?? TicketQuestions()
+            let checked = try questions.checked([attendee], types: [ticket.type]) { _ in "" }[0]
+            // The holder's erasure would not find the ticket again.
+            txn.requireNotErased(ticket.holder)
+            ticket.attendee = checked.isEmpty ? nil : checked
+            txn.put(ticket, at: TicketKeys.ticket(id, of: ticket.event))
+        }
+    }
+
+    @inline(never)
+    private static func checkChange(
+        of ticket: Ticket,
+        _ type: TicketType,
+        to attendee: TicketAttendee,
+        by user: UserID,
+        isOrganizer: Bool
+    ) throws(DomainError) {
+        if isOrganizer { return }
+        guard ticket.holder == user else { throw .notFound }
+        guard ticket.status == .valid else {
+            throw DomainError(.conflict, "not-changeable", "Only a valid ticket can be changed.")
+        }
+        // A new name would pass the ticket on.
+        guard let name = ticket.attendee?.name, name.searchable != attendee.name?.searchable,
+            !type.terms(of: ticket).isTransferable
+        else { return }
+        throw DomainError(.conflict, "not-changeable", "Only the organizer can change the name on this ticket.")
+    }
+
+    private func requireLevel() throws(DomainError) {
+        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
+    }
+}
+
+extension RecordView {
+    /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
+    func ticket(_ id: TicketID) async throws -> Stored<Ticket> {
+        guard let indexEntry = try await record(TicketIndexEntry.self, at: TicketKeys.event(of: id))?.record,
+            let found = try await record(Ticket.self, at: TicketKeys.ticket(id, of: indexEntry.event))
+        else { throw DomainError.notFound }
+        return found
+    }
+}

@@ -1,0 +1,125 @@
+internal import DomainNotifications
+
+/// The templates of ``TicketNews``.
+extension Notices {
+    static let ticketReceived = Notice(
+        166,
+        "ticket-received",
+        .receipts,
+        [
+            .english: .init(
+                "A ticket for {event}",
+                "A ticket for {event} was passed on to you.",
+                mail: "{giver} has passed a ticket for {event} on to you."
+            ),
+            .german: .init(
+                "Ein Ticket für {event}",
+                "Ein Ticket für {event} wurde an Sie weitergegeben.",
+                mail: "{giver} hat ein Ticket für {event} an Sie weitergegeben."
+            ),
+            .spanish: .init(
+                "Una entrada para {event}",
+                "Le han cedido una entrada para {event}.",
+                mail: "{giver} le ha cedido una entrada para {event}."
+            ),
+            .french: .init(
+                "Un billet pour {event}",
+                "Un billet pour {event} vous a été cédé.",
+                mail: "{giver} vous a cédé un billet pour {event}."
+            ),
+        ]
+    )
+
+    static let eventMoved = Notice(
+        167,
+        "event-moved",
+        .receipts,
+        [
+            .english: .init(
+                "New date or place for {event}",
+                "The date or the place of {event} has changed. Your tickets stay valid."
+            ),
+            .german: .init(
+                "Neuer Termin oder Ort für {event}",
+                "Der Termin oder der Ort von {event} hat sich geändert. Ihre Tickets bleiben gültig."
+            ),
+            .spanish: .init(
+                "Nueva fecha o lugar para {event}",
+                "La fecha o el lugar de {event} ha cambiado. Sus entradas siguen siendo válidas."
+            ),
+            .french: .init(
+                "Nouvelle date ou nouveau lieu pour {event}",
+                "La date ou le lieu de {event} a changé. Vos billets restent valables."
+            ),
+        ]
+    )
+
+    static let cancelledBeforePurchase = Notice(
+        168,
+        "cancelled-before-purchase",
+        .offers,
+        [
+            .english: .init(
+                "{event} was cancelled",
+                "{event} does not take place. You can no longer get the places that you waited for or held."
+            ),
+            .german: .init(
+                "{event} wurde abgesagt",
+                "{event} findet nicht statt. Die Plätze, auf die Sie gewartet oder die Sie reserviert haben, entfallen."
+            ),
+            .spanish: .init(
+                "{event} se ha cancelado",
+                "{event} no se celebra. Ya no puede obtener las plazas que esperaba o tenía reservadas."
+            ),
+            .french: .init(
+                "{event} est annulé",
+                "{event} n'aura pas lieu. Les places que vous attendiez ou aviez réservées ne sont plus disponibles."
+            ),
+        ]
+    )
+
+    static let waitlistClosed = Notice(
+        169,
+        "waitlist-closed",
+        .offers,
+        [
+            .english: .init("No places for {event}", "The sale for {event} has ended, and with it the waitlist."),
+            .german: .init(
+                "Keine Plätze für {event}",
+                "Der Verkauf für {event} ist beendet, und damit die Warteliste."
+            ),
+            .spanish: .init(
+                "Sin plazas para {event}",
+                "La venta para {event} ha terminado, y con ella la lista de espera."
+            ),
+            .french: .init(
+                "Pas de places pour {event}",
+                "La vente pour {event} est terminée, ainsi que la liste d'attente."
+            ),
+        ]
+    )
+
+    static let ticketPassedOn = Notice(
+        170,
+        "ticket-passed-on",
+        .receipts,
+        [
+            .english: .init(
+                "You passed on a ticket for {event}",
+                "You have passed on a ticket for {event}. Its old code is not valid any more.\n\nTicket {ticket}"
+            ),
+            .german: .init(
+                "Sie haben ein Ticket für {event} weitergegeben",
+                "Sie haben ein Ticket für {event} weitergegeben. Der alte Code gilt nicht mehr.\n\nTicket {ticket}"
+            ),
+            .spanish: .init(
+                "Ha cedido una entrada para {event}",
+                "Ha cedido una entrada para {event}. El código anterior ya no es válido.\n\nEntrada {ticket}"
+            ),
+            .french: .init(
+                "Vous avez cédé un billet pour {event}",
+                "Vous avez cédé un billet pour {event}. Son ancien code n'est plus valable.\n\nBillet {ticket}"
+            ),
+        ]
+    )
+}

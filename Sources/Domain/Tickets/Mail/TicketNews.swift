@@ -1,0 +1,154 @@
+internal import DomainCore
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// Tells one user what has become of an event or a ticket. Stored in the user's home; belongs to feature level 3.
+struct TicketNews: Job {
+    static let kind = JobKind(166, "ticket-news")
+    let news: News
+    let event: EventID
+    let user: UserID
+    /// The id of the waitlist entry, the reservation, the ticket or the user that the news concerns.
+    let subject: UInt64
+    /// Distinguishes the jobs for one subject.
+    let revision: UInt64
+    /// The user who passed the ticket on.
+    var giver: UserID?
+    var unknownFields = UnknownFields()
+
+    enum News: UInt64, Sendable {
+        /// The user waited or held unpaid places.
+        case cancelled = 1
+        /// The sale ended while the user waited.
+        case waitlistClosed = 2
+        /// The user holds tickets, and the date or the place has changed.
+        case moved = 3
+        /// A ticket was passed on to the user's address.
+        case received = 4
+        case passedOn = 5
+    }
+
+    init(_ news: News, of event: EventID, for user: UserID, about subject: some Identifier) {
+        self.news = news
+        self.event = event
+        self.user = user
+        self.subject = subject.rawValue
+        revision = event.rawValue
+    }
+
+    /// - Parameter ticket: The ticket after it was passed on.
+    init(_ news: News, of ticket: Ticket, for user: UserID, giver: UserID) {
+        self.news = news
+        event = ticket.event
+        self.user = user
+        subject = ticket.id.rawValue
+        revision = UInt64(ticket.revision) << 8 | news.rawValue
+        self.giver = giver
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        news = try reader.choice(1)
+        event = try reader.id(2)
+        user = try reader.id(3)
+        subject = try reader.number(4)
+        revision = try reader.number(5)
+        giver = try reader.id(ifPresent: 6)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.choice(1, news)
+        writer.id(2, event)
+        writer.id(3, user)
+        writer.number(4, subject)
+        writer.number(5, revision)
+        writer.id(6, giver)
+    }
+
+    func schedule(at now: Instant, in txn: Transaction) throws(TransactionError) {
+        // The same job may be waiting already.
+        txn.cancel(self, at: Home(of: user), due: now)
+        try txn.schedule(self, at: Home(of: user), due: now)
+    }
+
+    static func handler(_ notifier: Notifier) -> JobHandler {
+        JobHandler.commit(TicketNews.self) { job, run in
+            let event = try await run.snapshot.event(job.event)
+            if job.news == .moved, event.status == .cancelled { return { _ in } }
+            let notice =
+                switch job.news {
+                case .cancelled: Notices.cancelledBeforePurchase
+                case .waitlistClosed: Notices.waitlistClosed
+                case .moved: Notices.eventMoved
+                case .received: Notices.ticketReceived
+                case .passedOn: Notices.ticketPassedOn
+                }
+            var facts = [NoticeArgument("event", .text(event.details.name))]
+            var subject = NoticeSubject("event", event.id.rawValue)
+            if job.news == .passedOn { facts.append(NoticeArgument("ticket", .text(String(job.subject)))) }
+            if job.news == .received, let giver = job.giver {
+                facts.append(NoticeArgument("giverId", .text(giver.description)))
+                subject = NoticeSubject("ticket", job.subject)
+            }
+            return try await notifier.notify(.init(user: job.user, notice: notice, subject: subject, facts: facts), run)
+        }
+    }
+}
+
+/// Schedules ``TicketNews`` for each holder of an event whose date or place has changed, a page of tickets at a time.
+struct EventMoved: Job {
+    static let kind = JobKind(167, "event-moved")
+    /// The least time between two announcements. Changes in between are announced together, which spares holders a mail
+    /// for each correction.
+    private static let interval = Duration.seconds(600)
+    /// An announcement that is due within this time may have begun, because nodes only estimate the time.
+    private static let margin = Duration.seconds(30)
+
+    let event: EventID
+    let after: [UInt8]?
+    /// The number of the page.
+    let revision: UInt64
+    var subject: UInt64 { event.rawValue }
+    var unknownFields = UnknownFields()
+
+    private init(_ event: EventID, after: [UInt8]? = nil, page: UInt64 = 0) {
+        self.event = event
+        self.after = after
+        revision = page
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        event = try reader.id(1)
+        after = try reader.bytes(ifPresent: 2)
+        revision = try reader.number(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, event)
+        writer.bytes(2, after)
+        writer.number(3, revision)
+    }
+
+    static func announce(_ event: EventID, at now: Instant, in txn: Transaction) async throws(TransactionError) {
+        let key = TicketKeys.sales(of: event)
+        guard var sales = try await txn.record(TicketSales.self, at: key)?.record else { return }
+        if let due = sales.moveAnnouncedAt, due > now.advanced(by: margin) { return }
+        let due = max(now, sales.moveAnnouncedAt?.advanced(by: interval) ?? now)
+        sales.moveAnnouncedAt = due
+        txn.put(sales, at: key)
+        try txn.schedule(EventMoved(event), at: Home(of: event), due: due)
+    }
+
+    static func handler() -> JobHandler {
+        JobHandler.commit(EventMoved.self) { job, run in
+            let (holders, next) = try await run.snapshot.ticketHolders(of: job.event, after: job.after)
+            return { txn in
+                for user in holders {
+                    try TicketNews(.moved, of: job.event, for: user, about: user).schedule(at: run.now, in: txn)
+                }
+                guard let next else { return }
+                try txn.schedule(EventMoved(job.event, after: next, page: job.revision + 1), at: run.home, due: run.now)
+            }
+        }
+    }
+}

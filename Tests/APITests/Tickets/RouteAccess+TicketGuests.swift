@@ -1,0 +1,21 @@
+extension RouteAccess.Part {
+    static let ticketGuests = Self(
+        table: [
+            "GET /v1/events/:event/ticket-questions": .knownOrNot,
+            "PUT /v1/events/:event/ticket-questions": .users(foreign: 403),
+            "PUT /v1/reservations/:reservation/attendees": .users(foreign: 404),
+            "PUT /v1/tickets/:ticket/attendee": .users(foreign: 404),
+            "GET /v1/events/:event/guests": .users(foreign: 404),
+            "GET /v1/events/:event/guests/export": .users(foreign: 404),
+            "PUT /v1/tickets/:ticket/check-in": .users(foreign: 404),
+            "DELETE /v1/tickets/:ticket/check-in": .users(foreign: 404),
+            "POST /v1/events/:event/door/frames": .users(foreign: 404),
+        ],
+        bodies: [
+            "PUT /v1/events/:event/ticket-questions": #"{"questions": [{"label": "Meal"}]}"#,
+            "PUT /v1/reservations/:reservation/attendees": #"{"attendees": [{"name": "Berta"}]}"#,
+            "PUT /v1/tickets/:ticket/check-in": #"{"gate": "North", "nonce": "1"}"#,
+            "POST /v1/events/:event/door/frames": #"{"image": "/9j/4AAQ"}"#,
+        ]
+    ) { _, _, _ in }
+}
