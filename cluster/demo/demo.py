@@ -62,6 +62,29 @@ class Person:
     def post(self, path, body):
         return self.succeed("POST", path, body, f"demo-{time.time_ns()}")
 
+    def patch(self, path, body, unless=None):
+        """Changes the current version. Returns None if the validation error `unless` refuses the change."""
+        status, answer = self.ask("PATCH", path, body, headers={"If-Match": self.version(path)})
+        if unless and any(error["code"] == unless for error in answer.get("errors", [])):
+            return None
+        if status != 200:
+            raise Trouble(f"PATCH {path}: {answer}")
+        return answer
+
+    def version(self, path):
+        connection = http.client.HTTPConnection("127.0.0.1", PORTS[1], timeout=10)
+        try:
+            connection.request("GET", path, headers=self.headers)
+            return connection.getresponse().headers.get("ETag", "")
+        finally:
+            connection.close()
+
+    def upload(self, method, path, content, media_type):
+        status, answer = self.ask(method, path, content, headers={"Content-Type": media_type})
+        if not 200 <= status < 300:
+            raise Trouble(f"{method} {path}: {answer}")
+        return answer
+
     def succeed(self, method, path, body=None, key=None):
         status, answer = self.ask(method, path, body, key)
         if not 200 <= status < 300:
@@ -78,13 +101,13 @@ class Person:
         claims = answer["accessToken"].split(".")[1]
         self.id = json.loads(base64.urlsafe_b64decode(claims + "=="))["sub"]
 
-    def ask(self, method, path, body=None, key=None):
+    def ask(self, method, path, body=None, key=None, headers=None):
         """The first answer that tells what became of the request. With the same key it has one effect, however often it
         is sent."""
-        headers = dict(self.headers)
+        headers = self.headers | (headers or {})
         if key:
             headers["Idempotency-Key"] = key
-        text = json.dumps(body) if body is not None else None
+        text = body if body is None or isinstance(body, bytes) else json.dumps(body)
         end, said = time.monotonic() + 60, "nothing"
         while time.monotonic() < end:
             try:

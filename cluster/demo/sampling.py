@@ -26,6 +26,11 @@ class User(Protocol):
 
     def post(self, path: str, body: JSON) -> JSON: ...
 
+    def patch(self, path: str, body: JSON, unless: str | None = None) -> JSON | None:
+        """Changes the current version. Returns None if the validation error `unless` refuses the change."""
+
+    def upload(self, method: str, path: str, content: bytes, media_type: str) -> JSON: ...
+
 
 @dataclasses.dataclass(frozen=True)
 class Demo:

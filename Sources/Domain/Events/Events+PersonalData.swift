@@ -29,9 +29,6 @@ extension EventsCapability: PersonalDataProvider {
                 (event.details.description, event.details.story, event.details.thankYou) = (nil, nil, nil)
                 event.picture = nil
                 if event == stored.record { continue }
-                if stored.record.picture != nil {
-                    for size in EventPicture.Size.allCases { context.delete(EventPicture.key(size, of: event.id)) }
-                }
                 event.made = event.made ?? stored.version.instant
                 try await context.registry[Events.self].replace(stored, with: event)
             }
@@ -74,6 +71,9 @@ extension Events {
         _ = try await services.database.transact { txn in
             txn.check(EventKeys.event(event.id).bytes, .hasVersion(stored.version))
             txn.put(event, at: EventKeys.event(event.id))
+            for size in EventPicture.Size.allCases where stored.record.picture != nil {
+                txn.delete(EventPicture.key(size, of: event.id))
+            }
             try await EventIndex.update(from: stored.record, to: event, in: txn)
         }
     }

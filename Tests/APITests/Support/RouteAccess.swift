@@ -28,6 +28,7 @@ enum RouteAccess: Sendable {
     }
 
     static let parts: [Part] = [
+        .publishing,
         .backup,
         .ticketGuests,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,

@@ -93,7 +93,7 @@ extension Form {
     /// Reads the time zone in which the form's times are meant. A browser without JavaScript may leave it empty.
     mutating func timeZone(_ name: String) -> String {
         guard let zone = text(name) else { return "UTC" }
-        if LocalTime.hasZone(zone) { return zone }
+        if let name = LocalTime.zoneName(zone) { return name }
         refuse(name, "Time zone", "Please enter a name such as Europe/Berlin.")
         return "UTC"
     }

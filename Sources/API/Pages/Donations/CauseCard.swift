@@ -10,9 +10,12 @@ struct CauseProgress: Sendable {
     /// For example `$18,000`; nil if there is no goal.
     let goal: String?
     let isReached: Bool
+    /// The part of ``raised`` that was given offline; nil if there is none.
+    let offline: String?
 
     init(_ event: Event, _ totals: Causes.Totals?) {
-        let amount = max(0, totals?.raised.amount ?? 0)
+        let amount = max(0, totals?.combined.amount ?? 0)
+        offline = totals.flatMap { $0.offline.amount > 0 ? MoneyText.short($0.offline) : nil }
         raised = MoneyText.short(Money(amount, event.currency))
         goal = event.details.goal.map { MoneyText.short(Money($0, event.currency)) }
         guard let target = event.details.goal, target > 0 else {
@@ -35,7 +38,7 @@ struct CauseCard: Sendable {
 
     init(_ event: Event, _ totals: Causes.Totals?) {
         address = "/causes/\(event.id)"
-        picture = CoverImages.name(of: event.id)
+        picture = EventCover(event).small
         name = event.details.name
         about = event.details.description.map { $0.beginning(100) }
         progress = CauseProgress(event, totals)

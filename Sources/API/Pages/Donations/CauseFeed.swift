@@ -9,7 +9,12 @@ struct CauseFeed: Sendable {
 
     private let platform: Platform
     private let news: SharedChangeReader<EventID, Posting>
-    private let parts: SingleFlight<EventSnapshotKey, Parts>
+    private let parts: SingleFlight<PartsKey, Parts>
+
+    private struct PartsKey: Hashable, Sendable {
+        let snapshot: EventSnapshotKey
+        let language: Language
+    }
 
     /// The rendered fragments of one update.
     struct Parts: Sendable {
@@ -26,24 +31,29 @@ struct CauseFeed: Sendable {
             try await platform.causes.news(of: event, after: cursor, wait: wait)
         }
         parts = SingleFlight { key in
-            async let found = platform.events.event(key.event)
-            async let totals = platform.causes.totals(of: key.event, at: key.moment)
-            let progress = CauseProgress(try await found.record, try await totals)
-            return Parts(
-                event: try await found.record,
-                total: PageTemplates.render("cause-total", progress),
-                count: Self.count(try await totals),
-                cord: PageTemplates.render("cord", progress),
-                gifts: try await Self.gifts(of: key.event, platform)
-            )
+            try await PageLanguage.$current.withValue(key.language) { try await Self.parts(key.snapshot, platform) }
         }
     }
 
-    static func count(_ totals: Causes.Totals) -> String {
-        totals.count == 1 ? "1 gift" : "\(MoneyText.grouped(UInt64(max(0, totals.count)))) gifts"
+    private static func parts(_ key: EventSnapshotKey, _ platform: Platform) async throws -> Parts {
+        async let found = platform.events.event(key.event)
+        let totals = try await platform.causes.totals(of: key.event, at: key.moment)
+        let event = try await found.record
+        let progress = CauseProgress(event, totals)
+        return Parts(
+            event: event,
+            total: PageTemplates.render("cause-total", progress),
+            count: count(totals),
+            cord: PageTemplates.render("cord", progress),
+            gifts: try await gifts(of: key.event, platform)
+        )
     }
 
-    /// Renders the latest gifts for signed-in users. Shows amounts and times, but no donors.
+    static func count(_ totals: Causes.Totals) -> String {
+        tr(max(0, totals.count + totals.offlineCount), "{n} gift", "{n} gifts")
+    }
+
+    /// Renders the latest gifts for signed-in users and the screen. Names only the donors who asked for it.
     func gifts(of event: EventID) async throws -> String { try await Self.gifts(of: event, platform) }
 
     private struct GiftRows {
@@ -69,23 +79,23 @@ struct CauseFeed: Sendable {
     /// Returns a feed that sends the current state and then all later changes.
     ///
     /// - Parameter actor: Nil for a visitor who has not signed in.
-    func follow(_ event: EventID, for actor: Actor?) async throws -> Feed {
+    /// - Parameter showsGifts: Whether such a visitor gets the latest gifts too.
+    func follow(_ event: EventID, for actor: Actor?, showsGifts: Bool = false) async throws -> Feed {
         try await platform.events.event(event, visibleTo: actor)
         let first = try await platform.causes.totals(of: event).at
-        return Feed { client in
-            try await sendUpdate(EventSnapshotKey(event: event, moment: first), actor, client)
-            let feed = ListFeed { after in try await news.news(in: event, after: after) }
-            try await feed.follow(from: FeedCursor(first)) { part in
-                try await sendUpdate(EventSnapshotKey(event: event, moment: part.next), actor, client)
-            }
+        let language = PageLanguage.current
+        let send = { @Sendable (moment: Timestamp, client: FeedClient) async throws in
+            let key = PartsKey(snapshot: EventSnapshotKey(event: event, moment: moment), language: language)
+            let parts = try await self.parts.value(of: key)
+            try await platform.events.requireVisible(parts.event, to: actor)
+            var all = [("total", parts.total), ("count", parts.count), ("cord", parts.cord)]
+            if actor != nil || showsGifts { all.append(("gifts", parts.gifts)) }
+            for (name, markup) in all { try client.send(markup, as: .text, id: "\(moment.rawValue)", event: name) }
         }
-    }
-
-    private func sendUpdate(_ key: EventSnapshotKey, _ actor: Actor?, _ client: FeedClient) async throws {
-        let parts = try await parts.value(of: key)
-        try await platform.events.requireVisible(parts.event, to: actor)
-        var all = [("total", parts.total), ("count", parts.count), ("cord", parts.cord)]
-        if actor != nil { all.append(("gifts", parts.gifts)) }
-        for (name, markup) in all { try client.send(markup, as: .text, id: "\(key.moment.rawValue)", event: name) }
+        return Feed { client in
+            try await send(first, client)
+            let feed = ListFeed { after in try await news.news(in: event, after: after) }
+            try await feed.follow(from: FeedCursor(first)) { part in try await send(part.next, client) }
+        }
     }
 }

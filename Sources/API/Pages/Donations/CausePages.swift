@@ -23,11 +23,13 @@ struct CausePages: PageGroup {
         let totals: Causes.Totals
         /// Other causes that the form offers.
         let others: [Event]
+        let organizer: OrganizerByline?
     }
 
     private let platform: Platform
     private let cache: FallbackCache<EventID, Cause>
     private let feed: CauseFeed
+    private let popular = PopularPages()
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
@@ -51,14 +53,21 @@ struct CausePages: PageGroup {
                 event: stored.record,
                 made: stored.record.made ?? stored.version.instant,
                 totals: try await found,
-                others: Array(more.filter { $0.id != id }.prefix(Self.othersShown))
+                others: Array(more.filter { $0.id != id }.prefix(Self.othersShown)),
+                organizer: try await OrganizerByline(stored.record, platform)
             )
         }
     }
 
     var routes: [PageRoute] {
         [
-            PageRoute("/causes/{event}", sending: .users, keeping: GiftForm.names, show: show, send: give),
+            PageRoute(
+                "/causes/{event}",
+                sending: .users,
+                keeping: GiftForm.names,
+                show: popular.sharing(show),
+                send: give
+            ),
             PageRoute("/causes/{event}/live") { call in
                 .feed(try await feed.follow(call.id("event"), for: try? call.actor()))
             },
@@ -97,7 +106,8 @@ struct CausePages: PageGroup {
 
         let id: String
         let name: String
-        let picture: String
+        let presentation: EventPresentation
+        let organizer: OrganizerByline?
         let lead: String?
         let story: [String]
         let progress: CauseProgress
@@ -129,18 +139,19 @@ struct CausePages: PageGroup {
         }
         let paragraphs = event.details.description?.paragraphs ?? []
         var form = call.form
-        let presets = Self.amounts(currency).map { MoneyText.plain(Money($0, currency)) }
+        let presets = event.offeredAmounts.map(\.amount).map { MoneyText.plain(Money($0, currency)) }
         if let typed = form.text("amount"), typed != "own", !presets.contains(typed) {
             form.suggest(typed, for: "own")
             form.put("own", for: "amount")
         }
-        form.suggest(form.text("own") == nil ? presets[1] : "own", for: "amount")
+        form.suggest(form.text("own") == nil ? presets[min(1, presets.count - 1)] : "own", for: "amount")
         let hasCards = platform.acceptsCards
         form.suggest(hasCards && (wallet?.amount ?? 0) == 0 ? "card" : "wallet", for: "source")
         let view = View(
             id: "\(id)",
             name: event.details.name,
-            picture: CoverImages.name(of: id),
+            presentation: EventPresentation(event, site: platform.site),
+            organizer: cause.value.organizer,
             lead: paragraphs.first,
             story: Array(paragraphs.dropFirst()),
             progress: CauseProgress(event, cause.value.totals),
@@ -149,11 +160,8 @@ struct CausePages: PageGroup {
                 TimeText.span($0, event.details.ends, in: event.details.timeZone, now: platform.services.now)
             },
             isOpen: event.acceptsDonations,
-            status: event.isHidden
-                ? Listing.hidden.explanation
-                : event.status == .cancelled
-                    ? "This cause was cancelled. It takes no gifts." : "This cause is closed. It takes no more gifts.",
-            presets: Self.amounts(currency).map { amount in
+            status: Self.status(of: event),
+            presets: event.offeredAmounts.map(\.amount).map { amount in
                 let value = MoneyText.plain(Money(amount, currency))
                 let text = MoneyText.short(Money(amount, currency))
                 return .init(value: value, text: text, isChosen: form.text("amount") == value)
@@ -173,16 +181,23 @@ struct CausePages: PageGroup {
             "cause",
             view,
             title: event.details.name,
-            about: paragraphs.first.map { $0.beginning(200) } ?? "Give to “\(event.details.name)”.",
+            about: paragraphs.first.map { $0.beginning(200) } ?? tr("Give to “\(event.details.name)”."),
             form: form,
             feed: "/causes/\(id)/live"
         )
+        .previewing(event, at: "/causes/\(id)", site: platform.site)
     }
 
-    /// Returns the preset amounts, in minor units.
-    private static func amounts(_ currency: Currency) -> [Int64] {
-        let unit = MoneyText.unit(currency)
-        return [15, 40, 175].map { $0 * (unit == 1 ? 100 : unit) }
+    /// Returns the text that replaces the form if the cause takes no gifts.
+    private static func status(of event: Event) -> String {
+        if event.isHiddenByAdmin { return Listing.hidden.explanation }
+        switch event.status {
+        case .cancelled: return tr("This cause was cancelled. It takes no gifts.")
+        case .closed: return tr("This cause is closed. It takes no more gifts.")
+        case .open:
+            let amounts = event.offeredAmounts.map { MoneyText.short($0) }.joined(separator: " · ")
+            return tr("Once it is published, the form is here, with these amounts: \(amounts)")
+        }
     }
 
     /// Returns the interval options, with the form's choice selected.

@@ -34,7 +34,7 @@ struct EventPages: PageGroup {
         if places.types.isEmpty, event.details.starts == nil { return .redirect("/causes/\(id)") }
         let now = places.at.instant
         let user = call.optionalUser
-        let view = EventView(
+        var view = EventView(
             event,
             places,
             call.form,
@@ -42,8 +42,10 @@ struct EventPages: PageGroup {
             isOrganizer: try await platform.causes.viewer(of: id, user) == .organizer,
             now: now
         )
+        view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
         return .page("event", view, title: event.details.name, about: about.isEmpty ? "An event on Gala" : about)
+            .previewing(event, at: view.path, site: platform.site)
     }
 
     /// Returns the user's pending reservations and waitlist entries for the event, so that a returning visitor does not

@@ -25,6 +25,7 @@ struct EventView: Sendable {
     let holdings: [Holding]
     /// The URL of the organizer dashboard; nil unless the visitor is an organizer.
     let desk: String?
+    var presentation: EventPresentation?
 
     struct Holding: Sendable {
         let text: String

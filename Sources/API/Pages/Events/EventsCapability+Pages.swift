@@ -2,5 +2,7 @@ internal import APIKit
 internal import Domain
 
 extension EventsCapability: PageProvider {
-    static let pageGroups: [any PageGroup.Type] = [EventPages.self, ModerationPages.self]
+    static let pageGroups: [any PageGroup.Type] = [
+        EventPages.self, StoryPages.self, SharedCausePages.self, ModerationPages.self,
+    ]
 }

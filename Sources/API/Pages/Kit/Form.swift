@@ -85,7 +85,11 @@ struct Form: Sendable {
             return nil
         }
         var found = ValidationErrors()
-        if let value = rule.read(rule.input(of: text), &found), found.isEmpty { return value }
+        if let value = rule.read(rule.input(of: R.Value.self == Currency.self ? text.uppercased() : text), &found),
+            found.isEmpty
+        {
+            return value
+        }
         refuse(name, label, found.all.first.map { Self.sentence($0.detail) } ?? "This cannot be read.")
         return nil
     }

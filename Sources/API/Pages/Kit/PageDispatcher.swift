@@ -259,6 +259,7 @@ package struct PageDispatcher: Sendable {
             cluster: ClusterStatusLine(await inspector.report()),
             template: content.template,
             page: content.view,
+            preview: content.preview,
             isTestMode: await ledger?.lastKnownMode == .test,
             unreadNotifications: await AccountNav.unread(for: call.optionalUser, on: content, database),
             languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(for: call.request) : []
@@ -267,11 +268,9 @@ package struct PageDispatcher: Sendable {
         headers[.contentLanguage] = frame.language
         if let seconds = content.refreshSeconds { headers[.refresh] = "\(seconds)" }
         if let url = content.forwardURL { headers[.refresh] = "0; url=\(url)" }
-        return Response(
-            status: content.status,
-            headers: headers,
-            body: .init(byteBuffer: frame.text)
-        )
+        let text = frame.text
+        content.didRender?(text, headers)
+        return Response(status: content.status, headers: headers, body: .init(byteBuffer: text))
     }
 }
 

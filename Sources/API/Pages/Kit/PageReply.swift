@@ -91,6 +91,9 @@ struct PageContent: Sendable {
     var refreshSeconds: Int?
     /// The URL that the browser opens at once, in place of a reload.
     var forwardURL: String?
+    var preview: LinkPreview?
+    /// Receives the rendered page. See ``PopularPages``.
+    var didRender: (@Sendable (ByteBuffer, HTTPFields) -> Void)?
 }
 
 /// The root template context. The view is in `page`, and its names take precedence over the frame's.
@@ -112,6 +115,7 @@ struct PageFrame: Sendable {
     let cluster: ClusterStatusLine?
     let template: String
     let page: any Sendable
+    var preview: LinkPreview?
     var isTestMode = false
     /// The count beside the inbox in ``AccountNav``; nil if there is nothing to show.
     var unreadNotifications: String?

@@ -7,25 +7,51 @@ struct EventForm: Sendable {
     let organization: OrganizationID?
     let details: EventDetails
 
-    /// - Parameter known: The currency of an existing event, which cannot be changed.
-    static func read(_ form: inout Form, known: Currency? = nil) -> Self {
-        let currency = known ?? form.required("currency", "Currency", .currency)
-        var details = EventDetails(name: form.required("name", "Name", .text(1...200)))
-        details.description = form.optional("description", "What it is about", .text(1...5_000, lines: true))
-        details.location = form.optional("location", "Place", .text(1...500))
-        let zone = form.text("timeZone") ?? "UTC"
-        if !LocalTime.hasZone(zone) {
-            form.refuse("timeZone", "Time zone", "Please write it as Europe/Berlin or America/New_York.")
+    /// - Parameter known: The event being edited. A field that still has its prefilled text keeps the stored value,
+    ///   which the text may not express exactly.
+    static func read(_ form: inout Form, known: Event? = nil) -> Self {
+        let currency = known?.currency ?? form.required("currency", "Currency", .currency)
+        var details = known?.details ?? EventDetails(name: "")
+        if known == nil || form.differs("name", from: details.name) {
+            details.name = form.required("name", "Name", .text(1...200))
         }
-        details.starts = form.time("startsAt", "Begins", in: zone)
-        details.ends = form.time("endsAt", "Ends", in: zone)
-        if details.starts != nil || details.ends != nil { details.timeZone = zone }
-        if let starts = details.starts, let ends = details.ends, ends < starts {
-            form.refuse("endsAt", "Ends", "It ends before it begins.")
+        if form.differs("description", from: details.description) {
+            details.description = form.optional("description", "What it is about", .text(1...5_000, lines: true))
         }
-        details.goal = form.amount("goal", "How much you need", in: currency)
+        if form.differs("location", from: details.location) {
+            details.location = form.optional("location", "Place", .text(1...500))
+        }
+        readTimes(&form, &details)
+        // An amount cannot be judged without its currency.
+        let goal = details.goal.map { MoneyText.plain(Money($0, currency)) }
+        if !form.faults.contains(where: { $0.name == "currency" }), form.differs("goal", from: goal) {
+            details.goal = form.amount("goal", "How much you need", in: currency)
+        }
         details.capacity = form.number("capacity", "Places", 1...EventDetails.greatestCapacity)
         return Self(currency: currency, organization: form.optional("organization", "For", .id()), details: details)
+    }
+
+    private static func readTimes(_ form: inout Form, _ details: inout EventDetails) {
+        let old = details
+        let typed = form.text("timeZone").map { LocalTime.zoneName($0) ?? $0 }
+        let zone = typed ?? "UTC"
+        guard zone == old.timeZone || LocalTime.hasZone(zone) else {
+            form.refuse("timeZone", "Time zone", "Please write it as Europe/Berlin or America/New_York.")
+            _ = (form.time("startsAt", "Begins", in: "UTC"), form.time("endsAt", "Ends", in: "UTC"))
+            return
+        }
+        let isSameZone = zone == old.timeZone ?? "UTC"
+        details.starts = form.time("startsAt", "Begins", in: zone, keeping: isSameZone ? old.starts : nil)
+        details.ends = form.time("endsAt", "Ends", in: zone, keeping: isSameZone ? old.ends : nil)
+        if let starts = details.starts, let ends = details.ends, ends < starts {
+            // In the hour that repeats when daylight saving ends, 2.15 can follow 2.45.
+            details.ends = form.text("endsAt").flatMap { LocalTime.occurrences($0, in: zone).last { $0 >= starts } }
+            if details.ends == nil { form.refuse("endsAt", "Ends", "It ends before it begins.") }
+        }
+        // The script fills in the browser's zone, which means nothing to an event without times.
+        let hasTimes = details.starts != nil || details.ends != nil
+        if !isSameZone, hasTimes || old.timeZone != nil { details.timeZone = hasTimes ? zone : typed }
+        if hasTimes, old.starts == nil, old.ends == nil { details.timeZone = zone }
     }
 
     /// Prefills a form with an event's current values.
@@ -34,7 +60,9 @@ struct EventForm: Sendable {
         form.suggest(details.name, for: "name")
         form.suggest(details.description, for: "description")
         form.suggest(details.location, for: "location")
-        form.suggest(details.timeZone, for: "timeZone")
+        // Times without a zone are in UTC. An empty field would be filled with the browser's zone, and move them.
+        let hasTimes = details.starts != nil || details.ends != nil
+        form.suggest(details.timeZone ?? (hasTimes ? "UTC" : nil), for: "timeZone")
         form.suggest(LocalTime.text(details.starts, in: details.timeZone), for: "startsAt")
         form.suggest(LocalTime.text(details.ends, in: details.timeZone), for: "endsAt")
         form.suggest(details.goal.map { MoneyText.plain(Money($0, event.currency)) }, for: "goal")
@@ -50,5 +78,12 @@ struct EventForm: Sendable {
             ("goal", details.goal.map { "\($0)" }), ("capacity", details.capacity.map { "\($0)" }),
         ]
         return .object(texts.compactMap { name, text in text.map { .init(name: name, value: .string($0)) } })
+    }
+}
+
+extension Form {
+    /// Returns whether a text field differs from a stored text in more than what browsers and ``text(_:)`` change.
+    func differs(_ name: String, from stored: String?) -> Bool {
+        text(name) != Form(for: .nobody, [name: stored ?? "", "attempt": attempt]).text(name)
     }
 }

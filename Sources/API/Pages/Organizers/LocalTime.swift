@@ -5,20 +5,27 @@ internal import Domain
 enum LocalTime {
     static func hasZone(_ name: String) -> Bool { TimeZoneRules(named: name) != nil }
 
+    /// Returns the exact name of a zone that was typed in any case, or with spaces for underscores.
+    static func zoneName(_ typed: String) -> String? { NamedTimeZone(typed)?.name }
+
     /// Parses a local time; returns nil if it is invalid. A time skipped by a daylight saving transition is moved
     /// forward by the gap, and an ambiguous time resolves to its first occurrence.
-    static func instant(_ text: String, in zone: String) -> Instant? {
+    static func instant(_ text: String, in zone: String) -> Instant? { occurrences(text, in: zone).first }
+
+    /// Returns the instants that a local time can mean, earliest first.
+    static func occurrences(_ text: String, in zone: String) -> [Instant] {
         // Browsers may omit the seconds.
         let full = text.utf8.count == 16 ? text + ":00" : text
         guard let wallClock = Instant(rfc3339: full.replacing(" ", with: "T") + "Z"),
             let zone = TimeZoneRules(named: zone)
-        else { return nil }
+        else { return [] }
         let seconds = Int64(wallClock.milliseconds / 1_000)
         let offset = zone.offsetSeconds(at:)
         // Try the offsets of a day earlier and a day later: near a transition, one of the two applies.
         let candidates = [offset(seconds - 86_400), offset(seconds + 86_400)].map { seconds - $0 }
-        let found = candidates.first { $0 + offset($0) == seconds } ?? candidates[0]
-        return found < 0 ? nil : Instant(milliseconds: UInt64(found) * 1_000)
+        let found = candidates.filter { $0 + offset($0) == seconds }
+        return (found.isEmpty ? [candidates[0]] : found).filter { $0 >= 0 }
+            .map { Instant(milliseconds: UInt64($0) * 1_000) }
     }
 
     /// Formats an instant as a form value.
@@ -32,8 +39,12 @@ enum LocalTime {
 
 extension Form {
     /// Reads an optional local time in a time zone.
-    mutating func time(_ name: String, _ label: String, in zone: String) -> Instant? {
+    ///
+    /// - Parameter stored: The value that the field was prefilled with. It is returned if the text is unchanged, because
+    ///   the text has no seconds, and is ambiguous in the hour that repeats when daylight saving ends.
+    mutating func time(_ name: String, _ label: String, in zone: String, keeping stored: Instant? = nil) -> Instant? {
         guard let text = text(name) else { return nil }
+        if text == LocalTime.text(stored, in: zone) { return stored }
         if let found = LocalTime.instant(text, in: zone) { return found }
         refuse(name, label, "Please write it as 2027-06-12 19:00.")
         return nil

@@ -75,6 +75,8 @@ struct OrganizerNav: Sendable {
         case money = "/money"
         case analytics = "/analytics"
         case details = "/edit"
+        case story = "/story"
+        case share = "/share"
 
         fileprivate var text: String {
             switch self {
@@ -86,6 +88,8 @@ struct OrganizerNav: Sendable {
             case .money: "Money"
             case .analytics: "Analytics"
             case .details: "Edit"
+            case .story: "Story"
+            case .share: "Share"
             }
         }
     }

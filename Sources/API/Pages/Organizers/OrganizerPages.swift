@@ -122,8 +122,14 @@ struct OrganizerPages: PageGroup {
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
         var form = call.form
         form.suggest("USD", for: "currency")
+        let managed = try await managed(by: call.actor())
+        if call.request.isRead, let first = managed.first {
+            let identity = try await platform.services.database.snapshot().identity(of: first.id)
+            form.suggest(first.id.description, for: "organization")
+            form.suggest(identity?.profile.timeZone, for: "timeZone")
+        }
         let chosen = form.text("organization")
-        let choices = try await managed(by: call.actor()).map { organization in
+        let choices = managed.map { organization in
             Choice(
                 id: organization.id.description,
                 name: organization.name,
@@ -145,13 +151,15 @@ struct OrganizerPages: PageGroup {
 
     @Sendable private func make(_ call: PageCall) async throws -> PageReply {
         let event = try call.read { EventForm.read(&$0) }
-        let draft = Events.Draft(
+        var draft = Events.Draft(
             owner: try call.user(),
             organization: event.organization,
             currency: event.currency,
             details: event.details
         )
-        let key = try call.key(for: .createEvent, choosing: event.json)
+        draft.isDraft = call.form.isTicked("draft")
+        draft.derivesSlug = !draft.isDraft
+        let key = try call.key(for: .createEvent, choosing: .array([event.json, .bool(draft.isDraft)]))
         let answer: RecordedResponse
         do {
             answer = try await call.runIdempotent {
@@ -163,7 +171,7 @@ struct OrganizerPages: PageGroup {
             let lead = "One of our servers is being replaced. What you typed is here, and the event is made once."
             return ConfirmingView("We are saving your event", lead, call).reply
         }
-        return .redirect("/organize/\(try answer.made(EventID.self))/tickets")
+        return .redirect("/organize/\(try answer.made(EventID.self))/" + (draft.isDraft ? "story" : "tickets"))
     }
 
     // MARK: Editing
@@ -187,17 +195,11 @@ struct OrganizerPages: PageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let event = try await lookup.event(call).record
-        let changed = try call.read { EventForm.read(&$0, known: event.currency) }
-        guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
+        let stored = try await lookup.event(call)
+        let event = stored.record
+        let changed = try call.read { EventForm.read(&$0, known: event) }
         do {
-            _ = try await platform.events.change(event.id, seen: Timestamp(seen), by: call.user()) { _ in
-                changed.details
-            }
-        } catch let error as DomainError where error.kind == .stale {
-            let message =
-                "Somebody has changed this event meanwhile. What you typed is kept: look at it, and save it again"
-            throw FormRejection(form: call.form.withNotice(message), status: 412)
+            try await lookup.save(changed.details, over: stored, call)
         } catch let error as DomainError where error.matches(.capacityBelowSold) {
             var form = call.form
             form.refuse("capacity", "Places", "More places than that are sold or held.")

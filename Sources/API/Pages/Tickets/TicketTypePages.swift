@@ -66,7 +66,7 @@ struct TicketTypePages: OrganizerPageGroup {
         let button: String
     }
 
-    private func read(_ form: inout Form, _ event: Event) -> TicketTypeDetails {
+    private func read(_ form: inout Form, _ event: Event, known: TicketTypeDetails? = nil) -> TicketTypeDetails {
         let name = form.required("name", "Name", .text(1...200))
         let isFree = form.text("price").map { MoneyText.amount($0, in: event.currency) == 0 } ?? true
         var details = TicketTypeDetails(name: name, price: 0)
@@ -86,9 +86,14 @@ struct TicketTypePages: OrganizerPageGroup {
             form.number("perUser", "Places for one person", 1...TicketTypeDetails.greatestPlacesPerUser)
             ?? details.placesPerUser
         let zone = event.details.timeZone ?? "UTC"
-        details.saleStarts = form.time("saleStartsAt", "On sale from", in: zone)
-        details.saleEnds = form.time("saleEndsAt", "On sale until", in: zone)
-        details.refundableUntil = form.time("refundableUntil", "Can be given back until", in: zone)
+        details.saleStarts = form.time("saleStartsAt", "On sale from", in: zone, keeping: known?.saleStarts)
+        details.saleEnds = form.time("saleEndsAt", "On sale until", in: zone, keeping: known?.saleEnds)
+        details.refundableUntil = form.time(
+            "refundableUntil",
+            "Can be given back until",
+            in: zone,
+            keeping: known?.refundableUntil
+        )
         details.isTransferable = form.isTicked("transferable")
         if let quantity = details.quantity, details.blocked > quantity {
             form.refuse("blocked", "Kept back", "There are only \(quantity) places of this type.")
@@ -166,7 +171,8 @@ struct TicketTypePages: OrganizerPageGroup {
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let details = try call.read { read(&$0, event) }
+        let known = try await platform.tickets.types.type(call.id("type"), of: event.id).record.details
+        let details = try call.read { read(&$0, event, known: known) }
         guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
         do {
             _ = try await platform.tickets.types.change(

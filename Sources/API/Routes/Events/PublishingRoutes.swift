@@ -29,7 +29,19 @@ struct PublishingRoutes: RouteGroup {
         site = platform.site
     }
 
-    var routes: [Route] { [publish, upload, download, removal, code] }
+    var routes: [Route] { [drafts, publish, upload, download, removal, code] }
+
+    private var drafts: Route {
+        Route(
+            .get("/v1/organizations/{id}/drafts"),
+            "Lists an organization's drafts, newest first.",
+            details: "For a user's own drafts, pass the user's ID. A page may be empty and still have a `nextCursor`.",
+            for: .users(foreign: 403),
+            reply: .page(EventSchemas.event.found())
+        ) { call in
+            try await events.drafts(of: call.id("id"), call.page, for: call.user())
+        }
+    }
 
     private var publish: Route {
         Route(

@@ -34,19 +34,21 @@ package struct PictureConverter: Sendable {
     package func cover(_ upload: ArraySlice<UInt8>) async throws -> NewEventPicture {
         try Self.checkSignature(upload)
         return try await slots.run {
-            try await checkPixels(upload)
+            let isGrey = try await checkedHeader(upload).isGrey
             let jpeg = { (quality: Int) in ".jpg[Q=\(quality),strip,optimize_coding,interlace,background=255]" }
             let large = try await shrink(
                 upload,
+                isGrey: isGrey,
                 to: [(1_600, jpeg(82)), (1_600, jpeg(60)), (1_000, jpeg(50))],
                 bytesLimit: EventPicture.Size.large.bytesLimit
             )
             let small = try await shrink(
                 large[...],
+                isGrey: isGrey,
                 to: [(720, jpeg(78)), (480, jpeg(50))],
                 bytesLimit: EventPicture.Size.small.bytesLimit
             )
-            let (width, height) = try await dimensions(large[...])
+            let (width, height, _) = try await header(large[...])
             let digest = large.withUnsafeBytes { SHA256Digest.of($0) }.prefix(8).reduce(UInt64(0)) {
                 $0 << 8 | UInt64($1)
             }
@@ -64,13 +66,14 @@ package struct PictureConverter: Sendable {
     package func logo(bytes upload: ArraySlice<UInt8>) async throws -> ConvertedPicture {
         try Self.checkSignature(upload)
         return try await slots.run {
-            try await checkPixels(upload)
+            let isGrey = try await checkedHeader(upload).isGrey
             let content = try await shrink(
                 upload,
+                isGrey: isGrey,
                 to: [(400, ".png[strip]"), (240, ".png[strip]")],
                 bytesLimit: 256 << 10
             )
-            let (width, height) = try await dimensions(content[...])
+            let (width, height, _) = try await header(content[...])
             return ConvertedPicture(content: content, width: width, height: height)
         }
     }
@@ -83,31 +86,39 @@ package struct PictureConverter: Sendable {
         throw upload.dropFirst(4).starts(with: "ftyp".utf8) ? PictureRefusal.heif : PictureRefusal.unknownFormat
     }
 
-    private func checkPixels(_ upload: ArraySlice<UInt8>) async throws {
-        let (width, height) = try await dimensions(upload)
-        guard width * height <= Self.pixelsLimit else { throw PictureRefusal.tooManyPixels }
+    private typealias Header = (width: Int, height: Int, isGrey: Bool)
+
+    private func checkedHeader(_ upload: ArraySlice<UInt8>) async throws -> Header {
+        let header = try await self.header(upload)
+        guard header.width * header.height <= Self.pixelsLimit else { throw PictureRefusal.tooManyPixels }
+        return header
     }
 
-    /// Reads only the header. The output is like `4000x3000 uchar, 3 bands, srgb, jpegload_source`.
-    private func dimensions(_ picture: ArraySlice<UInt8>) async throws -> (width: Int, height: Int) {
-        let header = String(decoding: try await run(["vipsheader", "stdin"], picture), as: UTF8.self)
-        let sides = header.split(separator: " ").lazy.map { $0.split(separator: "x").compactMap { Int32($0) } }
+    /// Decodes no pixels. The output is like `4000x3000 uchar, 3 bands, srgb, jpegload_source`.
+    private func header(_ picture: ArraySlice<UInt8>) async throws -> Header {
+        let text = String(decoding: try await run(["vipsheader", "stdin"], picture), as: UTF8.self)
+        let words = text.split(separator: " ")
+        let sides = words.lazy.map { $0.split(separator: "x").compactMap { Int32($0) } }
         guard let found = sides.first(where: { $0.count == 2 }) else { throw PictureRefusal.damaged }
-        return (Int(found[0]), Int(found[1]))
+        return (Int(found[0]), Int(found[1]), words.contains("b-w,") || words.contains("grey16,"))
     }
 
     /// Returns the result of the first attempt that is within the limit.
     private func shrink(
         _ picture: ArraySlice<UInt8>,
+        isGrey: Bool,
         to attempts: [(side: Int, format: String)],
         bytesLimit: Int
     ) async throws -> [UInt8] {
+        // Phones save Display P3, which looks pale once its profile is stripped. Without the fallback profile, libvips
+        // shifts the colours of untagged files; with it, it refuses grey ones.
+        let colour = isGrey ? [] : ["--import-profile=srgb", "--export-profile=srgb"]
         for (side, format) in attempts {
             let command = [
                 "vips", "thumbnail_source", "[descriptor=0]", format, "\(side)", "--height=\(side)", "--size=down",
-                "--export-profile=srgb", "--option-string=fail_on=truncated",
+                "--option-string=fail_on=truncated",
             ]
-            let output = try await run(command, picture)
+            let output = try await run(command + colour, picture)
             if output.count <= bytesLimit { return output }
         }
         throw PictureRefusal.damaged

@@ -35,8 +35,24 @@ extension Events {
             }
             try await notifyObservers(of: event, previousStatus: event.status, in: txn)
             try await notifyWebhooks(.eventUpdated, event, in: txn)
+            try await services.recordActivity(.eventPublished, by: user, for: event.organizationID, event: id, in: txn)
             return answer(event)
         }
+    }
+
+    /// Lists an organization's drafts, newest first, for its organizers. A page may be short and still have a next page.
+    package func drafts(
+        of organization: OrganizationID,
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> Page<Stored<Event>> {
+        guard try await organizers.mayOrganize(user, for: organization, in: services.database.snapshot()) else {
+            throw DomainError.forbidden
+        }
+        var filter = Filter()
+        filter.organizations = [organization]
+        filter.listings = [.draft]
+        return try await list(page, filter)
     }
 
     /// Returns the event that has or had a slug, or throws `not-found`.
@@ -78,6 +94,7 @@ extension Events {
                     at: key
                 )
             }
+            try await services.recordActivity(.pictureChanged, by: user, for: event.organizationID, event: id, in: txn)
             return (event, nil)
         }
         return Stored(committed.value.event, version: committed.value.unchangedAt ?? committed.timestamp)
@@ -97,4 +114,9 @@ extension Events {
         else { throw DomainError.notFound }
         return content.bytes
     }
+}
+
+extension ActivityAction {
+    fileprivate static let eventPublished = ActivityAction("event-published", "published the event")
+    fileprivate static let pictureChanged = ActivityAction("picture-changed", "changed the picture")
 }

@@ -48,6 +48,29 @@ for (const button of document.querySelectorAll("[data-print]")) {
   button.addEventListener("click", () => print());
 }
 
+// Sharing: <button data-copy="text" data-done="Copied" hidden> and <button data-share="url" data-title="…" hidden>.
+for (const button of document.querySelectorAll("[data-copy]")) {
+  const label = button.textContent;
+  button.hidden = !navigator.clipboard;
+  button.addEventListener("click", () => navigator.clipboard.writeText(button.dataset.copy).then(() => {
+    button.textContent = button.dataset.done;
+    setTimeout(() => { button.textContent = label; }, 3000);
+  }, () => {}));
+}
+for (const button of document.querySelectorAll("[data-share]")) {
+  button.hidden = !navigator.share;
+  // It rejects if the user closes the dialog.
+  button.addEventListener("click", () => navigator.share({ url: button.dataset.share, title: button.dataset.title }).catch(() => {}));
+}
+
+for (const button of document.querySelectorAll("[data-fullscreen]")) {
+  button.hidden = !document.fullscreenEnabled;
+  button.addEventListener("click", () => {
+    document.documentElement.requestFullscreen();
+    navigator.wakeLock?.request().catch(() => {});
+  });
+}
+
 // Email links carry their secret in the URL fragment, which browsers never send to a server.
 for (const form of document.querySelectorAll("form[data-code]")) {
   const token = new URLSearchParams(location.hash.slice(1)).get("token");

@@ -1,0 +1,107 @@
+internal import APIKit
+internal import Domain
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+internal import Synchronization
+
+/// Shares the rendering of a public page among anonymous visitors while the page is in demand.
+///
+/// A page with fewer than ``threshold`` requests a second is read and rendered for each of them, and is exact. A busier
+/// one is rendered once a second, and its live feed corrects the figures. Each copy gets its own attempt id.
+final class PopularPages: Sendable {
+    static let threshold = 20
+    private static let pagesLimit = 256
+
+    /// A response, cut at each occurrence of the attempt id.
+    struct Rendering: Sendable {
+        let headers: HTTPFields
+        let parts: [ByteBuffer]
+
+        init(_ text: ByteBuffer, _ headers: HTTPFields, attempt: String) {
+            self.headers = headers
+            parts = text.readableBytesView.split(separator: Array(attempt.utf8), omittingEmptySubsequences: false)
+                .map { ByteBuffer(bytes: $0) }
+        }
+
+        func text(attempt: String) -> ByteBuffer {
+            var text = ByteBuffer()
+            text.reserveCapacity(parts.reduce(0) { $0 + $1.readableBytes + attempt.utf8.count })
+            for (index, part) in parts.enumerated() {
+                if index > 0 { text.writeString(attempt) }
+                text.writeImmutableBuffer(part)
+            }
+            return text
+        }
+    }
+
+    enum Decision {
+        case render
+        /// Render the page, and pass the result to ``keep(_:for:second:)``.
+        case renderAndKeep
+        case reuse(Rendering)
+    }
+
+    private struct Window {
+        var second: Int64 = 0
+        var requests: [String: Int] = [:]
+        /// The pages that reached the threshold in the second before.
+        var popular: Set<String> = []
+        var renderings: [String: Rendering] = [:]
+    }
+
+    private let window = Mutex(Window())
+    private let start = ContinuousClock.now
+
+    /// Returns a handler that shares the results of `show`. A page that is kept must not depend on anything in the
+    /// request but its path and its language.
+    func sharing(_ show: @escaping PageRoute.Handler) -> PageRoute.Handler {
+        { call in
+            guard Self.isAnonymous(call) else { return try await show(call) }
+            let key = PageLanguage.current.rawValue + call.request.uri.path
+            let (second, attempt) = ((ContinuousClock.now - self.start).components.seconds, call.form.attempt)
+            switch self.decide(key, second: second) {
+            case .render: return try await show(call)
+            case .reuse(let rendering):
+                let body = ResponseBody(byteBuffer: rendering.text(attempt: attempt))
+                return .other(Response(status: .ok, headers: rendering.headers, body: body))
+            case .renderAndKeep:
+                var reply = try await show(call)
+                guard case .content(var content) = reply.kind, content.status == .ok else { return reply }
+                content.didRender = { text, headers in
+                    self.keep(Rendering(text, headers, attempt: attempt), for: key, second: second)
+                }
+                reply.kind = .content(content)
+                return reply
+            }
+        }
+    }
+
+    private static func isAnonymous(_ call: PageCall) -> Bool {
+        guard call.request.isRead, !call.isSignedIn, call.request.uri.query == nil else { return false }
+        return call.request.headers[values: .cookie].allSatisfy {
+            $0.hasPrefix(PageLanguage.cookieName + "=") && !$0.contains(";")
+        }
+    }
+
+    func decide(_ key: String, second: Int64) -> Decision {
+        window.withLock { window in
+            if second > window.second {
+                let popular = window.requests.filter { $0.value >= Self.threshold && second == window.second + 1 }
+                window = Window(second: second, popular: Set(popular.keys))
+            }
+            guard window.requests[key] != nil || window.requests.count < 16 * Self.pagesLimit else { return .render }
+            window.requests[key, default: 0] += 1
+            if let rendering = window.renderings[key] { return .reuse(rendering) }
+            let isPopular = window.popular.contains(key) || window.requests[key, default: 0] >= Self.threshold
+            return isPopular ? .renderAndKeep : .render
+        }
+    }
+
+    /// - Parameter second: The second in which the page's reads began. A rendering is never used after it.
+    func keep(_ rendering: Rendering, for key: String, second: Int64) {
+        window.withLock { window in
+            if window.second == second, window.renderings.count < Self.pagesLimit { window.renderings[key] = rendering }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@testable import API
+
+@Suite struct PublishingTests {
+    private static func create(_ more: String, _ client: TestServer.Client, as user: TestUser) async throws -> Answer {
+        try await client.send(
+            .post,
+            "/v1/events",
+            as: user,
+            body: #"{"name": "Tamale’s Well", "currency": "USD", \#(more)}"#
+        )
+    }
+
+    @Test func aDraftIsInvisibleAndTakesNoMoneyUntilItIsPublished() async throws {
+        try await TestServer().test { client async throws in
+            let (olga, dora) = (try await client.user("olga"), try await client.user("dora"))
+            let made = try await Self.create(#""draft": true, "slug": "The Well""#, client, as: olga)
+            #expect(made.json["draft"] == .bool(true) && made.json["hidden"] == .null, "\(made.text)")
+            let id = try #require(made.json["id"].string)
+            let (path, visitor) = ("/v1/events/\(id)", Browser(client.client))
+            func post(_ path: String, _ body: String, key: String) async throws -> Answer {
+                try await client.send(
+                    .post,
+                    path,
+                    [.authorization: dora.authorization, .idempotencyKey: key],
+                    body: body
+                )
+            }
+            _ = try await post(
+                "/v1/wallet/top-ups",
+                #"{"amount": 900, "currency": "USD", "source": "tok_ok"}"#,
+                key: "a"
+            )
+            let gift =
+                #"{"allocations": [{"eventId": "\#(id)", "amount": 100}], "currency": "USD", "source": {"type": "wallet"}}"#
+            let pages = [
+                "/c/the-well", "/causes/\(id)", "/causes/\(id)/screen", "/embed/causes/\(id)", "/causes/\(id)/qr.svg",
+            ]
+
+            for part in ["", "/totals", "/ticket-types", "/qr"] {
+                #expect(try await client.send(.get, path + part, as: dora).status == 404, "\(part)")
+                #expect(try await client.send(.get, path + part, as: olga).status == 200, "\(part)")
+            }
+            for page in pages { #expect(try await visitor.open(page).status == 404, "\(page)") }
+            for query in ["", "?search=well", "?ownerId=\(olga.id)"] {
+                #expect(try await client.send(.get, "/v1/events" + query, as: dora).json["items"].array == [])
+            }
+            #expect(try await post("/v1/donations", gift, key: "b").json["errors"][0]["code"].string == "unknown-event")
+            let drafts = try await client.send(.get, "/v1/organizations/\(olga.id)/drafts", as: olga)
+            #expect(drafts.json["items"][0]["id"].string == id, "\(drafts.text)")
+            // An admin's "show" undoes only an admin's "hide".
+            for step in ["/hide", "/show"] {
+                #expect(try await client.send(.post, path + step).json["draft"] == .bool(true))
+            }
+            #expect(try await client.send(.post, "/v1/verify").json["holds"] == .bool(true))
+
+            for _ in 0..<2 {
+                let published = try await client.send(.post, path + "/publish", as: olga)
+                #expect(published.status == 200 && published.json["draft"] == .null, "\(published.text)")
+            }
+            for page in pages { #expect(try await visitor.open(page).status == 200, "\(page)") }
+            #expect(try await client.send(.get, "/v1/events?search=well", as: dora).json["items"].array?.count == 1)
+            #expect(try await post("/v1/donations", gift, key: "c").status == 201)
+            #expect(try await client.send(.post, "/v1/verify").json["holds"] == .bool(true))
+        }
+    }
+
+    @Test func aSlugBelongsToOneEventForGood() async throws {
+        try await TestServer().test { client async throws in
+            let olga = try await client.user("olga")
+            var ids: [String] = []
+            for slug in ["tamales-well", "tamales-well-2"] {
+                let id = try #require(try await Self.create(#""draft": true"#, client, as: olga).json["id"].string)
+                #expect(try await client.send(.post, "/v1/events/\(id)/publish", as: olga).json["slug"].string == slug)
+                ids.append(id)
+            }
+            func rename(_ id: String, _ slug: String) async throws -> Answer {
+                let tag = try await client.send(.get, "/v1/events/\(id)").headers[.eTag]
+                return try await client.send(
+                    .patch,
+                    "/v1/events/\(id)",
+                    as: olga,
+                    ifMatch: tag,
+                    body: #"{"slug": "\#(slug)"}"#
+                )
+            }
+            #expect(try await rename(ids[0], "Grüne Quelle!").json["slug"].string == "grune-quelle")
+            #expect(try await rename(ids[1], "tamales-well").json["errors"][0]["code"].string == "taken")
+            #expect(try await rename(ids[1], "колодец").json["errors"][0]["pointer"].string == "/slug")
+            for slug in ["tamales-well", "Grune-Quelle"] {
+                #expect(try await Browser(client.client).open("/c/" + slug).address == "/causes/\(ids[0])")
+            }
+            #expect(try await rename(ids[0], "tamales-well").status == 200)
+            #expect(try await client.send(.post, "/v1/verify").json["holds"] == .bool(true))
+        }
+    }
+
+    @Test func aPictureIsConvertedShownAndRemoved() async throws {
+        try await TestServer().test { client async throws in
+            let olga = try await client.user("olga")
+            let id = try await client.event(as: olga)
+            let refused: [(bytes: [UInt8], code: String)] = [
+                (Array("<svg/>".utf8), "unknown-format"), (SamplePicture.hugePNG, "too-many-pixels"),
+                (Array(SamplePicture.png.prefix(20)), "damaged"),
+                ([0, 0, 0, 24] + "ftypheic".utf8, "unsupported-format"),
+            ]
+            for (bytes, code) in refused {
+                let answer = try await client.setPicture(bytes, of: id, as: olga)
+                #expect(answer.status == 422 && answer.json["errors"][0]["code"].string == code, "\(answer.text)")
+            }
+            #expect(try await client.setPicture(SamplePicture.png, of: id, as: olga).status == 200)
+            let visitor = Browser(client.client)
+            let page = try await visitor.open("/causes/\(id)")
+            let image = #/property="og:image" content="http[^"]*(/causes/[^"]*)"/#
+            let path = String(try #require(page.html.firstMatch(of: image)).1)
+            let file = try await visitor.open(path)
+            #expect(file.status == 200 && file.headers[.contentType] == "image/jpeg")
+            #expect(try await client.send(.post, "/v1/verify").json["holds"] == .bool(true))
+            #expect(try await client.send(.delete, "/v1/events/\(id)/picture", as: olga).status == 204)
+            #expect(try await visitor.open(path).status == 404)
+            #expect(try await client.send(.post, "/v1/verify").json["holds"] == .bool(true))
+        }
+    }
+
+    @Test func anOrganizerWritesPreviewsAndPublishesOnThePages() async throws {
+        try await TestServer().test { client async throws in
+            let (fay, visitor) = (Browser(client.client), Browser(client.client))
+            try await fay.signUp("fay")
+            let editor = try await fay.send(fay.open("/organize/new").form(), ["name": "A well", "draft": "yes"])
+            let id = editor.address.split(separator: "/")[1]
+            var typed = [
+                "story": "# Why\r\n\r\nWe **dig**.", "amount1": "12.50", "amount2": "12,50", "thankYou": "Thanks!",
+            ]
+            let wrong = try await fay.send(editor.form(), typed)
+            #expect(wrong.status == 422 && wrong.html.matches(of: #/aria-invalid/#).count == 1, "\(wrong.text)")
+            typed["amount2"] = "70"
+            let preview = try await fay.send(wrong.form(), typed)
+            #expect(preview.text.contains("This is a preview.") && preview.html.contains("<strong>dig</strong>"))
+            #expect(try await visitor.open(preview.address).status == 404)
+            let sharing = try await fay.send(preview.form("/organize/\(id)/publish"))
+            #expect(
+                sharing.text.contains("/c/a-well") && sharing.text.contains("/embed/causes/\(id)"),
+                "\(sharing.text)"
+            )
+
+            let (page, box) = (try await visitor.open("/c/a-well"), try await fay.open("/embed/causes/\(id)"))
+            for shown in [page, box] {
+                #expect(shown.text.contains("$12.50") && shown.text.contains("$70"), "\(shown.text)")
+            }
+            let policy = try #require(HTTPField.Name("Content-Security-Policy"))
+            #expect(page.headers[policy]?.contains("frame-ancestors 'none'") == true)
+            #expect(box.headers[policy]?.contains("frame-ancestors") == false)
+            #expect(!box.html.contains("<form") && box.headers[.setCookie] == nil)
+        }
+    }
+}

@@ -1,0 +1,38 @@
+import Domain
+import FoundationEssentials
+import HTTPTypes
+import Testing
+
+extension RouteAccess.Part {
+    static let publishing = Self(
+        table: [
+            "POST /v1/events/:event/publish": .users(foreign: 403), "GET /v1/events/:event/qr": .knownOrNot,
+            "GET /v1/events/:event/picture": .knownOrNot, "PUT /v1/events/:event/picture": .users(foreign: 403),
+            "DELETE /v1/events/:event/picture": .users(foreign: 403),
+            "GET /v1/organizations/:id/drafts": .users(foreign: 403),
+        ]
+    ) { user, client, ids in
+        let answer = try await client.setPicture(SamplePicture.png, of: ids["events"] ?? "", as: user)
+        #expect(answer.status == 200, "\(answer.text)")
+    }
+}
+
+enum SamplePicture {
+    /// One translucent pixel.
+    static let png = decoded(
+        "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8BQDwAEhQGAhKmMIQAAAABJRU5ErkJggg=="
+    )
+    /// Its header announces 30,000 by 30,000 pixels.
+    static let hugePNG = decoded(
+        "iVBORw0KGgoAAAANSUhEUgAAdTAAAHUwCAIAAADpRW/tAAAAC0lEQVR4nGNggAEAAAoAAX+AdF4AAAAASUVORK5CYII="
+    )
+
+    private static func decoded(_ text: String) -> [UInt8] { Array(Data(base64Encoded: text) ?? Data()) }
+}
+
+extension TestServer.Client {
+    func setPicture(_ bytes: [UInt8], of event: String, as user: TestUser) async throws -> Answer {
+        let headers: HTTPFields = [.authorization: user.authorization, .contentType: "image/jpeg"]
+        return try await send(.put, "/v1/events/\(event)/picture", headers, body: bytes)
+    }
+}
