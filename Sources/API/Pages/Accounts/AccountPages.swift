@@ -45,9 +45,9 @@ struct AccountPages: PageGroup {
             // Operator accounts are defined in a file and have no wallet or gifts.
             return ResultView(
                 .off,
-                "You are signed in as an operator",
-                "This account runs the cluster. It has no gifts, no wallet and no settings.",
-                [.init("/console", "To the cluster")]
+                tr("You are signed in as an operator"),
+                tr("This account runs the cluster. It has no gifts, no wallet and no settings."),
+                [.init("/console", tr("To the cluster"))]
             ).page()
         }
         let user = try call.user()
@@ -63,21 +63,22 @@ struct AccountPages: PageGroup {
             balances: try await balances.map { BalanceRow($0) },
             entries: try await EntryRow.rows(movements, platform)
         )
-        return .page("me", view, title: "Your page")
+        return .page("me", view, title: tr("Your page"))
     }
 
     // MARK: Settings
 
     /// The configurable notification topics and their labels.
     private static let topics: [(topic: Topic, text: String)] = [
-        (.events, "Changes of events that you come to"), (.offers, "Places that came back for you"),
-        (.meetings, "Meetings"), (.cases, "Support cases"), (.reports, "Reports"),
-        (.orders, "Offers and orders for helpers"),
-        (.receipts, "Receipts and tickets"), (.account, "Your account"),
+        (.events, trKey("Changes of events that you come to")), (.offers, trKey("Places that came back for you")),
+        (.meetings, trKey("Meetings")), (.cases, trKey("Support cases")), (.reports, trKey("Reports")),
+        (.orders, trKey("Offers and orders for helpers")),
+        (.receipts, trKey("Receipts and tickets")), (.account, trKey("Your account")),
     ]
 
     private static let channels: [(channel: Channel, text: String)] = [
-        (.inbox, "On this site"), (.email, "E-mail"), (.sms, "Text message"), (.push, "Notification"),
+        (.inbox, trKey("On this site")), (.email, trKey("E-mail")), (.sms, trKey("Text message")),
+        (.push, trKey("Notification")),
     ]
 
     /// Returns the channels that the page offers for a topic.
@@ -140,7 +141,7 @@ struct AccountPages: PageGroup {
             isBounced: chosen.isBounced,
             languages: Language.allCases.map { language in
                 let isChosen = isSent ? form.text("language") == language.rawValue : language == chosen.chosen.language
-                return .init(code: language.rawValue, text: Self.name(of: language), isChosen: isChosen)
+                return .init(code: language.rawValue, text: language.endonym, isChosen: isChosen)
             },
             topics: Self.topics.map { Self.row($0.topic, $0.text, chosen.chosen, isSent ? form : nil) },
             sessions: try await sessions.map { other in
@@ -155,7 +156,7 @@ struct AccountPages: PageGroup {
             security: try await SecurityView(account.record, chosen.chosen, call, users.accounts, platform),
             push: try await PushView(call, platform)
         )
-        return .page("settings", view, title: "Your settings", form: form)
+        return .page("settings", view, title: tr("Your settings"), form: form)
     }
 
     /// Returns a topic's channel checkboxes, from the redisplayed form if there is one, else from the stored
@@ -171,11 +172,11 @@ struct AccountPages: PageGroup {
             let field = "\(topic.name)-\(channel.name)"
             return SettingsView.ChannelBox(
                 field: field,
-                text: text,
+                text: tr(key: text),
                 isTicked: form?.isTicked(field) ?? known.contains(channel)
             )
         }
-        return SettingsView.TopicRow(name: topic.name, text: text, channels: boxes)
+        return SettingsView.TopicRow(name: topic.name, text: tr(key: text), channels: boxes)
     }
 
     /// Returns the profile and preferences versions that the form is based on. A redisplayed form keeps its versions,
@@ -183,16 +184,6 @@ struct AccountPages: PageGroup {
     private static func version(_ profile: UInt64, _ preferences: UInt64, _ form: Form, _ isSent: Bool) -> String {
         if isSent, form.notice == nil, let known = form.text("version") { return known }
         return "\(profile).\(preferences)"
-    }
-
-    private static func name(of language: Language) -> String {
-        switch language.rawValue {
-        case "en": "English"
-        case "de": "Deutsch"
-        case "fr": "Français"
-        case "es": "Español"
-        default: language.rawValue
-        }
     }
 
     private struct Settings {
@@ -204,11 +195,11 @@ struct AccountPages: PageGroup {
 
         static func read(_ form: inout Form, storedEmail: String) -> Self {
             Self(
-                name: form.required("name", "Your name", .text(1...200, bytes: UserSchemas.textBytes)),
-                email: form.required("email", "E-mail", .email(replacing: storedEmail)),
-                location: form.optional("location", "Where you live", .text(1...200, bytes: UserSchemas.textBytes)),
-                phone: form.optional("phone", "Phone", .phone),
-                language: form.required("language", "Language", .choice(Language.self))
+                name: form.required("name", tr("Your name"), .text(1...200, bytes: UserSchemas.textBytes)),
+                email: form.required("email", tr("E-mail"), .email(replacing: storedEmail)),
+                location: form.optional("location", tr("Where you live"), .text(1...200, bytes: UserSchemas.textBytes)),
+                phone: form.optional("phone", tr("Phone"), .phone),
+                language: form.required("language", tr("Language"), .choice(Language.self))
             )
         }
     }
@@ -222,7 +213,7 @@ struct AccountPages: PageGroup {
         guard versions.count == 2 else { throw Problem.preconditionFailed(nil) }
         var verified: Accounts.LoginCandidate?
         if FoldedAddress(settings.email) != FoldedAddress(storedEmail), call.form.text("current") != nil {
-            verified = try await call.withPassword("current", "Present password") { password in
+            verified = try await call.withPassword("current", tr("Present password")) { password in
                 try await sessions.verifyPassword(password, of: user, address: call.address)
             }
         }
@@ -252,7 +243,7 @@ struct AccountPages: PageGroup {
 
     @Sendable private func showPassword(_ call: PageCall) async throws -> PageReply {
         _ = try call.session()
-        return .page("password", title: "Change your password")
+        return .page("password", title: tr("Change your password"))
     }
 
     private struct PasswordChange {
@@ -261,8 +252,8 @@ struct AccountPages: PageGroup {
 
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
-                old: form.required("current", "Present password", .password(PasswordRule.anyBytes)),
-                new: form.required("new", "New password", .uncommonPassword)
+                old: form.required("current", tr("Present password"), .password(PasswordRule.anyBytes)),
+                new: form.required("new", tr("New password"), .uncommonPassword)
             )
         }
     }
@@ -280,14 +271,14 @@ struct AccountPages: PageGroup {
             )
         } catch let problem as Problem where problem.matches(.wrongPassword) {
             var form = call.form
-            form.refuse("current", "Present password", "This is not your present password.")
+            form.refuse("current", tr("Present password"), tr("This is not your present password."))
             throw FormRejection(form: form, status: 403)
         }
         return ResultView(
             .lit,
-            "Your password is changed",
-            "You stay signed in here. All other sessions have ended.",
-            [.init("/me/settings", "Back to the settings")]
+            tr("Your password is changed"),
+            tr("You stay signed in here. All other sessions have ended."),
+            [.init("/me/settings", tr("Back to the settings"))]
         ).page()
     }
 

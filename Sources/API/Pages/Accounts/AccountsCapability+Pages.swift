@@ -10,6 +10,6 @@ extension AccountsCapability: PageProvider {
 }
 
 extension AccountLink {
-    static let overview = AccountLink(address: "/me", text: "Overview", rank: 0)
-    static let settings = AccountLink(address: "/me/settings", text: "Settings", rank: 100)
+    static let overview = AccountLink(address: "/me", text: trKey("Overview"), rank: 0)
+    static let settings = AccountLink(address: "/me/settings", text: trKey("Settings"), rank: 100)
 }

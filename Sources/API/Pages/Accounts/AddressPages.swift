@@ -42,15 +42,17 @@ struct AddressPages: PageGroup {
     private static func isSignedIn(_ call: PageCall, as user: User) -> Bool { (try? call.session().user) == user.id }
 
     private static func expired(_ advice: String, _ link: ResultView.Link) -> PageReply {
-        ResultView(.off, "This link no longer works", advice, [link]).page(status: .gone)
+        ResultView(.off, tr("This link no longer works"), advice, [link]).page(status: .gone)
     }
 
-    private static let confirmed = ResultView(
-        .lit,
-        "Your address is confirmed",
-        "You get all our messages there, and you can sign in with it.",
-        [.init("/me", "To your page")]
-    )
+    private static var confirmed: ResultView {
+        ResultView(
+            .lit,
+            tr("Your address is confirmed"),
+            tr("You get all our messages there, and you can sign in with it."),
+            [.init("/me", tr("To your page"))]
+        )
+    }
 
     @Sendable private func showConfirmation(_ call: PageCall) async throws -> PageReply {
         let user: User
@@ -58,8 +60,8 @@ struct AddressPages: PageGroup {
             user = try await notifications.links.confirmation(Self.token(call))
         } catch let error as DomainError where error == Accounts.linkExpired {
             return Self.expired(
-                "It is more than 7 days old, or the account has another address now. You can ask for a new one.",
-                .init("/me/settings", "To the settings")
+                tr("It is more than 7 days old, or the account has another address now. You can ask for a new one."),
+                .init("/me/settings", tr("To the settings"))
             )
         }
         if user.isEmailConfirmed { return Self.confirmed.page() }
@@ -69,13 +71,13 @@ struct AddressPages: PageGroup {
             email: user.profile.email,
             needsPassword: !Self.isSignedIn(call, as: user)
         )
-        return PageReply.page("confirm-email", view, title: "Confirm your address").uncached
+        return PageReply.page("confirm-email", view, title: tr("Confirm your address")).uncached
     }
 
     @Sendable private func confirm(_ call: PageCall) async throws -> PageReply {
         let user = try await notifications.links.confirmation(Self.token(call))
         if !Self.isSignedIn(call, as: user) {
-            try await call.withPassword("password", "Password") { password in
+            try await call.withPassword("password", tr("Password")) { password in
                 try await sessions.verifyPassword(password, ofLinked: user.id, address: call.address)
             }
         }
@@ -87,12 +89,16 @@ struct AddressPages: PageGroup {
         do {
             let (user, former) = try await notifications.links.change(Self.token(call))
             let view = LinkView(code: Self.token(call), username: user.username.description, email: former.address)
-            return PageReply.page("restore-email", view, title: "Restore your address").uncached
+            return PageReply.page("restore-email", view, title: tr("Restore your address")).uncached
         } catch let error as DomainError where error == Accounts.linkExpired {
             return Self.expired(
-                "It was already used, or is more than 7 days old. If you cannot get into your account, please contact "
-                    + "the people who run this site.",
-                .init("/sign-in", "Sign in")
+                tr(
+                    """
+                    It was already used, or is more than 7 days old. If you cannot get into your account, please contact \
+                    the people who run this site.
+                    """
+                ),
+                .init("/sign-in", tr("Sign in"))
             )
         }
     }
@@ -120,16 +126,21 @@ struct AddressPages: PageGroup {
         let chosen = try await notifications.inbox.preferences(of: call.session().user).chosen
         guard let phone = chosen.phone, notifications.phones.isAvailable else { return .redirect("/me/settings") }
         guard !chosen.isPhoneConfirmed else {
-            let links = [ResultView.Link("/me/settings", "Back to the settings")]
-            return ResultView(.lit, "Your number is confirmed", "You get the text messages that you choose.", links)
-                .page()
+            let links = [ResultView.Link("/me/settings", tr("Back to the settings"))]
+            return ResultView(
+                .lit,
+                tr("Your number is confirmed"),
+                tr("You get the text messages that you choose."),
+                links
+            )
+            .page()
         }
         let view = PhoneView(phone: phone, wasSent: call.query["sent"] != nil)
-        return .page("confirm-phone", view, title: "Confirm your number")
+        return .page("confirm-phone", view, title: tr("Confirm your number"))
     }
 
     @Sendable private func confirmPhone(_ call: PageCall) async throws -> PageReply {
-        let code = try call.read { $0.required("code", "Code", .bytes(1...64)) }
+        let code = try call.read { $0.required("code", tr("Code"), .bytes(1...64)) }
         try await notifications.phones.confirm(code, of: call.session().user)
         return .redirect("/me/phone")
     }
@@ -152,7 +163,7 @@ extension PageCall {
             return try await verify(password)
         } catch let problem as Problem where problem.matches(.wrongPassword) {
             var form = form
-            form.refuse(name, label, "This is not the password of this account.")
+            form.refuse(name, label, tr("This is not the password of this account."))
             throw FormRejection(form: form, status: 403)
         }
     }

@@ -37,12 +37,12 @@ struct SecondFactorPages: PageGroup {
             isRequired: status.isRequired,
             codesLeft: status.recoveryCodesLeft
         )
-        return .page("second-factor", view, title: "Second factor")
+        return .page("second-factor", view, title: tr("Second factor"))
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (user, session) = try call.session()
-        let verified = try await call.withPassword("password", "Password") { password in
+        let verified = try await call.withPassword("password", tr("Password")) { password in
             try await browsers.sessions.verifyPassword(password, of: user, address: call.address)
         }
         switch call.form.text("do") {
@@ -76,18 +76,18 @@ struct SecondFactorPages: PageGroup {
         let setup = TOTPSetup(secret: secret, issuer: issuer, username: username)
         let letters = Array(setup.secret)
         let view = SetupView(
-            picture: QRCode(setup.uri).svg(label: "QR code for your authenticator app"),
+            picture: QRCode(setup.uri).svg(label: tr("QR code for your authenticator app")),
             secret: stride(from: 0, to: letters.count, by: 4).map { String(letters[$0...].prefix(4)) }.joined(
                 separator: " "
             ),
             uri: setup.uri
         )
-        return PageReply.page("second-factor-setup", view, title: "Set up your app").uncached
+        return PageReply.page("second-factor-setup", view, title: tr("Set up your app")).uncached
     }
 
     @Sendable private func activate(_ call: PageCall) async throws -> PageReply {
         let (user, session) = try call.session()
-        let code = OneTimeCode(try call.read { $0.required("code", "Code", .bytes(1...64)) }, .system)
+        let code = OneTimeCode(try call.read { $0.required("code", tr("Code"), .bytes(1...64)) }, .system)
         let (codes, revocation) = try await users.accounts.activateSecondFactor(code, of: user, in: session)
         users.revocations.note(revocation)
         var reply = Self.page(of: codes)
@@ -99,6 +99,7 @@ struct SecondFactorPages: PageGroup {
     private struct CodesView { let codes: [String] }
 
     private static func page(of recoveryCodes: [String]) -> PageReply {
-        PageReply.page("recovery-codes", CodesView(codes: recoveryCodes), title: "Keep your recovery codes").uncached
+        PageReply.page("recovery-codes", CodesView(codes: recoveryCodes), title: tr("Keep your recovery codes"))
+            .uncached
     }
 }

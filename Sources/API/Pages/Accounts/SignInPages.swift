@@ -11,6 +11,7 @@ struct SignInPages: PageGroup {
     private let signUpRate: RateLimiter
     private let resetRate: RateLimiter
     private let hasMail: Bool
+    private let inbox: Inbox?
 
     init?(_ services: PageServices) {
         sessions = services.sessions
@@ -18,6 +19,7 @@ struct SignInPages: PageGroup {
         signUpRate = services.api.signUps
         resetRate = services.api.passwordResets
         hasMail = services.platform?.notifications.hasMail ?? false
+        inbox = services.platform?.notifications.inbox
     }
 
     var routes: [PageRoute] {
@@ -49,7 +51,7 @@ struct SignInPages: PageGroup {
         if call.isSignedIn, call.request.isRead, !view.wasRestored {
             return .redirect(URLText.local(call.form.text("next")))
         }
-        return .page("sign-in", view, title: "Sign in")
+        return .page("sign-in", view, title: tr("Sign in"))
     }
 
     private struct Login {
@@ -58,8 +60,8 @@ struct SignInPages: PageGroup {
 
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
-                username: form.required("username", "User name or e-mail", .bytes(1...256)),
-                password: form.required("password", "Password", .password(PasswordRule.anyBytes))
+                username: form.required("username", tr("User name or e-mail"), .bytes(1...256)),
+                password: form.required("password", tr("Password"), .password(PasswordRule.anyBytes))
             )
         }
     }
@@ -69,7 +71,7 @@ struct SignInPages: PageGroup {
         do {
             return try await startSession(login.username, login.password, call)
         } catch let problem as Problem where problem.status == .unauthorized {
-            throw FormRejection(form: call.form.withNotice("User name and password do not match"), status: 401)
+            throw FormRejection(form: call.form.withNotice(tr("User name and password do not match")), status: 401)
         }
     }
 
@@ -96,7 +98,7 @@ struct SignInPages: PageGroup {
     // MARK: Second factor
 
     private static func codePage(_ form: Form) -> PageReply {
-        PageReply.page("sign-in-code", title: "Enter your code", form: form).uncached
+        PageReply.page("sign-in-code", title: tr("Enter your code"), form: form).uncached
     }
 
     @Sendable private static func showCode(_ call: PageCall) async throws -> PageReply {
@@ -104,21 +106,25 @@ struct SignInPages: PageGroup {
     }
 
     @Sendable private func checkCode(_ call: PageCall) async throws -> PageReply {
-        let code = try call.read { $0.required("code", "Code", .bytes(1...64)) }
+        let code = try call.read { $0.required("code", tr("Code"), .bytes(1...64)) }
         var form = call.form
         do {
             return try await enter(sessions.sessions.open(ticket: form.text("ticket") ?? "", code: code), as: "", call)
         } catch let problem as Problem where problem.matches(.wrongCode) {
-            form.refuse("code", "Code", "This code is wrong or was already used. Please try the next one.")
+            form.refuse("code", tr("Code"), tr("This code is wrong or was already used. Please try the next one."))
             throw FormRejection(form: form, status: 401)
         } catch let error as TooManyAttempts {
             let minutes = error.wait.components.seconds / 60 + 1
-            let wait = minutes == 1 ? "a minute" : "\(minutes) minutes"
-            form.refuse("code", "Code", "Too many codes were wrong. Please wait \(wait), or use a recovery code.")
+            let wait = tr(minutes, "a minute", "{n} minutes")
+            form.refuse(
+                "code",
+                tr("Code"),
+                tr("Too many codes were wrong. Please wait \(wait), or use a recovery code.")
+            )
             throw FormRejection(form: form, status: 429)
         } catch let problem as Problem where problem.status == .unauthorized {
-            let again = ResultView.Link("/sign-in" + Self.nextQuery(call).query, "Sign in")
-            return ResultView(.off, "That took too long", "Please enter your password again.", [again]).page(
+            let again = ResultView.Link("/sign-in" + Self.nextQuery(call).query, tr("Sign in"))
+            return ResultView(.off, tr("That took too long"), tr("Please enter your password again."), [again]).page(
                 status: .unauthorized
             )
         }
@@ -128,7 +134,7 @@ struct SignInPages: PageGroup {
 
     @Sendable private func showSignUp(_ call: PageCall) async throws -> PageReply {
         if call.isSignedIn, call.request.isRead { return .redirect(URLText.local(call.form.text("next"))) }
-        return .page("sign-up", Self.nextQuery(call), title: "Create an account")
+        return .page("sign-up", Self.nextQuery(call), title: tr("Create an account"))
     }
 
     private struct Applicant {
@@ -139,10 +145,10 @@ struct SignInPages: PageGroup {
 
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
-                name: form.required("name", "Your name", .text(1...200, bytes: UserSchemas.textBytes)),
-                email: form.required("email", "E-mail", .email),
-                username: form.required("username", "User name", .newUsername),
-                password: form.required("password", "Password", .uncommonPassword)
+                name: form.required("name", tr("Your name"), .text(1...200, bytes: UserSchemas.textBytes)),
+                email: form.required("email", tr("E-mail"), .email),
+                username: form.required("username", tr("User name"), .newUsername),
+                password: form.required("password", tr("Password"), .uncommonPassword)
             )
         }
     }
@@ -164,12 +170,28 @@ struct SignInPages: PageGroup {
                     call.address
                 )
             }
+            // The account exists either way, and the settings page offers the same choice.
+            try? await adoptLanguage(for: applicant.username, signUps.accounts)
         } catch let error as DomainError where error == Accounts.usernameTaken {
             var form = call.form.renewed()
-            form.refuse("username", "User name", "Somebody already uses “\(applicant.username)”. Try a longer one.")
+            form.refuse(
+                "username",
+                tr("User name"),
+                tr("Somebody already uses “\(applicant.username)”. Try a longer one.")
+            )
             throw FormRejection(form: form, status: 409)
         }
         return try await startSession(applicant.username.description, applicant.password, call)
+    }
+
+    /// Makes a new user's messages come in the language in which they signed up.
+    private func adoptLanguage(for username: Username, _ accounts: Accounts) async throws {
+        guard let inbox, PageLanguage.current != .english,
+            let user = try await accounts.user(named: username)?.record.id
+        else { return }
+        var change = PreferencesChange()
+        change.language = PageLanguage.current
+        _ = try await inbox.change(change, of: user, ifVersion: inbox.preferences(of: user).version)
     }
 
     // MARK: Sign-out
@@ -190,22 +212,24 @@ struct SignInPages: PageGroup {
 
     @Sendable private func showForgotten(_ call: PageCall) async throws -> PageReply {
         guard hasMail else { return Self.resetUnavailable.page() }
-        return .page("forgot-password", title: "Set a new password")
+        return .page("forgot-password", title: tr("Set a new password"))
     }
 
-    private static let resetUnavailable = ResultView(
-        .off,
-        "Password reset is not available",
-        "This site cannot send e-mail, so it cannot send you a link. Please contact the people who run it.",
-        [.init("/sign-in", "Back")]
-    )
+    private static var resetUnavailable: ResultView {
+        ResultView(
+            .off,
+            tr("Password reset is not available"),
+            tr("This site cannot send e-mail, so it cannot send you a link. Please contact the people who run it."),
+            [.init("/sign-in", tr("Back"))]
+        )
+    }
 
     private struct Sent { let username: String }
 
     @Sendable private func sendLink(_ call: PageCall) async throws -> PageReply {
         guard hasMail else { return Self.resetUnavailable.page() }
         guard let signUps else { throw Problem.noSession }
-        let typed = try call.read { $0.required("username", "User name or e-mail", .text(1...256)) }
+        let typed = try call.read { $0.required("username", tr("User name or e-mail"), .text(1...256)) }
         try checkResetRate(call)
         // An invalid user name gets the same response as an unknown one.
         let accounts = signUps.accounts
@@ -214,11 +238,11 @@ struct SignInPages: PageGroup {
         } else if let username = Username(typed) {
             try await accounts.askForReset(of: username)
         }
-        return .page("password-link-sent", Sent(username: typed), title: "Look at your mail")
+        return .page("password-link-sent", Sent(username: typed), title: tr("Look at your mail"))
     }
 
     @Sendable static func showNewPassword(_ call: PageCall) async throws -> PageReply {
-        .page("new-password", title: "Choose a new password")
+        .page("new-password", title: tr("Choose a new password"))
     }
 
     private struct Completion {
@@ -227,8 +251,8 @@ struct SignInPages: PageGroup {
 
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
-                code: form.required("code", "Code", .text(1...100)),
-                password: form.required("password", "New password", .uncommonPassword)
+                code: form.required("code", tr("Code"), .text(1...100)),
+                password: form.required("password", tr("New password"), .uncommonPassword)
             )
         }
     }
@@ -241,9 +265,9 @@ struct SignInPages: PageGroup {
         try await sessions.sessions.completeReset(completion.code, password: completion.password)
         return ResultView(
             .lit,
-            "Your password is set",
-            "You can sign in with it now. All your sessions on other devices have ended.",
-            [.init("/sign-in", "Sign in")]
+            tr("Your password is set"),
+            tr("You can sign in with it now. All your sessions on other devices have ended."),
+            [.init("/sign-in", tr("Sign in"))]
         ).page()
     }
 

@@ -13,7 +13,7 @@ extension DispatchCapability: PageProvider {
 }
 
 extension AccountLink {
-    static let orders = AccountLink(address: "/me/orders", text: "Orders", rank: 60)
+    static let orders = AccountLink(address: "/me/orders", text: trKey("Orders"), rank: 60)
 }
 
 extension DispatchCapability: OrganizerLinkProvider {

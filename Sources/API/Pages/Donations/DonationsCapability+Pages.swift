@@ -7,5 +7,5 @@ extension DonationsCapability: PageProvider {
 }
 
 extension AccountLink {
-    static let gifts = AccountLink(address: "/me/gifts", text: "Gifts", rank: 20)
+    static let gifts = AccountLink(address: "/me/gifts", text: trKey("Gifts"), rank: 20)
 }

@@ -1,6 +1,7 @@
 /// An entry in the navigation of a user's own pages.
 struct AccountLink: Hashable, Sendable {
     let address: String
+    /// In English, marked with ``trKey(_:)``.
     let text: String
     /// Entries are shown in ascending order of rank.
     let rank: Int
@@ -21,7 +22,7 @@ struct AccountNav: Sendable {
 
     init(current: AccountLink) {
         items = Self.links.map {
-            Item(address: $0.address, text: $0.text, isCurrent: $0 == current, isInbox: $0 == .inbox)
+            Item(address: $0.address, text: tr(key: $0.text), isCurrent: $0 == current, isInbox: $0 == .inbox)
         }
     }
 }

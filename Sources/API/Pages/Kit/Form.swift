@@ -72,7 +72,7 @@ struct Form: Sendable {
     /// - Parameter label: The field's label on the page.
     mutating func required<R: Rule>(_ name: String, _ label: String, _ rule: R) -> R.Value {
         guard let value = optional(name, label, rule) else {
-            if !faults.contains(where: { $0.name == name }) { refuse(name, label, "Please fill this in.") }
+            if !faults.contains(where: { $0.name == name }) { refuse(name, label, tr("Please fill this in.")) }
             return rule.placeholder
         }
         return value
@@ -90,7 +90,7 @@ struct Form: Sendable {
         {
             return value
         }
-        refuse(name, label, found.all.first.map { Self.sentence($0.detail) } ?? "This cannot be read.")
+        refuse(name, label, found.all.first.map { Self.sentence($0.detail) } ?? tr("This cannot be read."))
         return nil
     }
 
@@ -98,7 +98,7 @@ struct Form: Sendable {
     mutating func amount(_ name: String, _ label: String, in currency: Currency) -> Int64? {
         guard let text = text(name) else { return nil }
         guard let amount = MoneyText.amount(text, in: currency), (1...Money.greatestAmount).contains(amount) else {
-            refuse(name, label, "Please enter an amount, for example \(MoneyText.plain(Money(1_250, currency))).")
+            refuse(name, label, tr("Please enter an amount, for example \(MoneyText.plain(Money(1_250, currency)))."))
             return nil
         }
         return amount
@@ -137,12 +137,17 @@ struct Form: Sendable {
             let parts = pointer.split(separator: "/").map { String($0) }
             guard let name = parts.last(where: { Int($0) == nil }) else { continue }
             if name == "attachmentIds" {
-                form.refuse("files", "Files", "A file is no longer available. Please untick it and add it again.")
+                form.refuse(
+                    "files",
+                    tr("Files"),
+                    tr("A file is no longer available. Please untick it and add it again.")
+                )
                 continue
             }
-            form.refuse(name, Self.sentence(name).replacing(".", with: ""), Self.sentence(fault.detail))
+            let label = CountText.capital(name)
+            form.refuse(name, ServiceMessages.translation(label) ?? label, Self.sentence(fault.detail))
         }
-        if form.faults.isEmpty { form.notice = problem.detail ?? problem.title }
+        if form.faults.isEmpty { form.notice = problem.message }
         return form
     }
 
@@ -173,9 +178,10 @@ struct Form: Sendable {
             .joined(separator: "&")
     }
 
-    private static func sentence(_ detail: String) -> String {
-        guard let first = detail.first else { return "" }
-        return first.uppercased() + detail.dropFirst() + (detail.hasSuffix(".") ? "" : ".")
+    /// Turns a rule, such as `must be an id`, into a sentence in the page's language.
+    static func sentence(_ rule: String) -> String {
+        let sentence = CountText.capital(rule) + (rule.hasSuffix(".") || rule.isEmpty ? "" : ".")
+        return ServiceMessages.translation(sentence) ?? sentence
     }
 }
 
@@ -213,10 +219,9 @@ struct FormProblem: Sendable {
     let faults: [Form.FieldError]
 
     init(notice: String?, faults: [Form.FieldError]) {
-        let count = ["One thing", "Two things", "Three things"]
+        let count = [tr("One thing to change"), tr("Two things to change"), tr("Three things to change")]
         headline =
-            notice ?? (count.indices.contains(faults.count - 1) ? count[faults.count - 1] : "Some things")
-            + " to change"
+            notice ?? (count.indices.contains(faults.count - 1) ? count[faults.count - 1] : tr("Some things to change"))
         self.faults = faults
     }
 }

@@ -84,9 +84,8 @@ struct LanguageLink: Sendable {
 
     /// Returns the links to the requested page in each language.
     static func all(for request: Request) -> [LanguageLink] {
-        // A cursor is valid only with the query that it was made for.
         let kept = (request.uri.query ?? "").split(separator: "&")
-            .filter { !$0.hasPrefix(PageLanguage.parameter + "=") && !$0.hasPrefix("cursor=") }
+            .filter { !$0.hasPrefix(PageLanguage.parameter + "=") }
         let start = "?" + kept.map { "\($0)&" }.joined() + PageLanguage.parameter + "="
         let current = PageLanguage.current
         return Language.allCases.map {

@@ -22,9 +22,14 @@ extension Problem {
     static let crossSiteForm = Problem(
         status: .forbidden,
         code: "forbidden",
-        title: "The form came from another site.",
-        detail: "It was not taken. If you want what it says, please fill in the form here."
+        title: trKey("The form came from another site."),
+        detail: trKey("It was not taken. If you want what it says, please fill in the form here.")
     )
+
+    /// What went wrong, in the page's language. A detail without a translation gives way to a translated title.
+    var message: String {
+        detail.flatMap(ServiceMessages.translation) ?? ServiceMessages.translation(title) ?? detail ?? title
+    }
 
     /// Whether the request had no effect and may succeed if retried shortly.
     var isTransient: Bool { status == .serviceUnavailable }
@@ -52,47 +57,54 @@ struct ProblemView: Sendable {
         var id: String?
         switch (problem.status.code, problem.code) {
         case (404, _), (405, _), (501, _):
-            headline = "There is nothing here"
-            lead = "The address may have a letter too many or too few, or what was here is gone."
+            headline = tr("There is nothing here")
+            lead = tr("The address may have a letter too many or too few, or what was here is gone.")
         case (401, _):
-            headline = "Please sign in"
-            lead = "This page is for people who have signed in."
+            headline = tr("Please sign in")
+            lead = tr("This page is for people who have signed in.")
         case (403, _):
             headline =
                 problem.matches(.forbidden) && problem.detail != nil
-                ? "This form was not taken" : "This is not yours to see"
-            lead = problem.detail ?? "If you think it should be, ask who runs it to let you in."
+                ? tr("This form was not taken") : tr("This is not yours to see")
+            lead =
+                problem.detail.flatMap(ServiceMessages.translation)
+                ?? tr("If you think it should be, ask who runs it to let you in.")
         case (429, _):
-            headline = "Too many attempts"
+            headline = tr("Too many attempts")
             let wait =
-                seconds > 120 ? "\((seconds + 59) / 60) minutes" : seconds == 1 ? "a second" : "\(seconds) seconds"
-            lead = "Please wait \(wait), then try again."
-            detail = problem.detail
+                seconds > 120
+                ? tr((seconds + 59) / 60, "a minute", "{n} minutes") : tr(seconds, "a second", "{n} seconds")
+            lead = tr("Please wait \(wait), then try again.")
+            detail = problem.detail.flatMap(ServiceMessages.translation)
         case (503, "gateway-unavailable"):
-            headline = "Payments are not available just now"
-            lead = problem.detail ?? problem.title
+            headline = tr("Payments are not available just now")
+            lead = problem.message
         case (503, _):
-            headline = "We cannot answer just now"
+            headline = tr("We cannot answer just now")
             lead =
                 isForm
-                ? "Nothing was changed and nothing was paid. One of our servers is being replaced, which takes a few seconds."
-                : "One of our servers is being replaced, which takes a few seconds. This page tries again by itself."
-            detail = isForm ? "Go back, and send the form again: what you typed is still there." : nil
+                ? tr(
+                    "Nothing was changed and nothing was paid. One of our servers is being replaced, which takes a few seconds."
+                )
+                : tr(
+                    "One of our servers is being replaced, which takes a few seconds. This page tries again by itself."
+                )
+            detail = isForm ? tr("Go back, and send the form again: what you typed is still there.") : nil
         case (504, _):
-            headline = "We do not know yet whether that worked"
-            lead = "The answer got lost on its way. Please look before you do it again."
+            headline = tr("We do not know yet whether that worked")
+            lead = tr("The answer got lost on its way. Please look before you do it again.")
         case (500, _):
-            headline = "That was our mistake"
-            lead = "Something went wrong here, not with what you did."
+            headline = tr("That was our mistake")
+            lead = tr("Something went wrong here, not with what you did.")
             id = requestID
         default:
-            headline = "That did not work"
-            lead = problem.detail ?? problem.title
+            headline = tr("That did not work")
+            lead = problem.message
         }
         self.detail = detail
         self.requestID = id
         if request.method == .get, problem.status.code >= 500 || problem.status.code == 429 {
-            next = Link(address: request.uri.description, text: "Try again")
+            next = Link(address: request.uri.description, text: tr("Try again"))
         }
     }
 }

@@ -17,5 +17,5 @@ extension MeetingsCapability: OrganizerLinkProvider {
 }
 
 extension AccountLink {
-    static let meetings = AccountLink(address: "/meetings", text: "Meetings", rank: 50)
+    static let meetings = AccountLink(address: "/meetings", text: trKey("Meetings"), rank: 50)
 }

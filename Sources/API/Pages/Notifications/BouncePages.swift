@@ -17,9 +17,9 @@ struct BouncePages: PageGroup {
                 try await call.repeating { try await bounces.clear(for: call.user()) }
                 return ResultView(
                     .lit,
-                    "We send you mail again",
-                    "Messages from the meantime are not sent again. You find them in your account.",
-                    [.init("/me/settings", "Back to your settings")]
+                    tr("We send you mail again"),
+                    tr("Messages from the meantime are not sent again. You find them in your account."),
+                    [.init("/me/settings", tr("Back to your settings"))]
                 ).page()
             }
         ]

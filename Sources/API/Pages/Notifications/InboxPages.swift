@@ -5,7 +5,7 @@ internal import HTTPTypes
 internal import KVStore
 
 extension AccountLink {
-    static let inbox = AccountLink(address: "/me/inbox", text: "Inbox", rank: 5)
+    static let inbox = AccountLink(address: "/me/inbox", text: trKey("Inbox"), rank: 5)
 }
 
 /// A user's notifications.
@@ -60,7 +60,7 @@ struct InboxPages: PageGroup {
             isFirstPage: request.after == nil,
             more: call.next(page)
         )
-        return .page("inbox", view, title: "Your inbox")
+        return .page("inbox", view, title: tr("Your inbox"))
     }
 
     /// Push and text messages link here, because only the pages know where a subject is shown.
@@ -70,7 +70,7 @@ struct InboxPages: PageGroup {
     }
 
     @Sendable private func markRead(_ call: PageCall) async throws -> PageReply {
-        let id = try call.read { $0.required("upTo", "Notification", .id(NotificationID.self)) }
+        let id = try call.read { $0.required("upTo", tr("Notification"), .id(NotificationID.self)) }
         try await call.repeating { try await inbox.read(upTo: id, by: call.user()) }
         return .redirect(AccountLink.inbox.address)
     }

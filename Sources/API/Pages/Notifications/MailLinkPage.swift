@@ -9,6 +9,7 @@ struct MailLinkPage: Sendable {
     private let view: any Sendable
     private let title: String
     private var isTestMode = false
+    private let language = PageLanguage.current
 
     private init(_ template: String, _ view: any Sendable = NoView(), title: String) {
         self.template = template
@@ -16,18 +17,26 @@ struct MailLinkPage: Sendable {
         self.title = title
     }
 
-    func marked(by ledger: LedgerIdentity) async -> MailLinkPage {
-        var page = self
+    /// Returns a page in the language of the request, marked if the ledger is in test mode.
+    static func make(
+        _ make: @autoclosure () -> MailLinkPage,
+        for request: Request,
+        _ ledger: LedgerIdentity
+    ) async -> MailLinkPage {
+        var page = PageLanguage.$current.withValue(PageLanguage.of(request), operation: make)
         page.isTestMode = await ledger.lastKnownMode == .test
         return page
     }
 
-    var response: Response {
+    var response: Response { PageLanguage.$current.withValue(language) { render() } }
+
+    private func render() -> Response {
         let content = PageContent(template: template, view: view, title: title)
         var headers = PageDispatcher.headers
         headers[.cacheControl] = "no-store"
         // The URL contains a token and must not leak.
         headers[.referrerPolicy] = "no-referrer"
+        headers[.contentLanguage] = language.rawValue
         var frame = PageFrame(content)
         frame.isTestMode = isTestMode
         return Response(status: .ok, headers: headers, body: .init(byteBuffer: frame.text))
@@ -58,15 +67,22 @@ extension Reply where Result == MailLinkPage? {
 
 extension MailLinkPage {
     /// Asks the user to confirm unsubscribing from a topic. The form has no action, so it posts to the page's own URL.
-    static let unsubscribe = MailLinkPage("unsubscribe", title: "Stop these mails?")
+    static var unsubscribe: MailLinkPage { MailLinkPage("unsubscribe", title: tr("Stop these mails?")) }
 
-    static let unsubscribed = MailLinkPage(
-        "answer",
-        ResultView(.lit, "It is done", "You get no more mails of this kind.", [.init("/", "To the start page")]),
-        title: "It is done"
-    )
+    static var unsubscribed: MailLinkPage {
+        MailLinkPage(
+            "answer",
+            ResultView(
+                .lit,
+                tr("It is done"),
+                tr("You get no more mails of this kind."),
+                [.init("/", tr("To the start page"))]
+            ),
+            title: tr("It is done")
+        )
+    }
 
     /// Prompts for a new password. The token is in the URL fragment, which browsers do not send to servers. A script,
     /// or the user, copies it into the form.
-    static let passwordReset = MailLinkPage("new-password", title: "Choose a new password")
+    static var passwordReset: MailLinkPage { MailLinkPage("new-password", title: tr("Choose a new password")) }
 }

@@ -27,8 +27,8 @@ struct MailLinkRoutes: RouteGroup {
     var routes: [Route] {
         [
             Route(.get("/password-reset"), "Serves the password form.", for: .nobody, usesStore: false, reply: .page) {
-                _ in
-                await MailLinkPage.passwordReset.marked(by: ledger)
+                call in
+                await MailLinkPage.make(.passwordReset, for: call.request, ledger)
             },
             Route(
                 .get("/v1/unsubscribe/{token}"),
@@ -37,8 +37,8 @@ struct MailLinkRoutes: RouteGroup {
                 texts: Self.token,
                 usesStore: false,
                 reply: .page
-            ) { _ in
-                await MailLinkPage.unsubscribe.marked(by: ledger)
+            ) { call in
+                await MailLinkPage.make(.unsubscribe, for: call.request, ledger)
             },
             Route(
                 .post("/v1/unsubscribe/{token}"),
@@ -52,7 +52,7 @@ struct MailLinkRoutes: RouteGroup {
                 try await inbox.unsubscribe(token)
                 // Mail clients need no content, but a browser would not navigate on a 204.
                 guard call.request.headers[.accept]?.contains("text/html") == true else { return nil }
-                return await MailLinkPage.unsubscribed.marked(by: ledger)
+                return await MailLinkPage.make(.unsubscribed, for: call.request, ledger)
             },
         ]
     }

@@ -11,23 +11,23 @@ struct DeclineText: Sendable {
 
     init(_ payment: Payment?) {
         let cause = payment?.cause ?? .card
-        let reason = payment?.reason.map { " " + $0 } ?? ""
+        let reason = payment?.reason.flatMap(ServiceMessages.translation).map { " " + $0 } ?? ""
         let (headline, more): (String, String) =
             switch cause {
-            case .card, .cardUnusable: ("Your bank declined the card", reason)
-            case .rejected: ("The card could not be used", reason)
-            case .amount: ("A card cannot pay this amount", reason)
-            case .wrongMode: ("This card cannot be used here", reason)
+            case .card, .cardUnusable: (tr("Your bank declined the card"), reason)
+            case .rejected: (tr("The card could not be used"), reason)
+            case .amount: (tr("A card cannot pay this amount"), reason)
+            case .wrongMode: (tr("This card cannot be used here"), reason)
             case .unavailable, .timedOut:
                 (
-                    "We could not take your payment",
-                    " The fault is on our side, not with your card. Please try again later."
+                    tr("We could not take your payment"),
+                    " " + tr("The fault is on our side, not with your card. Please try again later.")
                 )
-            case .expired: ("The payment was not finished in time", "")
-            case .cancelled: ("The payment was cancelled", "")
+            case .expired: (tr("The payment was not finished in time"), "")
+            case .cancelled: (tr("The payment was cancelled"), "")
             }
         self.headline = headline
-        lead = "You paid nothing." + more
+        lead = tr("You paid nothing.") + more
         isAboutCard = cause.isAboutCard
     }
 }
@@ -37,13 +37,13 @@ extension Platform {
     func cardFault(in money: Money) -> String? {
         guard let gateway = payments.gateway, let fault = payments.fault(in: money, onHostedPage: cardPage == nil)
         else { return nil }
-        if fault.code == "unsupported-currency" { return "Cards cannot pay in \(money.currency.code) here." }
+        if fault.code == "unsupported-currency" { return tr("Cards cannot pay in \(money.currency.code) here.") }
         let limits = gateway.extended.limits(for: money.currency)
         let text = { MoneyText.exact(Money($0, money.currency)) }
-        if money.amount < limits.minimum { return "A card cannot pay less than \(text(limits.minimum))." }
-        if money.amount > limits.maximum { return "A card cannot pay more than \(text(limits.maximum)) at once." }
-        if money.amount % limits.step != 0 { return "A card can only pay in steps of \(text(limits.step))." }
-        return "A card cannot pay this amount."
+        if money.amount < limits.minimum { return tr("A card cannot pay less than \(text(limits.minimum)).") }
+        if money.amount > limits.maximum { return tr("A card cannot pay more than \(text(limits.maximum)) at once.") }
+        if money.amount % limits.step != 0 { return tr("A card can only pay in steps of \(text(limits.step)).") }
+        return tr("A card cannot pay this amount.")
     }
 }
 
@@ -51,13 +51,17 @@ extension FormRejection {
     /// Returns the form with the reason why a card was not charged, or nil if the error is about something else.
     ///
     /// - Parameter outcome: The consequence for the payer.
-    init?(card error: any Error, _ form: Form, outcome: String = "You paid nothing") {
+    init?(card error: any Error, _ form: Form, outcome: String = tr("You paid nothing")) {
         let (reason, status): (String, Int)
         switch error {
-        case let error as DomainError where error.matches(.paymentDeclined): (reason, status) = (error.detail, 402)
+        case let error as DomainError where error.matches(.paymentDeclined):
+            (reason, status) = (ServiceMessages.translation(error.detail) ?? tr("The card was declined."), 402)
         case let error as DomainError where error.faults.first?.code == "unsupported-amount":
-            (reason, status) = ("A card cannot pay this amount.", 422)
-        case let error as GatewayUnavailable: (reason, status) = (error.reason, 503)
+            (reason, status) = (tr("A card cannot pay this amount."), 422)
+        case let error as GatewayUnavailable:
+            (reason, status) = (
+                ServiceMessages.translation(error.reason) ?? tr("The payment gateway is unavailable."), 503
+            )
         default: return nil
         }
         var form = form.renewed().withNotice((reason.hasSuffix(".") ? reason : reason + ".") + " " + outcome)

@@ -55,19 +55,25 @@ struct CheckoutView: Sendable {
         let isForwarded = call.query[forward] != nil
         let (headline, lead) =
             if !payment.awaitsCheckout {
-                ("We are closing the card page", "If you have already paid there, this page will say so in a moment.")
+                (
+                    tr("We are closing the card page"),
+                    tr("If you have already paid there, this page will say so in a moment.")
+                )
             } else if provider == nil {
                 (
-                    "We are opening the card page",
-                    "Our payment provider is slow to answer. You have paid nothing so far."
+                    tr("We are opening the card page"),
+                    tr("Our payment provider is slow to answer. You have paid nothing so far.")
                 )
             } else if isForwarded {
-                ("On to the card page", "You pay on the page of our payment provider, and come back here afterwards.")
+                (
+                    tr("On to the card page"),
+                    tr("You pay on the page of our payment provider, and come back here afterwards.")
+                )
             } else {
                 // The gateway may not have answered, so the page cannot say that nothing was paid.
                 (
-                    "We have not received your payment",
-                    "The card page is still open for you. If you have just paid there, this page updates itself."
+                    tr("We have not received your payment"),
+                    tr("The card page is still open for you. If you have just paid there, this page updates itself.")
                 )
             }
         let view = CheckoutView(

@@ -7,5 +7,5 @@ extension PaymentsCapability: PageProvider {
 }
 
 extension AccountLink {
-    static let wallet = AccountLink(address: "/me/wallet", text: "Wallet", rank: 40)
+    static let wallet = AccountLink(address: "/me/wallet", text: trKey("Wallet"), rank: 40)
 }

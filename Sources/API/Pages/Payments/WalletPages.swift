@@ -68,7 +68,7 @@ struct WalletPages: PageGroup {
             card: form.text("card"),
             total: amount(form).map { MoneyText.short($0) }
         )
-        return .page("wallet", view, title: "Your wallet", form: form)
+        return .page("wallet", view, title: tr("Your wallet"), form: form)
     }
 
     private var takesCards: Bool { platform.acceptsCards || !platform.payments.hasGateway }
@@ -76,7 +76,7 @@ struct WalletPages: PageGroup {
     private func amount(_ form: Form) -> Money? {
         var form = form
         guard let currency = form.text("currency").flatMap({ Currency($0) }) else { return nil }
-        return form.amount("amount", "Amount", in: currency).map { Money($0, currency) }
+        return form.amount("amount", tr("Amount"), in: currency).map { Money($0, currency) }
     }
 
     /// Returns the URL of the provider's page if the form has a valid amount but no card yet.
@@ -91,13 +91,15 @@ struct WalletPages: PageGroup {
 
     @Sendable private func topUp(_ call: PageCall) async throws -> PageReply {
         let money = try call.read { form in
-            let currency = form.required("currency", "Currency", .currency)
-            let amount = form.amount("amount", "Amount", in: currency)
+            let currency = form.required("currency", tr("Currency"), .currency)
+            let amount = form.amount("amount", tr("Amount"), in: currency)
             if amount == nil, form.faults.isEmpty {
-                form.refuse("amount", "Amount", "Please enter how much you want to add.")
+                form.refuse("amount", tr("Amount"), tr("Please enter how much you want to add."))
             }
             let money = Money(amount ?? 1, currency)
-            if form.faults.isEmpty, let fault = platform.cardFault(in: money) { form.refuse("amount", "Amount", fault) }
+            if form.faults.isEmpty, let fault = platform.cardFault(in: money) {
+                form.refuse("amount", tr("Amount"), fault)
+            }
             return money
         }
         let back = call.site(or: platform.site) + "/me/wallet/top-ups/by/" + URLText.encoded(call.form.attempt)
@@ -125,8 +127,8 @@ struct WalletPages: PageGroup {
             let isClosed = try await call.closeEarlierCheckout(.topUpWallet, platform) { answer in
                 try await platform.topUps.look(at: answer.made(), of: call.user()).payment
             }
-            let earlier = isClosed ? "Your earlier payment is cancelled." : "You have used this form already."
-            let notice = "\(earlier) To add \(MoneyText.short(money)), send the form again"
+            let earlier = isClosed ? tr("Your earlier payment is cancelled.") : tr("You have used this form already.")
+            let notice = earlier + " " + tr("To add \(MoneyText.short(money)), send the form again")
             throw FormRejection(form: call.form.renewed().withNotice(notice))
         } catch TransactionError.unknown {
             return .redirect("/me/wallet/top-ups/by/\(URLText.encoded(call.form.attempt))")
@@ -139,28 +141,37 @@ struct WalletPages: PageGroup {
         let topUp = try await platform.topUps.look(at: call.id("topUp"), of: call.user())
         let amount = MoneyText.short(topUp.money)
         let payment = try await platform.payments.stored(topUp.payment, of: topUp.user)
-        let what = "\(amount) for your wallet"
-        if let page = CheckoutView.page(of: payment, for: what, cancel: "Cancel this payment", call) { return page }
-        let wallet = ResultView.Link("/me/wallet", "To my wallet", isQuiet: topUp.status == .declined)
+        let what = tr("\(amount) for your wallet")
+        if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this payment"), call) { return page }
+        let wallet = ResultView.Link("/me/wallet", tr("To my wallet"), isQuiet: topUp.status == .declined)
         var view: ResultView
         switch topUp.status {
         case .succeeded:
-            view = ResultView(.lit, "\(amount) is in your wallet", "You can give it, or buy tickets with it.", [wallet])
+            view = ResultView(
+                .lit,
+                tr("\(amount) is in your wallet"),
+                tr("You can give it, or buy tickets with it."),
+                [wallet]
+            )
         case .declined:
             let text = DeclineText(payment)
             let fields = "amount=\(URLText.encoded(MoneyText.plain(topUp.money)))&currency=\(topUp.money.currency.code)"
-            let again = ResultView.Link("/me/wallet?\(fields)#add", text.isAboutCard ? "Try another card" : "Try again")
+            let again = ResultView.Link(
+                "/me/wallet?\(fields)#add",
+                text.isAboutCard ? tr("Try another card") : tr("Try again")
+            )
             view = ResultView(text.isAboutCard ? .red : .off, text.headline, text.lead, [again, wallet])
         case .processing:
             view = ResultView(
                 .waiting,
-                topUp.nextAction == nil ? "We are still confirming your payment" : "Your bank wants you to confirm",
                 topUp.nextAction == nil
-                    ? "Your bank has not answered yet. You have nothing to do, and you can close this page."
-                    : "Confirm \(amount) on your bank’s page. You come back here afterwards.",
+                    ? tr("We are still confirming your payment") : tr("Your bank wants you to confirm"),
+                topUp.nextAction == nil
+                    ? tr("Your bank has not answered yet. You have nothing to do, and you can close this page.")
+                    : tr("Confirm \(amount) on your bank’s page. You come back here afterwards."),
                 [wallet]
             )
-            if let bank = topUp.nextAction { view = view.leading(to: bank, "Continue to your bank") }
+            if let bank = topUp.nextAction { view = view.leading(to: bank, tr("Continue to your bank")) }
         }
         return view.page()
     }
@@ -185,9 +196,9 @@ struct WalletPages: PageGroup {
         if let id { return .redirect("/me/wallet/top-ups/\(id)") }
         return ResultView(
             .waiting,
-            "We are still looking for your payment",
-            "Nobody can tell yet whether it has begun. Please do not pay again before you see it here.",
-            [.init(call.request.uri.path, "Look again"), .init("/me/wallet", "To my wallet", isQuiet: true)]
+            tr("We are still looking for your payment"),
+            tr("Nobody can tell yet whether it has begun. Please do not pay again before you see it here."),
+            [.init(call.request.uri.path, tr("Look again")), .init("/me/wallet", tr("To my wallet"), isQuiet: true)]
         ).page(status: .accepted)
     }
 }
@@ -223,22 +234,23 @@ struct EntryRow: Sendable {
             let name = entry.counterpart.event.flatMap { events[$0]?.record.details.name }
             let (text, address): (String, String?) =
                 switch entry.kind {
-                case _ where entry.label == .writeOff: ("Debt written off", nil)
-                case _ where entry.label == .writeOffReversal: ("Write-off reversed, because the money came back", nil)
-                case _ where entry.label == .repayment: ("Debt repaid", nil)
-                case _ where entry.label == .associateRepayment: ("Commission and tax repaid", "/associate")
+                case _ where entry.label == .writeOff: (tr("Debt written off"), nil)
+                case _ where entry.label == .writeOffReversal:
+                    (tr("Write-off reversed, because the money came back"), nil)
+                case _ where entry.label == .repayment: (tr("Debt repaid"), nil)
+                case _ where entry.label == .associateRepayment: (tr("Commission and tax repaid"), "/associate")
                 case _ where entry.refersToOrder:
                     (
-                        entry.label == .orderTax ? "Tax on a helper's work" : "A helper's work",
+                        entry.label == .orderTax ? tr("Tax on a helper's work") : tr("A helper's work"),
                         "/orders/\(entry.reference)"
                     )
-                case .dispute: ("Charged back to your card", nil)
-                case .disputeWon: ("Chargeback reversed", nil)
-                case .refund where entry.money.amount < 0: ("Refunded to your card", nil)
-                case .topUp: ("Added from card", nil)
-                case .donation: ("Gift: \(name ?? "a cause")", "/me/gifts/\(entry.reference)")
-                case .refund: ("Refund\(name.map { ": \($0)" } ?? "")", nil)
-                default: (name ?? "Payment", nil)
+                case .dispute: (tr("Charged back to your card"), nil)
+                case .disputeWon: (tr("Chargeback reversed"), nil)
+                case .refund where entry.money.amount < 0: (tr("Refunded to your card"), nil)
+                case .topUp: (tr("Added from card"), nil)
+                case .donation: (name.map { tr("Gift: \($0)") } ?? tr("Gift: a cause"), "/me/gifts/\(entry.reference)")
+                case .refund: (name.map { tr("Refund: \($0)") } ?? tr("Refund"), nil)
+                default: (name ?? tr("Payment"), nil)
                 }
             let sign = entry.money.amount > 0 ? "+" : ""
             return EntryRow(

@@ -38,21 +38,21 @@ struct PersonalDataPages: PageGroup {
 
     @Sendable private func showOwn(_ call: PageCall) async throws -> PageReply {
         _ = try call.session()
-        return .page("personal-data", OwnView(), title: "Your data")
+        return .page("personal-data", OwnView(), title: tr("Your data"))
     }
 
     @Sendable private func showDeletion(_ call: PageCall) async throws -> PageReply {
         _ = try call.session()
-        return .page("delete-account", title: "Delete your account")
+        return .page("delete-account", title: tr("Delete your account"))
     }
 
     @Sendable private func deleteOwn(_ call: PageCall) async throws -> PageReply {
-        let password = try call.read { $0.required("password", "Password", .password(PasswordRule.anyBytes)) }
+        let password = try call.read { $0.required("password", tr("Password"), .password(PasswordRule.anyBytes)) }
         do {
             _ = try await requests.erase(call.session().user, password: password, address: call.address)
         } catch let problem as Problem where problem.matches(.wrongPassword) {
             var form = call.form
-            form.refuse("password", "Password", "This is not your password.")
+            form.refuse("password", tr("Password"), tr("This is not your password."))
             throw FormRejection(form: form, status: 403)
         }
         // The browser keeps pages for its back button.
@@ -68,9 +68,9 @@ struct PersonalDataPages: PageGroup {
         if call.isSignedIn { return .redirect("/me/data") }
         return ResultView(
             .lit,
-            "Your account is deleted",
-            "You are signed out everywhere. Within a few minutes, the last of your data is erased.",
-            [.init("/", "To the start page")]
+            tr("Your account is deleted"),
+            tr("You are signed out everywhere. Within a few minutes, the last of your data is erased."),
+            [.init("/", tr("To the start page"))]
         ).page()
     }
 
@@ -134,5 +134,5 @@ struct PersonalDataPages: PageGroup {
 }
 
 extension AccountLink {
-    static let personalData = AccountLink(address: "/me/data", text: "Your data", rank: 110)
+    static let personalData = AccountLink(address: "/me/data", text: trKey("Your data"), rank: 110)
 }

@@ -8,7 +8,7 @@ extension RecurringGiftsCapability: PageProvider {
 }
 
 extension AccountLink {
-    static let recurring = AccountLink(address: "/me/recurring", text: "Recurring gifts", rank: 30)
+    static let recurring = AccountLink(address: "/me/recurring", text: trKey("Recurring gifts"), rank: 30)
 }
 
 extension RecurringGiftsCapability: GiftRepetitionProvider {

@@ -9,7 +9,7 @@ extension SupportCapability: PageProvider {
 }
 
 extension AccountLink {
-    static let support = AccountLink(address: "/support", text: "Support", rank: 70)
+    static let support = AccountLink(address: "/support", text: trKey("Support"), rank: 70)
 }
 
 extension SupportCapability: OrganizerLinkProvider {

@@ -89,21 +89,24 @@ if (location.hash === "#go") {
 
 // Shows times in the browser's time zone, and recent ones as relative times: <time datetime="…" data-local>.
 // Future times use data-local="day", which always shows the date; data-local="clock" always shows the time of day.
+const language = document.documentElement.lang, dateLocale = language === "en" ? "en-GB" : language;
+const clockTime = moment => moment.toLocaleTimeString(language, { hour: "numeric", minute: "2-digit" });
 const tellTimes = root => {
   for (const time of root.querySelectorAll("time[data-local]")) {
     const moment = new Date(time.dateTime), minutes = Math.round((Date.now() - moment) / 60000);
-    const words = (count, unit) => count + " " + unit + (count === 1 ? "" : "s") + " ago";
+    const words = (count, unit) => new Intl.RelativeTimeFormat(language, { numeric: "auto" }).format(-count, unit);
     time.title = moment.toLocaleString();
     const year = moment.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
     if (time.dataset.local === "clock") {
       const day = moment.toDateString() === new Date().toDateString() ? ""
-        : moment.toLocaleDateString("en-GB", { day: "numeric", month: "long", year }) + ", ";
-      time.textContent = day + moment.toLocaleTimeString("en", { hour: "numeric", minute: "2-digit" }).toLowerCase();
+        : moment.toLocaleDateString(dateLocale, { day: "numeric", month: "long", year }) + ", ";
+      time.textContent = day + clockTime(moment).toLowerCase();
       continue;
     }
     time.textContent = time.dataset.local === "day" || minutes >= 720
-      ? moment.toLocaleDateString("en-GB", { day: "numeric", month: "long", year })
-      : minutes < 1 ? "just now" : minutes < 60 ? words(minutes, "minute") : words(Math.round(minutes / 60), "hour");
+      ? moment.toLocaleDateString(dateLocale, { day: "numeric", month: "long", year })
+      : minutes < 1 ? (language === "en" ? "just now" : words(0, "second"))
+      : minutes < 60 ? words(minutes, "minute") : words(Math.round(minutes / 60), "hour");
   }
 };
 tellTimes(document);
@@ -141,7 +144,7 @@ if (document.body.dataset.feed) {
         retryDelay = Math.min(2 * retryDelay, 60000);
       }
       if (!lost || !lost.hidden) return;
-      lost.querySelector("time").textContent = last.toLocaleTimeString("en", { hour: "numeric", minute: "2-digit" });
+      lost.querySelector("time").textContent = clockTime(last);
       lost.hidden = false;
     });
   };

@@ -5,7 +5,7 @@
   if (!(navigator.serviceWorker && window.PushManager && window.Notification)) return;
   const form = document.querySelector("[data-push-key]"), button = form.querySelector("button");
   const status = document.querySelector("[data-push-status]");
-  const blocked = "Your browser blocks notifications from this site. Allow them in its site settings, then try again.";
+  const blocked = status.dataset.blocked;
 
   const registration = await navigator.serviceWorker.getRegistration("/");
   const current = await registration?.pushManager.getSubscription();
@@ -37,7 +37,7 @@
       form.elements.auth.value = keys.auth;
       form.submit();
     } catch (error) {
-      status.textContent = "Your browser could not turn on notifications: " + error.message;
+      status.textContent = status.dataset.failed + " " + error.message;
     } finally {
       button.disabled = false;
     }
