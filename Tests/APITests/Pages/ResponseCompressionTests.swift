@@ -1,0 +1,74 @@
+import CZlib
+import HTTPTypes
+import HummingbirdTesting
+import NIOCore
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIPages
+
+@Suite struct ResponseCompressionTests {
+    private static func get(_ uri: String, _ headers: HTTPFields, _ client: TestServer.Client) async throws -> Answer {
+        Answer(response: try await client.client.executeRequest(uri: uri, method: .get, headers: headers, body: nil))
+    }
+
+    /// Returns nil unless the input is one complete gzip stream with a correct checksum.
+    private static func gunzip(_ compressed: [UInt8]) -> [UInt8]? {
+        var (input, output, stream) = (compressed, [UInt8](repeating: 0, count: 4 << 20), z_stream())
+        let status = input.withUnsafeMutableBufferPointer { source in
+            output.withUnsafeMutableBufferPointer { target in
+                (stream.next_in, stream.avail_in) = (source.baseAddress, uInt(source.count))
+                (stream.next_out, stream.avail_out) = (target.baseAddress, uInt(target.count))
+                return withUnsafeMutablePointer(to: &stream) { stream in
+                    _ = gala_gunzip_init(stream)
+                    defer { inflateEnd(stream) }
+                    return inflate(stream, Z_FINISH)
+                }
+            }
+        }
+        return status == Z_STREAM_END && stream.avail_in == 0 ? Array(output.prefix(Int(stream.total_out))) : nil
+    }
+
+    @Test func staticFilesDecompressToTheirPlainForm() async throws {
+        try await TestServer().test { client async throws in
+            // The second request for each is served from the cache.
+            for path in [PageAssets.root + "style.css", "/docs", PageAssets.root + "style.css", "/docs"] {
+                let plain = try await Self.get(path, [:], client)
+                let small = try await Self.get(path, [.acceptEncoding: "br, gzip"], client)
+                #expect(plain.headers[.contentEncoding] == nil && small.headers[.contentEncoding] == "gzip")
+                #expect(plain.headers[.vary] == "Accept-Encoding" && small.headers[.vary] == "Accept-Encoding")
+                #expect(small.headers[.contentLength] == "\(small.bytes.count)")
+                #expect(small.bytes.count < plain.bytes.count / 2)
+                let isSame = Self.gunzip(small.bytes) == plain.bytes
+                #expect(isSame, "\(path)")
+                guard let tag = small.headers[.eTag] else { continue }
+                #expect(tag == plain.headers[.eTag].map { "W/" + $0 })
+                #expect(try await Self.get(path, [.ifNoneMatch: tag], client).status == 304)
+            }
+        }
+    }
+
+    @Test func anotherSiteCannotMeasureAPageWithCookies() async throws {
+        try await TestServer().test { client async throws in
+            for (site, isCompressed) in [("same-origin", true), ("same-site", false), ("cross-site", false)] {
+                let headers: HTTPFields = [.acceptEncoding: "gzip", .cookie: "a=b", .fetchSite: site]
+                let page = try await Self.get("/sign-in", headers, client)
+                #expect((page.headers[.contentEncoding] == "gzip") == isCompressed, "\(site)")
+                let html = isCompressed ? try #require(Self.gunzip(page.bytes)) : page.bytes
+                #expect(String(decoding: html, as: UTF8.self).hasSuffix("</html>"))
+                // The flag for a file name, which is the padding.
+                if isCompressed { #expect(page.bytes[3] == 8) }
+            }
+            let stranger = try await Self.get("/sign-in", [.acceptEncoding: "gzip", .fetchSite: "cross-site"], client)
+            #expect(stranger.headers[.contentEncoding] == "gzip")
+        }
+    }
+
+    @Test func gzipIsUsedOnlyIfAccepted() {
+        for header in ["gzip", "GZIP;q=0.1", "*", "deflate, gzip"] { #expect(ResponseCompression.acceptsGzip(header)) }
+        for header in [nil, "", "identity", "br", "gzip;q=0", "*, gzip;q=0"] {
+            #expect(!ResponseCompression.acceptsGzip(header))
+        }
+    }
+}
