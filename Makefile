@@ -47,6 +47,8 @@ lint: ## check the format of Swift, the purity of simulated code, and Python wit
 	@python3 -c 'import ensurepip' 2>/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES="python3 python3-venv"
 	sh Tests/Lint/python.sh
 	python3 Tests/Lint/translations.py
+	@command -v tidy >/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES=tidy
+	python3 Tests/Lint/markup.py
 
 programs: packages ## build gala and galactl, optimized, into .build/release
 	$(SWIFT_RELEASE) build -c release --target Programs

@@ -132,7 +132,7 @@ import Testing
     }
 
     @Test func parsersSurviveRandomText() {
-        var random = SeededRandom(seed: 83)
+        var random = SeededGenerator(seed: 83)
         let pieces = ["msgid ", "msgstr[0] ", "\"", "\\", "\n", "#,", "de", ";q=", "0.5", ",", "*", "{", "}", "1", "é"]
         for _ in 0..<500 {
             let text = (0..<12).compactMap { _ in pieces.randomElement(using: &random) }.joined()

@@ -6,8 +6,9 @@ import subprocess
 
 # Attributes of the HTML standard that Tidy 5.6 does not know, or not on every element.
 KNOWN = re.compile(
-    r'proprietary attribute "(autocapitalize|autofocus|decoding|enterkeyhint|fetchpriority|inputmode|loading|minlength'
-    r'|playsinline|capture|property|aria-[a-z]+)"'
+    r'proprietary attribute "(autocapitalize|autocomplete|autocorrect|autofocus|capture|decoding|enterkeyhint'
+    r'|fetchpriority|inputmode|loading|minlength|playsinline|property|aria-[a-z]+)"'
+    r'|<svg> proprietary attribute "(class|x|y|width|height)"'
 )
 
 # Address and text of the pages that have not been checked yet.
@@ -18,6 +19,9 @@ def problems(html):
     """Returns Tidy's errors and warnings, each with the markup at its position."""
     if not shutil.which("tidy"):
         return ["tidy not found: install Debian's package"]
+    # Unlike Tidy 5.6, the standard allows a div around a term and its descriptions, and a heading in a legend.
+    html = re.sub(r"(<legend[^>]*>)<h\d[^>]*>(.*?)</h\d>", r"\1\2", html)
+    html = re.sub(r"<div[^>]*>(\s*<dt\b.*?</dd>\s*)</div>", r"\1", html, flags=re.S)
     command = ["tidy", "-quiet", "-errors", "-utf8", "--drop-empty-elements", "no"]
     output = subprocess.run(command, input=html, capture_output=True, text=True, check=False).stderr
     lines = html.split("\n")
