@@ -85,7 +85,7 @@ import Testing
     @Test func messagesOfServicesAreMatchedWithTheirValues() {
         #expect(text(in: .german) { Form.sentence("must be from 1 to 20") } == "Muss zwischen 1 und 20 liegen.")
         #expect(text(in: .german) { Form.sentence("must be unknown here") } == "Must be unknown here.")
-        #expect(text(in: .spanish) { Problem(.stale as DomainError).message }.hasPrefix("Los datos han cambiado"))
+        #expect(text(in: .spanish) { Problem(DomainError.stale).message }.hasPrefix("Los datos han cambiado"))
     }
 
     @Test func cataloguesAreReadAsEditorsWriteThem() {

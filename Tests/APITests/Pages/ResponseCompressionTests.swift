@@ -55,7 +55,7 @@ import Testing
                 let headers: HTTPFields = [.acceptEncoding: "gzip", .cookie: "a=b", .fetchSite: site]
                 let page = try await Self.get("/sign-in", headers, client)
                 #expect((page.headers[.contentEncoding] == "gzip") == isCompressed, "\(site)")
-                let html = isCompressed ? try #require(Self.gunzip(page.bytes)) : page.bytes
+                let html = Self.gunzip(page.bytes) ?? page.bytes
                 #expect(String(decoding: html, as: UTF8.self).hasSuffix("</html>"))
                 // The flag for a file name, which is the padding.
                 if isCompressed { #expect(page.bytes[3] == 8) }

@@ -17,13 +17,13 @@ struct MailLinkPage: Sendable {
         self.title = title
     }
 
-    /// Returns a page in the language of the request, marked if the ledger is in test mode.
-    static func make(
-        _ make: @autoclosure () -> MailLinkPage,
-        for request: Request,
-        _ ledger: LedgerIdentity
-    ) async -> MailLinkPage {
-        var page = PageLanguage.$current.withValue(PageLanguage.of(request), operation: make)
+    /// Returns a page in the language of the request.
+    static func translated(for request: Request, _ make: () -> MailLinkPage) -> MailLinkPage {
+        PageLanguage.$current.withValue(PageLanguage.of(request)) { make() }
+    }
+
+    func marked(by ledger: LedgerIdentity) async -> MailLinkPage {
+        var page = self
         page.isTestMode = await ledger.lastKnownMode == .test
         return page
     }

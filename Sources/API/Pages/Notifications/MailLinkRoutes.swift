@@ -28,7 +28,7 @@ struct MailLinkRoutes: RouteGroup {
         [
             Route(.get("/password-reset"), "Serves the password form.", for: .nobody, usesStore: false, reply: .page) {
                 call in
-                await MailLinkPage.make(.passwordReset, for: call.request, ledger)
+                await MailLinkPage.translated(for: call.request) { .passwordReset }.marked(by: ledger)
             },
             Route(
                 .get("/v1/unsubscribe/{token}"),
@@ -38,7 +38,7 @@ struct MailLinkRoutes: RouteGroup {
                 usesStore: false,
                 reply: .page
             ) { call in
-                await MailLinkPage.make(.unsubscribe, for: call.request, ledger)
+                await MailLinkPage.translated(for: call.request) { .unsubscribe }.marked(by: ledger)
             },
             Route(
                 .post("/v1/unsubscribe/{token}"),
@@ -52,7 +52,7 @@ struct MailLinkRoutes: RouteGroup {
                 try await inbox.unsubscribe(token)
                 // Mail clients need no content, but a browser would not navigate on a 204.
                 guard call.request.headers[.accept]?.contains("text/html") == true else { return nil }
-                return await MailLinkPage.make(.unsubscribed, for: call.request, ledger)
+                return await MailLinkPage.translated(for: call.request) { .unsubscribed }.marked(by: ledger)
             },
         ]
     }
