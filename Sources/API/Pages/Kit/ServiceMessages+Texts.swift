@@ -25,6 +25,9 @@ extension ServiceMessages {
         trKey("Ticket {1} was already refunded."),
         trKey("Ticket {1} was used or transferred. Contact the organizer."),
         trKey("Ticket {1} can no longer be returned. Contact the organizer."),
+        trKey("Event {1} is over, and accepts only one-time donations."),
+        trKey("Event {1} accepts no donations."),
+        trKey("The promo code covers only {1} of these places."),
     ]
 
     /// Listed for the catalogues. A single word is a field's label, made from the name of a member in the API.
@@ -86,5 +89,8 @@ extension ServiceMessages {
         trKey("The ticket was transferred too often."),
         trKey("No refundable tickets remain."),
         trKey("The event's balance is too low: the money was paid out or refunded."),
+        trKey("Only a valid ticket can be changed."),
+        trKey("Only the organizer can change the name on this ticket."),
+        trKey("The organizer needs a name or answers for each ticket."),
     ]
 }
