@@ -28,7 +28,10 @@ import Testing
             // Sent twice, a scan has one answer.
             for _ in 0..<2 {
                 let verdict = try await staff.send(form, typed)
-                #expect(verdict.text.contains("Come in Runner Next"), "\(verdict.text)")
+                #expect(
+                    verdict.text.contains("Come in") && verdict.text.contains("Ada, Runner Next"),
+                    "\(verdict.text)"
+                )
             }
             let next = try await staff.open("/events/\(town.event)/door?gate=North%20gate")
             #expect(try next.form().fields["gate"] == "North gate")

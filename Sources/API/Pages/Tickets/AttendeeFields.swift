@@ -68,7 +68,7 @@ struct AttendeeFields: Sendable {
     ) -> TicketAttendee {
         var attendee = TicketAttendee()
         for question in asked(questions, type) {
-            let name = name(place, question)
+            let name = Self.name(place, question)
             // A pasted answer may have tabs or several spaces.
             if question.kind == .text, let text = form.text(name) {
                 form.put(text.split(whereSeparator: \.isWhitespace).joined(separator: " "), for: name)
@@ -121,17 +121,16 @@ struct AttendeesView: Sendable {
     init?(_ reservation: Reservation, _ catalog: EventCatalog, _ form: Form, _ platform: Platform) async throws {
         guard platform.services.database.level >= .realMoney else { return nil }
         let questions = try await platform.tickets.attendees.questions(of: reservation.event)
-        guests = reservation.typesOfPlaces.enumerated().map { place, type in
+        let guests = reservation.typesOfPlaces.enumerated().map { place, type in
             let legend = tr("Ticket \(place + 1): \(catalog.name(type))")
             return AttendeeFields(legend, place: place, questions, for: type, reservation.attendee(at: place), form)
         }
+        self.guests = guests
         isFolded = questions.isEmpty && guests.allSatisfy { $0.fields[0].value.isEmpty }
     }
-}
 
-extension ReservationPages {
     /// Stores the names and answers of a submitted form while the places are still held.
-    func saveAttendees(_ call: PageCall, _ id: ReservationID) async throws {
+    static func save(_ call: PageCall, _ id: ReservationID, _ platform: Platform) async throws {
         guard AttendeeFields.isSubmitted(call.form) else { return }
         let shown = try await platform.tickets.reservations.reservation(id, for: call.user())
         guard shown.status == .held else { return }
@@ -147,7 +146,7 @@ extension ReservationPages {
             try await call.repeating {
                 try await platform.tickets.attendees.setAttendees(attendees, of: id, by: call.user())
             }
-        } catch let error as DomainError where Self.stateErrorCodes.contains(where: error.matches) {
+        } catch let error as DomainError where ReservationPages.stateErrorCodes.contains(where: error.matches) {
             // A second submission has overtaken this one. The payment that follows reports the state.
         }
     }

@@ -57,7 +57,7 @@ extension DoorPages {
     }
 
     @Sendable private func admit(_ call: PageCall) async throws -> PageReply {
-        let (id, gate) = (try await ticket(call), gate(call))
+        let (id, gate) = (try await ticket(call), self.gate(call))
         var result = ScanResult.unknown
         try await call.repeating {
             result = try await platform.tickets.doors.admit(id, gate: gate, nonce: call.form.attempt, by: call.user())

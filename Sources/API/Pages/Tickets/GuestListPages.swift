@@ -5,14 +5,24 @@ internal import HTTPTypes
 internal import Hummingbird
 
 /// An event's guest list, for its organizers.
-struct GuestListPages: OrganizerPageGroup {
-    let lookup: OrganizerLookup
+struct GuestListPages: PageGroup {
+    private let lookup: OrganizerLookup
+    private let budget: MemoryBudget
+
+    private var platform: Platform { lookup.platform }
+
+    init?(_ services: PageServices) {
+        guard let lookup = OrganizerLookup(services) else { return nil }
+        self.lookup = lookup
+        budget = services.bodies.budget
+    }
 
     var routes: [PageRoute] {
         [
             PageRoute("/organize/{event}/guests", for: .users, keeping: ["q"], show: show),
             PageRoute("/organize/{event}/guests.csv", for: .users) { call in
-                .other(try await platform.guestListFile(of: call.id("event"), for: call.user(), call.context))
+                let file = try await GuestListFile(of: call.id("event"), for: call.user(), platform.tickets.guests)
+                return .other(try file.download(within: budget))
             },
         ]
     }

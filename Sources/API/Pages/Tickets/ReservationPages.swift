@@ -171,7 +171,7 @@ struct ReservationPages: PageGroup {
 
     @Sendable private func pay(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
-        try await saveAttendees(call, id)
+        try await AttendeesView.save(call, id, platform)
         if call.form.text("source") == "card" { return try await beginCardPayment(call, id) }
         let source = JSONInput.object([.init(name: "type", value: .string("wallet"))])
         let body = JSONInput.object([.init(name: "source", value: source)])

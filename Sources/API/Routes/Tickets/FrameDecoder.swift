@@ -8,7 +8,7 @@ package struct FrameDecoder: Sendable {
     package static let notInstalled = ProblemKind("no-scanner", 503, "This node cannot read codes from pictures.")
 
     /// The statuses of `zbarimg` for a picture with and without a code.
-    private static let (found, empty): (Int32, Int32) = (0, 4)
+    private static let successes: [Int32] = [0, 4]
 
     /// ImageMagick reads the picture for ZBar. Its limits reject a huge one before it is decoded.
     private let process = ChildProcess(
@@ -37,7 +37,7 @@ package struct FrameDecoder: Sendable {
             let detail = "Type the code, or ask the operator to install zbar-tools."
             throw Problem(status: .serviceUnavailable, code: kind.code, title: kind.title, detail: detail)
         }
-        guard status == Self.found || status == Self.empty else { throw Self.unreadable }
+        guard Self.successes.contains(status) else { throw Self.unreadable }
         return output.split(separator: UInt8(ascii: "\n")).prefix(10).map { String(decoding: $0, as: UTF8.self) }
     }
 

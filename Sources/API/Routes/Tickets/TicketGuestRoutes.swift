@@ -1,7 +1,6 @@
 package import APIKit
 internal import Domain
 internal import HTTPTypes
-internal import Hummingbird
 
 /// Names and questions on tickets, the guest list, and admission by name.
 package struct TicketGuestRoutes: RouteGroup {
@@ -50,6 +49,7 @@ package struct TicketGuestRoutes: RouteGroup {
                 "Replaces the questions. For organizers of the event.",
                 details: "Tickets that are already sold stay valid without the new answers.",
                 for: .users(foreign: 403),
+                bodyBytesLimit: 64 << 10,
                 body: TicketGuestSchemas.readQuestions,
                 reply: .value(TicketGuestSchemas.questions),
                 problems: [Self.noTicketTypes, .upgradeNotFinished]
@@ -65,6 +65,7 @@ package struct TicketGuestRoutes: RouteGroup {
                 .put("/v1/reservations/{reservation}/attendees"),
                 "Sets the names and answers for held places. For their holder.",
                 for: .users(foreign: 404),
+                bodyBytesLimit: 128 << 10,
                 body: TicketGuestSchemas.readAttendees,
                 reply: .nothing,
                 problems: [
@@ -110,9 +111,9 @@ package struct TicketGuestRoutes: RouteGroup {
                 .get("/v1/events/{event}/guests/export"),
                 "Returns the guest list as CSV, with a column for each question. For organizers of the event.",
                 for: .users(foreign: 404),
-                reply: .download("A CSV file.", mediaType: "text/csv")
+                reply: .guestList
             ) { call in
-                try await platform.guestListFile(of: call.id("event"), for: call.user(), call.context)
+                try await GuestListFile(of: call.id("event"), for: call.user(), tickets.guests)
             },
         ]
     }
@@ -152,8 +153,8 @@ package struct TicketGuestRoutes: RouteGroup {
                 "Finds the QR codes in a camera frame. For staff of the event.",
                 details: "It changes nothing. Send a code to `POST /v1/check-ins`.",
                 for: .users(foreign: 404),
-                body: TicketGuestSchemas.readFrame,
                 bodyBytesLimit: 64 << 10,
+                body: TicketGuestSchemas.readFrame,
                 reply: .value(TicketGuestSchemas.frame),
                 problems: [FrameDecoder.notInstalled]
             ) { call in
@@ -161,13 +162,5 @@ package struct TicketGuestRoutes: RouteGroup {
                 return try await FrameDecoder.shared.codes(inBase64: call.body)
             },
         ]
-    }
-}
-
-extension Reply where Result == Response {
-    fileprivate static func download(_ about: String, mediaType: String) -> Reply {
-        Reply([ResponseDescription(status: 200, about: about, schema: .string(), mediaType: mediaType)]) { file, _ in
-            file
-        }
     }
 }

@@ -1,5 +1,5 @@
-package import APIKit
-package import Domain
+internal import APIKit
+internal import Domain
 
 /// Request and response schemas for the organizer's questions, the names on tickets and the guest list.
 enum TicketGuestSchemas {
@@ -64,7 +64,7 @@ enum TicketGuestSchemas {
     }
 
     @Sendable private static func readQuestion(_ body: inout Body) -> TicketQuestion {
-        let choices = ListRule.list(of: .text(1...100), 0...TicketQuestion.choicesLimit) as ListRule<TextRule>
+        let choices: ListRule<TextRule> = .list(of: .text(1...100), 0...TicketQuestion.choicesLimit)
         return TicketQuestion(
             id: UInt64(body.alternative("id", questionID, "Keeps a question's answers if its label changes.") ?? 0),
             body.required("label", .text(1...200)),

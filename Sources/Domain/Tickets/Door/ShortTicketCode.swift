@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 internal import KVStore
 
 extension Table {

@@ -104,7 +104,10 @@ package struct GuestList: Sendable {
             var seen: Set<ReservationID> = []
             let keys = tickets.filter { seen.insert($0.reservation).inserted }
                 .map { TicketKeys.reservation($0.reservation, of: $0.buyer) }
-            let stored: [Stored<Reservation>] = try await snapshot.records(at: keys)
+            var stored: [Stored<Reservation>] = []
+            for case (let key, let entry?) in zip(keys, try await snapshot.entries(at: keys)) {
+                stored.append(try Stored(entry, at: key.bytes))
+            }
             let reservations = Dictionary(uniqueKeysWithValues: stored.map { ($0.record.id, $0.record) })
             let ids = Set(tickets.flatMap { [$0.buyer, $0.holder] }).sorted()
             var profiles: [UserID: Profile] = [:]

@@ -73,9 +73,9 @@ extension TicketQuestions {
             faults.add("/attendees", "too-long", "must have at most \(TicketAttendee.bytesLimit) bytes in total")
         }
         try faults.finish()
-        let checked = attendees.indices.map { checked(attendees[$0], types[$0], at: pointer($0), &faults) }
+        let result = attendees.indices.map { checked(attendees[$0], types[$0], at: pointer($0), &faults) }
         try faults.finish()
-        return checked
+        return result
     }
 
     private func checked(

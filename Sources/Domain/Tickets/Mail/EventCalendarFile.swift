@@ -1,6 +1,7 @@
 internal import DomainCalendar
 package import DomainCore
 package import DomainEvents
+internal import KVStore
 
 /// An event as an iCalendar file (RFC 5545). Its id stays the same, so a calendar replaces an earlier version.
 package struct EventCalendarFile: Sendable {

@@ -1,43 +1,6 @@
-package import APIKit
-package import Domain
-internal import HTTPTypes
-package import Hummingbird
-internal import NIOCore
+internal import APIKit
+internal import Domain
 internal import PDF
-
-/// The files that routes, pages and mails make of tickets.
-extension Platform {
-    /// Returns the guest list as CSV. It is read while it is sent, and an error on the way aborts the connection.
-    package func guestListFile(of event: EventID, for user: UserID, _ context: APIContext) async throws -> Response {
-        let guests = tickets.guests
-        let (zone, questions) = try await guests.beginExport(of: event, by: user)
-        let csv = GuestListCSV(zone: zone, questions: questions)
-        let memory = try context.budget.reserve(responseBytes: 1 << 20)
-        let body = ResponseBody { writer in
-            try await writer.write(ByteBuffer(bytes: csv.header))
-            var after: [UInt8]?
-            repeat {
-                let page = try await guests.entries(of: event, for: user, PageRequest(limit: 500, after: after))
-                if !page.items.isEmpty { try await writer.write(ByteBuffer(bytes: csv.rows(page.items))) }
-                after = page.next
-            } while after != nil
-            try await writer.finish(nil)
-            withExtendedLifetime(memory) {}
-        }
-        return Response(
-            status: .ok,
-            headers: Self.headers("guests-\(event).csv", "text/csv; charset=utf-8"),
-            body: body
-        )
-    }
-
-    private static func headers(_ name: String, _ mediaType: String) -> HTTPFields {
-        [
-            .contentType: mediaType, .cacheControl: "no-store", .xContentTypeOptions: "nosniff",
-            .contentDisposition: "attachment; filename=\"\(name)\"",
-        ]
-    }
-}
 
 extension TicketsCapability: MailDocumentProvider {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {

@@ -1,0 +1,72 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCore
+@testable import DomainTickets
+
+/// People who wait keep their turn, and refusals name their cause.
+@Suite struct TicketNewsTests {
+    private let platform = TicketPlatform()
+    private let waiter = UserID(11)
+
+    /// An event whose one place is held, and for which somebody waits.
+    private func soldOut() async throws -> (EventID, TicketTypeID) {
+        let event = try await platform.event()
+        let type = try await platform.type(of: event, price: 100, quantity: 1)
+        _ = try await platform.reserve([(type, 1)], at: event, key: "a")
+        _ = try await platform.tickets.waitlist.join(event, for: type, quantity: 1, once: nil, by: waiter) { _ in
+            RecordedResponse(status: 201, content: [])
+        }
+        return (event, type)
+    }
+
+    private func statuses() async throws -> [WaitlistEntry.Status] {
+        try await platform.tickets.waitlist.list(of: waiter, PageRequest()).items.map(\.status)
+    }
+
+    @Test func aPlaceThatGoesOnSaleLaterIsKeptForTheWaitlist() async throws {
+        let (event, type) = try await soldOut()
+        let starts = platform.services.now.advanced(by: .seconds(60))
+        try await platform.change(type, of: event) { ($0.quantity, $0.saleStarts) = (3, starts) }
+        try await platform.workers.drain()
+        #expect(try await statuses() == [.waiting])
+        platform.model.advance(by: .seconds(61))
+        // Newcomers are there before the timer has run, and get only the other place.
+        #expect(try await platform.reserve([(type, 2)], at: event, by: UserID(12), key: "b").refusal == "sold-out")
+        #expect(try await platform.reserve([(type, 1)], at: event, by: UserID(12), key: "c").status == 201)
+        try await platform.workers.drain()
+        #expect(try await statuses() == [.offered])
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aCodeThatCoversFewerPlacesSaysHowMany() async throws {
+        let event = try await platform.event()
+        let type = try await platform.type(of: event, price: 1_000)
+        let code = PromoCode("HALF", for: event, discount: .percent(50), budget: 1_000)
+        _ = try await platform.tickets.promoCodes.make(code, by: TicketPlatform.organizer, once: nil) { _ in
+            RecordedResponse(status: 201, content: [])
+        }
+        func detail(_ places: Int64, key: String) async throws -> String? {
+            let result = try await platform.reserve([(type, places)], at: event, key: key) { $0.promoCode = "half" }
+            if case .refused(let error) = result.conclusion { return error.detail } else { return nil }
+        }
+        #expect(try await detail(3, key: "a") == "The promo code covers only 2 of these places.")
+        #expect(try await detail(2, key: "b") == nil)
+        #expect(try await detail(1, key: "c") == "The promo code is used up.")
+    }
+
+    @Test func eachHolderIsListedOnceOverAllPages() async throws {
+        let event = try await platform.event()
+        let type = try await platform.type(of: event) { $0.placesPerUser = 100 }
+        for (key, user, count) in [("a", 7, 60), ("b", 8, 60), ("c", 7, 1), ("d", 9, 1)] as [(String, UInt64, Int64)] {
+            #expect(try await platform.reserve([(type, count)], at: event, by: UserID(user), key: key).status == 201)
+        }
+        let snapshot = try await platform.services.database.snapshot()
+        let first = try await snapshot.ticketHolders(of: event, after: nil)
+        try #require(first.next != nil)
+        let second = try await snapshot.ticketHolders(of: event, after: first.next)
+        #expect(first.holders + second.holders == [UserID(7), UserID(8), UserID(9)] && second.next == nil)
+    }
+}
