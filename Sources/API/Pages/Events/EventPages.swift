@@ -44,7 +44,7 @@ struct EventPages: PageGroup {
         )
         view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
-        return .page("event", view, title: event.details.name, about: about.isEmpty ? "An event on Gala" : about)
+        return .page("event", view, title: event.details.name, about: about.isEmpty ? tr("An event on Gala") : about)
             .previewing(event, at: view.path, site: platform.site)
     }
 
@@ -56,20 +56,22 @@ struct EventPages: PageGroup {
         let reservations = try await PageRequest.all { try await platform.tickets.reservations.list(of: user, $0) }
         for shown in reservations where shown.reservation.event == event.id {
             let reservation = shown.reservation
-            let places = CountText.capital(CountText.of(reservation.places, "place"))
+            let count = CountText.capital(CountText.number(reservation.places))
+            let held = tr(reservation.places, "\(count) place held for you", "\(count) places held for you")
             let address = "/reservations/\(reservation.id)"
             switch shown.status {
-            case .held: found.append(.init(text: "\(places) held for you", address: address, action: "Pay now"))
+            case .held: found.append(.init(text: held, address: address, action: tr("Pay now")))
             case .processing:
-                found.append(.init(text: "Your payment is being confirmed", address: address, action: "Look"))
+                found.append(.init(text: tr("Your payment is being confirmed"), address: address, action: tr("Look")))
             default: break
             }
         }
         let waiting = try await PageRequest.all { try await platform.tickets.waitlist.list(of: user, $0) }
         for shown in waiting where shown.entry.event == event.id && shown.status == .waiting {
-            let places = CountText.of(shown.entry.quantity, "place")
+            let count = CountText.number(shown.entry.quantity)
+            let text = tr(shown.entry.quantity, "You wait for \(count) place", "You wait for \(count) places")
             let address = "/events/\(event.id)/waitlist?type=\(shown.entry.type)"
-            found.append(.init(text: "You wait for \(places)", address: address, action: "Look"))
+            found.append(.init(text: text, address: address, action: tr("Look")))
         }
         return found
     }
@@ -121,8 +123,8 @@ struct EventPages: PageGroup {
             throw FormRejection(form: Self.explained(error, call.form.renewed()), status: Problem(error).status.code)
         } catch TransactionError.unknown {
             return ConfirmingView(
-                "We are asking for your places",
-                "One of our servers is being replaced. You have paid nothing, and you do not have to choose again.",
+                tr("We are asking for your places"),
+                tr("One of our servers is being replaced. You have paid nothing, and you do not have to choose again."),
                 call
             ).reply
         }
@@ -137,16 +139,16 @@ struct EventPages: PageGroup {
             let isUsedUp = error.matches(ReservationRoutes.promoExhausted)
             form.refuse(
                 "code",
-                "Code",
-                isUsedUp ? "This code is used up." : "This code is not valid for these tickets."
+                tr("Code"),
+                isUsedUp ? tr("This code is used up.") : tr("This code is not valid for these tickets.")
             )
             return form
         }
         switch error.code {
         case ReservationRoutes.soldOut.code:
-            return form.withNotice("There are not as many places left. Please choose fewer, or join the waitlist")
+            return form.withNotice(tr("There are not as many places left. Please choose fewer, or join the waitlist"))
         case ReservationRoutes.limitReached.code:
-            return form.withNotice("One person cannot have as many places. Please choose fewer")
+            return form.withNotice(tr("One person cannot have as many places. Please choose fewer"))
         default: return form.refused(Problem(error))
         }
     }

@@ -46,16 +46,20 @@ struct EventView: Sendable {
         zone = Self.zone(details.timeZone)
         location = details.location
         isCancelled = event.status == .cancelled
-        left = places.capacity.available.map { CountText.capital(CountText.of($0, "place")) + " left" }
+        left = places.capacity.available.map { places in
+            let count = CountText.capital(CountText.number(places))
+            return tr(places, "\(count) place left", "\(count) places left")
+        }
         types = places.types.enumerated().map {
             PlaceView($1, at: $0, of: event, form, isOnly: places.types.count == 1, now)
         }
         let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
         closed = isOpen ? nil : Self.closed(event, places, now)
         hasPrices = places.types.contains { $0.type.details.price > 0 }
-        action = hasPrices ? "Hold these places" : "Register"
+        action = hasPrices ? tr("Hold these places") : tr("Register")
         hint =
-            hasPrices ? "We hold them for some minutes while you pay." : "It costs nothing. You get a ticket at once."
+            hasPrices
+            ? tr("We hold them for some minutes while you pay.") : tr("It costs nothing. You get a ticket at once.")
         rules = Self.rules(places.types.map(\.type), in: details.timeZone, now)
         self.holdings = holdings
         desk = isOrganizer ? "/organize/\(event.id)" : nil
@@ -64,16 +68,17 @@ struct EventView: Sendable {
     /// Returns a label such as `Berlin time` or `UTC`.
     private static func zone(_ name: String?) -> String {
         guard let city = name?.split(separator: "/").last, name != "UTC" else { return "UTC" }
-        return city.replacing("_", with: " ") + " time"
+        let place = String(city).replacing("_", with: " ")
+        return tr("\(place) time")
     }
 
     private static func closed(_ event: Event, _ places: Availability, _ now: Instant) -> String {
         switch event.status {
-        case .cancelled: "No tickets are sold."
-        case .closed: "The sale has ended."
-        case .open where event.details.isOver(at: now): "This event is over."
-        case .open where places.types.isEmpty: "No tickets are needed."
-        case .open: "Nothing can be booked at the moment."
+        case .cancelled: tr("No tickets are sold.")
+        case .closed: tr("The sale has ended.")
+        case .open where event.details.isOver(at: now): tr("This event is over.")
+        case .open where places.types.isEmpty: tr("No tickets are needed.")
+        case .open: tr("Nothing can be booked at the moment.")
         }
     }
 
@@ -85,19 +90,21 @@ struct EventView: Sendable {
             let day = TimeText.span(until, nil, in: zone, now: now)
             rules.append(
                 until > now
-                    ? "Give your tickets back until \(day), and you get the full price back."
-                    : "Tickets could be given back until \(day). Now only the organizer can refund them."
+                    ? tr("Give your tickets back until \(day), and you get the full price back.")
+                    : tr("Tickets could be given back until \(day). Now only the organizer can refund them.")
             )
         } else if untils == [nil] {
-            rules.append("Only the organizer can refund a ticket.")
+            rules.append(tr("Only the organizer can refund a ticket."))
         } else {
             for type in types {
                 let until = type.details.refundableUntil.map { TimeText.span($0, nil, in: zone, now: now) }
-                rules.append("\(type.details.name): " + (until.map { "give it back until \($0)" } ?? "no refund") + ".")
+                rules.append(
+                    "\(type.details.name): " + (until.map { tr("give it back until \($0)") } ?? tr("no refund")) + "."
+                )
             }
         }
         if types.allSatisfy(\.details.isTransferable) {
-            rules.append("You can pass a ticket on to somebody else, on your page.")
+            rules.append(tr("You can pass a ticket on to somebody else, on your page."))
         }
         return rules
     }
@@ -138,13 +145,13 @@ struct PlaceView: Sendable {
         let isSoldOut = places.isOnSale && maxPlaces <= 0
         waitlist = isSoldOut ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
         if isSoldOut {
-            state = "Sold out. Places sometimes come back."
+            state = tr("Sold out. Places sometimes come back.")
         } else if let starts = details.saleStarts, now < starts {
-            state = "On sale from " + TimeText.span(starts, nil, in: event.details.timeZone, now: now)
+            state = tr("On sale from \(TimeText.span(starts, nil, in: event.details.timeZone, now: now))")
         } else if !places.isOnSale {
-            state = "No longer sold"
+            state = tr("No longer sold")
         } else {
-            state = left.map { "\(MoneyText.grouped($0.magnitude)) left" } ?? ""
+            state = left.map { tr("\(MoneyText.grouped($0.magnitude)) left") } ?? ""
         }
     }
 }

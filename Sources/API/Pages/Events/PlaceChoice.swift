@@ -22,9 +22,9 @@ struct PlaceChoice: Sendable {
             if count > 0 { items.append(.init(type: type.id, quantity: count)) }
         }
         if items.isEmpty, form.faults.isEmpty {
-            form.refuse(name(at: 0), "Tickets", "Please choose at least one place.")
+            form.refuse(name(at: 0), tr("Tickets"), tr("Please choose at least one place."))
         }
-        return Self(items: items, code: form.optional("code", "Code", .text(1...40))?.composed)
+        return Self(items: items, code: form.optional("code", tr("Code"), .text(1...40))?.composed)
     }
 
     /// Returns the body of the equivalent API request.
