@@ -1,0 +1,74 @@
+internal import DomainAccounts
+internal import DomainConfiguration
+internal import DomainCore
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// The dependencies and permission checks that the capability's services share.
+struct DonorContext: Sendable {
+    let services: Services
+    let organizers: any Organizers
+    let secrets: any SecretMaker
+    let settings: ClusterSettings
+    let notifications: NotificationSettings
+
+    var database: Database { services.database }
+
+    /// Donors' data is for managers and owners. Not even admins see it.
+    ///
+    /// - Throws: `forbidden` for door staff, and `not-found` for everybody else.
+    func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
+        if try await organizers.mayOrganize(user, for: organization, in: view) { return }
+        let isMember = try await organizers.isMember(user, of: organization, in: view)
+        throw isMember ? DomainError.forbidden : DomainError.notFound
+    }
+
+    /// Returns a snapshot in which the user may see the organization's donors.
+    func snapshot(for user: UserID, of organization: OrganizationID) async throws -> Snapshot {
+        let snapshot = try await database.snapshot()
+        try await authorize(user, for: organization, in: snapshot)
+        return snapshot
+    }
+
+    @inline(never) func requireLevel() throws {
+        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+    }
+
+    /// Returns the event that a request's `eventId` names.
+    func event(_ id: EventID, of organization: OrganizationID, in view: some RecordView) async throws -> Event {
+        guard let event = try await view.record(Event.self, at: EventKeys.event(id))?.record,
+            event.organizationID == organization
+        else { throw DomainError.invalid("/eventId", "unknown-event", "must be an event of the organization") }
+        return event
+    }
+}
+
+extension Snapshot {
+    /// Reads records that may be missing, in the order of their keys.
+    func optionalRecords<R: Record>(_ type: R.Type, at keys: [DomainKey]) async throws -> [R?] {
+        try zip(keys, await entries(at: keys)).map { key, entry in
+            try entry.map { try Stored<R>($0, at: key.bytes).record }
+        }
+    }
+
+    /// Returns the name under which an organization writes: its own, or that of the user whose personal one it is.
+    func senderName(of organization: OrganizationID) async throws -> String {
+        if let found = try await record(Organization.self, at: .organization(organization)) { return found.record.name }
+        return try await record(User.self, at: .user(UserID(organization.rawValue)))?.record.profile.name ?? ""
+    }
+}
+
+extension RecordReader {
+    mutating func day(_ field: Int) throws(RecordError) -> CalendarDate {
+        guard let date = CalendarDate(try text(field)) else { throw RecordError("field \(field) is not a date") }
+        return date
+    }
+
+    /// Reads a count that is omitted if it is 0.
+    mutating func tally(_ field: Int) throws(RecordError) -> Int { Int(clamping: try number(ifPresent: field) ?? 0) }
+}
+
+extension RecordWriter {
+    mutating func tally(_ field: Int, _ value: Int) { number(field, value == 0 ? nil : UInt64(value)) }
+}

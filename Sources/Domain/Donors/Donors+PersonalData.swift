@@ -1,0 +1,42 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Contacts and messages belong to an organization. A user's own are those of their personal organization.
+extension DonorsCapability: PersonalDataProvider {
+    package static let personalData: [PersonalDataPart] = [
+        .export("contacts", under: { DonorKeys.contacts(of: .personal($0)) }, row(_:)),
+        .export("organizerMessages", under: { DonorKeys.messages(of: .personal($0)) }) { (message: OrganizerMessage) in
+            [
+                "id": .init(message.id), "audience": .text(message.draft.audience.name),
+                "subject": .text(message.draft.subject), "text": .text(message.draft.text),
+                "createdAt": .init(message.createdAt),
+            ]
+        },
+        // First, so that a running import creates no more contacts.
+        .each("imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
+        .delete(under: { DonorKeys.rows(.importIndexes, of: .personal($0)) }),
+        .delete(under: { DonorKeys.rows(.contactIndexes, of: .personal($0)) }),
+        .delete(under: { DonorKeys.contacts(of: .personal($0)) }),
+        .delete(under: { DonorKeys.rows(.organizerMessages, of: .personal($0)) }),
+        .delete(under: Table.donorUsage.rows(of:)),
+        .tables([.imports], "an organization's; a file is deleted once it is booked, or after a day"),
+        .tables([.offlineTotals, .offlineGifts, .offlineGiftIndexes], "an organization's books, without the donors' names"),
+    ]
+
+    @Sendable private static func row(_ contact: DonorContact) -> ExportValue {
+        [
+            "id": .init(contact.id), "name": .text(contact.details.name), "email": .init(contact.details.email),
+            "address": .init(contact.details.address), "allowsContact": .init(contact.details.allowsContact),
+        ]
+    }
+
+    /// A file has more parts than a page of an erasure allows for, so each import has its own commit.
+    @Sendable private static func deleteImport(_ entry: Stored<DonorReference>, _ context: inout ErasureContext) async throws {
+        let key = DonorKeys.giftImport(GiftImportID(entry.record.id))
+        _ = try await context.registry.services.database.transact { txn in
+            if let found = try await txn.record(GiftImport.self, at: key) { txn.remove(found.record) }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+internal import DomainAccounts
+package import DomainConfiguration
+package import DomainCore
+package import DomainNotifications
+internal import KVStore
+
+/// An organization's lists of gifts and donors, its offline gifts and their import, and its messages.
+package enum DonorsCapability: NotificationProvider, SettingsProvider {
+    package static func register(in registry: inout ServiceRegistry) {
+        let context = DonorContext(
+            services: registry.services,
+            organizers: registry[(any Organizers).self],
+            secrets: registry[(any SecretMaker).self],
+            settings: registry[ClusterSettings.self],
+            notifications: registry[NotificationSettings.self]
+        )
+        let (imports, messages) = (GiftImports(context: context), OrganizerMessages(context: context))
+        let receipts = OfflineReceiptJob.handler(Notifier(settings: context.notifications))
+        registry.add(DonorLists(context: context))
+        registry.add(DonorContacts(context: context))
+        registry.add(OfflineGifts(context: context), jobHandlers: [receipts])
+        registry.add(imports, jobHandlers: imports.handlers)
+        registry.add(messages, jobHandlers: [messages.handler])
+    }
+
+    package static func verificationRules() -> [any VerificationRule] { [OfflineGiftRule()] }
+
+    /// All of these can be deleted, and most are stored under an organization, which a request record does not name.
+    package static let requestSubjects = [
+        RequestSubject.Kind.offlineGift, .voidedOfflineGift, .contact, .giftImport, .changedImport, .organizerMessage,
+    ].map { RequestSubjectRule(deletable: $0, at: DonorKeys.giftImport) }
+
+    package static let settings: [any AnySetting] = [Setting.organizerMailsPerDay]
+
+    package static let templates = [Notices.messageToDonors, Notices.messageToTicketHolders, Notices.offlineGiftReceipt]
+
+    /// The kind of ``MailDocument`` for the receipt of an offline gift.
+    package static let receiptDocument = "offline-gift-receipt"
+
+    package static func mailContent(for mail: MailContext) async throws -> MailContent? {
+        guard let organization = mail.text("organization").flatMap({ OrganizationID($0) }) else { return nil }
+        var content = MailContent()
+        content.organization = organization
+        if mail.notice.rawValue == Notices.offlineGiftReceipt.rawValue {
+            let key = DonorKeys.gift(OfflineGiftID(mail.subject.id), of: organization)
+            guard try await mail.snapshot.record(OfflineGift.self, at: key)?.record.isVoid == false else { return nil }
+            content.documents = [MailDocument(kind: receiptDocument, id: mail.subject.id)]
+            return content
+        }
+        let key = DonorKeys.message(OrganizerMessageID(mail.subject.id), of: organization)
+        guard let message = try await mail.snapshot.record(OrganizerMessage.self, at: key)?.record,
+            message.status != .stopped
+        else { return nil }
+        content.arguments["text"] = message.draft.text
+        return content
+    }
+}
+
+extension RequestSubject.Kind {
+    static let offlineGift = RequestSubject.Kind(184)
+    static let voidedOfflineGift = RequestSubject.Kind(185, isPreexisting: true)
+    static let contact = RequestSubject.Kind(186)
+    static let giftImport = RequestSubject.Kind(187)
+    static let changedImport = RequestSubject.Kind(188, isPreexisting: true)
+    static let organizerMessage = RequestSubject.Kind(189)
+}
+
+extension ActivityAction {
+    static let giftsExported = ActivityAction("gifts-exported", "exported the list of gifts")
+    static let donorsExported = ActivityAction("donors-exported", "exported the list of donors")
+    static let offlineGiftRecorded = ActivityAction("offline-gift-recorded", "recorded an offline gift")
+    static let offlineGiftVoided = ActivityAction("offline-gift-voided", "voided an offline gift")
+    static let contactDeleted = ActivityAction("contact-deleted", "deleted a contact")
+    static let giftsImported = ActivityAction("gifts-imported", "imported gifts")
+    static let importUndone = ActivityAction("import-undone", "undid an import")
+    static let messageSent = ActivityAction("message-sent", "sent a message")
+}

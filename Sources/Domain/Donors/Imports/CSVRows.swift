@@ -1,0 +1,102 @@
+/// Splits text into rows and cells (RFC 4180), as it arrives. Lines end with LF, CRLF or CR.
+///
+/// A quotation mark that is never closed properly spoils only its own line. Otherwise it would swallow the rows after it.
+struct CSVRows {
+    struct Row: Equatable {
+        /// The number of its first line, from 1.
+        let line: Int
+        /// Nil if the row is malformed.
+        let cells: [String]?
+
+        var isBlank: Bool { cells?.allSatisfy(\.isEmpty) ?? false }
+    }
+
+    /// The start of a row.
+    struct Position: Hashable, Sendable {
+        var offset = 0
+        var line = 1
+    }
+
+    static let maxRowBytes = 64 << 10
+
+    private let delimiter: UInt8
+    private(set) var position: Position
+    private var buffer: [UInt8] = []
+    /// The index of ``position`` in the buffer.
+    private var start = 0
+    private(set) var isComplete = false
+
+    init(delimiter: UInt8, at position: Position = Position()) {
+        self.delimiter = delimiter
+        self.position = position
+    }
+
+    /// The offset in the file at which the next appended bytes must begin.
+    var endOffset: Int { position.offset + buffer.count - start }
+
+    mutating func append(_ bytes: some Sequence<UInt8>, isLast: Bool) {
+        buffer.removeFirst(start)
+        start = 0
+        buffer += bytes
+        isComplete = isLast
+    }
+
+    /// Returns nil at the end, or if more bytes are needed. The result does not depend on how the bytes are divided.
+    mutating func next() -> Row? {
+        // Two bytes of lookahead tell a CRLF and a doubled quotation mark.
+        guard start < buffer.count, isComplete || buffer.count - start > Self.maxRowBytes + 2 else { return nil }
+        let limit = min(buffer.count, start + Self.maxRowBytes)
+        let parsed = cells(upTo: limit)
+        var end = parsed?.end ?? buffer[start..<limit].firstIndex(where: Self.endsLine) ?? limit
+        if end < buffer.count, Self.endsLine(buffer[end]) { end += buffer[end...].starts(with: [13, 10]) ? 2 : 1 }
+        let row = Row(line: position.line, cells: parsed?.cells)
+        for index in start..<end where buffer[index] == 10 || buffer[index] == 13 && (index + 1 == end || buffer[index + 1] != 10) {
+            position.line += 1
+        }
+        position.offset += end - start
+        start = end
+        return row
+    }
+
+    private static func endsLine(_ byte: UInt8) -> Bool { byte == 10 || byte == 13 }
+
+    private func endsCell(_ byte: UInt8) -> Bool { byte == delimiter || Self.endsLine(byte) }
+
+    private func cells(upTo limit: Int) -> (cells: [String], end: Int)? {
+        var cells: [String] = []
+        var index = start
+        while true {
+            while index < limit, buffer[index] == 32 { index += 1 }
+            var quoted: [UInt8]?
+            if index < limit, buffer[index] == UInt8(ascii: "\"") {
+                guard let content = unquote(&index, upTo: limit) else { return nil }
+                quoted = content
+            }
+            let first = index
+            while index < limit, !endsCell(buffer[index]) { index += 1 }
+            let rest = buffer[first..<index]
+            if let quoted, quoted.contains(where: Self.endsLine), rest.contains(where: { $0 != 32 }) { return nil }
+            cells.append(SpreadsheetText.cell(quoted.map { ($0 + rest)[...] } ?? rest))
+            if index == limit { return limit == buffer.count ? (cells, index) : nil }
+            guard buffer[index] == delimiter else { return (cells, index) }
+            index += 1
+        }
+    }
+
+    /// Reads from an opening quotation mark to just after the closing one.
+    private func unquote(_ index: inout Int, upTo limit: Int) -> [UInt8]? {
+        let quote = UInt8(ascii: "\"")
+        var content: [UInt8] = []
+        index += 1
+        while index < limit {
+            let byte = buffer[index]
+            index += 1
+            if byte == quote {
+                guard index < limit, buffer[index] == quote else { return content }
+                index += 1
+            }
+            content.append(byte)
+        }
+        return nil
+    }
+}

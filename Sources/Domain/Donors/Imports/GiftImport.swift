@@ -1,0 +1,156 @@
+package import DomainCore
+internal import KVStore
+
+package struct GiftImportID: Identifier {
+    package let rawValue: UInt64
+
+    package init(_ rawValue: UInt64) { self.rawValue = rawValue }
+}
+
+/// A file of earlier gifts to one event.
+///
+///     uploading ─▶ preview ─▶ running ─▶ done ─▶ undoing ─▶ undone
+///         └───────────┴─▶ deleted after a day
+package struct GiftImport: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Status: UInt64, Hashable, Sendable, CaseIterable {
+        /// Not visible yet.
+        case uploading = 1
+        case preview, running, done, undoing, undone
+
+        package var name: String { "\(self)" }
+    }
+
+    package static let maxRows = 1_000_000
+    package static let maxBytes = 256 << 20
+    static let partBytes = 512 << 10
+    static let previewLifetime = Duration.seconds(86_400)
+
+    package let id: GiftImportID
+    package let organization: OrganizationID
+    package let event: EventID
+    package let currency: Currency
+    package let createdAt: Instant
+    package internal(set) var status = Status.uploading
+    /// The size of the stored text, and its digest.
+    var size = 0
+    var digest = DonorDigest.zero
+    /// Nil while it is uploading.
+    package internal(set) var layout: ImportLayout?
+    package internal(set) var preview = ImportPreview()
+    /// An earlier import of the same file to the same event. This one then books nothing.
+    package internal(set) var duplicateOf: GiftImportID?
+    /// The next row to book.
+    var position = CSVRows.Position()
+    /// The gifts that this import has booked and not undone, and their sum.
+    package internal(set) var booked = 0
+    package internal(set) var bookedSum: Int64 = 0
+    /// The rows that earlier imports had booked.
+    package internal(set) var skipped = 0
+    /// The position of the undoing in the event's list of offline gifts.
+    var undoCursor: [UInt8]?
+    package var unknownFields = UnknownFields()
+
+    var key: DomainKey { DonorKeys.giftImport(id) }
+    var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
+    package var isBusy: Bool { status == .running || status == .undoing }
+
+    init(_ id: GiftImportID, to event: EventID, of organization: OrganizationID, in currency: Currency, at now: Instant) {
+        self.id = id
+        self.organization = organization
+        self.event = event
+        self.currency = currency
+        createdAt = now
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        organization = try reader.id(2)
+        event = try reader.id(3)
+        guard let currency = Currency(try reader.text(4)) else { throw RecordError("field 4 is not a currency") }
+        self.currency = currency
+        createdAt = try reader.instant(5)
+        status = try reader.choice(6)
+        size = try reader.tally(7)
+        digest = DonorDigest(bytes: try reader.bytes(8))
+        layout = try reader.record(ifPresent: 9)
+        preview = try reader.record(10)
+        duplicateOf = try reader.id(ifPresent: 11)
+        position = CSVRows.Position(offset: try reader.tally(12), line: try reader.tally(13))
+        booked = try reader.tally(14)
+        bookedSum = try reader.signed(15)
+        skipped = try reader.tally(16)
+        undoCursor = try reader.bytes(ifPresent: 17)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.id(2, organization)
+        writer.id(3, event)
+        writer.text(4, currency.code)
+        writer.instant(5, createdAt)
+        writer.choice(6, status)
+        writer.tally(7, size)
+        writer.bytes(8, digest.bytes)
+        writer.record(9, layout)
+        writer.record(10, preview)
+        writer.id(11, duplicateOf)
+        writer.tally(12, position.offset)
+        writer.tally(13, position.line)
+        writer.tally(14, booked)
+        writer.signed(15, bookedSum)
+        writer.tally(16, skipped)
+        writer.bytes(17, undoCursor)
+    }
+}
+
+extension Transaction {
+    func deleteFile(of upload: GiftImport) {
+        for index in 0..<upload.partCount { delete(DonorKeys.part(index, of: upload.id)) }
+    }
+
+    func remove(_ upload: GiftImport) {
+        deleteFile(of: upload)
+        delete(upload.key)
+        delete(DonorKeys.listing(upload))
+    }
+}
+
+/// Reads the rows of a stored file, with one part in memory at a time.
+struct ImportFile {
+    private let upload: GiftImport
+    private let database: Database
+    private var rows: CSVRows
+
+    init(_ upload: GiftImport, _ layout: ImportLayout, at position: CSVRows.Position, _ database: Database) {
+        self.upload = upload
+        self.database = database
+        rows = CSVRows(delimiter: layout.delimiter, at: position)
+    }
+
+    var position: CSVRows.Position { rows.position }
+
+    /// Returns up to `limit` rows, and none at the end of the file.
+    mutating func next(limit: Int) async throws -> [CSVRows.Row] {
+        var found: [CSVRows.Row] = []
+        let end = rows.position.offset + GiftImport.partBytes
+        while found.count < limit, rows.position.offset < end {
+            if let row = rows.next() {
+                found.append(row)
+                continue
+            }
+            guard rows.endOffset < upload.size else { break }
+            let (index, offset) = rows.endOffset.quotientAndRemainder(dividingBy: GiftImport.partBytes)
+            let part = try await Self.part(index, of: upload, database)
+            rows.append(part.dropFirst(offset), isLast: index == upload.partCount - 1)
+        }
+        return found
+    }
+
+    /// - Throws: `not-found` if the file has been deleted.
+    static func part(_ index: Int, of upload: GiftImport, _ database: Database) async throws -> [UInt8] {
+        let entry = try await database.snapshot().get(DonorKeys.part(index, of: upload.id).bytes)
+        guard case .bytes(let bytes)? = entry?.content else { throw DomainError.notFound }
+        return bytes
+    }
+}

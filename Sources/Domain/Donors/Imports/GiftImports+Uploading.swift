@@ -1,0 +1,130 @@
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Stores a file as it arrives, and reads it for the preview.
+extension GiftImports {
+    /// A user may upload this much in a day. A small file counts as one whole part.
+    private static let bytesPerDay = 2 << 30
+
+    /// Stores a file in one commit for each part. The first commit schedules the job that deletes an abandoned upload.
+    func stage(_ upload: inout GiftImport, by user: UserID, _ nextChunk: () async throws -> [UInt8]?) async throws {
+        var text = SpreadsheetText()
+        var pending: [UInt8] = []
+        var isLast = false
+        while !isLast {
+            let chunk = try await nextChunk()
+            isLast = chunk == nil
+            pending += text.convert(chunk ?? [], isLast: isLast)
+            while pending.count >= GiftImport.partBytes || isLast && !pending.isEmpty {
+                let part = Array(pending.prefix(GiftImport.partBytes))
+                pending.removeFirst(part.count)
+                try Self.accept(part, into: &upload, isWhole: isLast && pending.isEmpty)
+                upload.digest = context.secrets.donorDigest(of: part, after: upload.digest)
+                try await store(part, lastOf: upload, by: user)
+            }
+        }
+    }
+
+    @inline(never) private static func accept(_ part: [UInt8], into upload: inout GiftImport, isWhole: Bool) throws {
+        if upload.layout == nil { upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole) }
+        guard upload.size + part.count <= GiftImport.maxBytes else {
+            throw DomainError.invalid("/file", "too-large", "must have at most \(GiftImport.maxBytes >> 20) MiB")
+        }
+        upload.size += part.count
+    }
+
+    private func store(_ part: [UInt8], lastOf upload: GiftImport, by user: UserID) async throws {
+        do {
+            _ = try await context.database.transact { txn in
+                let now = try await txn.now()
+                guard try await txn.use(GiftImport.partBytes, of: Self.bytesPerDay, at: DonorKeys.uploads(of: user), now: now)
+                else { throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.") }
+                if upload.partCount == 1 {
+                    try txn.schedule(ImportExpiry(upload), at: Home(of: upload.id), due: upload.expiresAt)
+                } else {
+                    txn.check(upload.key.bytes, .exists)
+                }
+                txn.put(upload, at: upload.key)
+                txn.put(part, at: DonorKeys.part(upload.partCount - 1, of: upload.id).bytes)
+            }
+        } catch TransactionError.unknown, TransactionError.refused {
+            // Whether or not the part arrives, the request has no visible effect.
+            throw TransactionError.overloaded
+        }
+    }
+
+    /// Reads the whole file twice: for its notation, and for its gifts.
+    func analyze(_ upload: inout GiftImport) async throws {
+        guard var layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
+        var preview = ImportPreview()
+        var survey = NotationSurvey(ImportRowReader(layout, in: upload.currency, at: upload.createdAt))
+        var count = 0
+        try await visit(upload, layout) { row in
+            count += 1
+            guard count <= GiftImport.maxRows else {
+                throw DomainError.invalid("/file", "too-many-rows", "must have at most 1,000,000 rows")
+            }
+            if preview.firstRow.isEmpty, let cells = row.cells {
+                preview.firstRow = cells.prefix(layout.headers.count).map { String($0.unicodeScalars.prefix(40)) }
+            }
+            survey.note(row)
+        }
+        preview.questions = survey.conclude(&layout)
+        if let missing = Self.missingColumns(layout) {
+            preview.questions.insert(.init(topic: .columns, line: max(1, layout.start.line - 1), value: missing), at: 0)
+        }
+        if layout.columns[.amount] != nil, layout.columns[.date] != nil {
+            let reader = ImportRowReader(layout, in: upload.currency, at: upload.createdAt)
+            try await visit(upload, layout) { preview.add(reader.read($0), line: $0.line) }
+        }
+        (upload.layout, upload.preview) = (layout, preview)
+    }
+
+    /// A file without donors is possible, but an unknown header is more likely.
+    private static func missingColumns(_ layout: ImportLayout) -> String? {
+        let hasDonor = [ImportColumn.name, .firstName, .lastName].contains { layout.columns[$0] != nil }
+        let missing = [
+            layout.columns[.amount] == nil ? "the amount" : nil, layout.columns[.date] == nil ? "the date" : nil,
+            hasDonor || layout.hasChosenColumns ? nil : "the donor's name",
+        ].compactMap(\.self)
+        return missing.isEmpty ? nil : missing.joined(separator: ", and which ")
+    }
+
+    private func visit(_ upload: GiftImport, _ layout: ImportLayout, _ visit: (CSVRows.Row) throws -> Void) async throws {
+        var file = ImportFile(upload, layout, at: layout.start, context.database)
+        while true {
+            let rows = try await file.next(limit: 2_000)
+            if rows.isEmpty { return }
+            try Task.checkCancellation()
+            for row in rows where !row.isBlank { try visit(row) }
+        }
+    }
+}
+
+extension GiftImport {
+    var expiresAt: Instant { createdAt.advanced(by: Self.previewLifetime) }
+}
+
+/// Deletes an import that has not been confirmed.
+struct ImportExpiry: Job {
+    static let kind = JobKind(184, "import-expiry")
+    let id: GiftImportID
+    var subject: UInt64 { id.rawValue }
+    var unknownFields = UnknownFields()
+
+    init(_ upload: GiftImport) { id = upload.id }
+
+    init(from reader: inout RecordReader) throws(RecordError) { id = try reader.id(1) }
+
+    func write(to writer: inout RecordWriter) { writer.id(1, id) }
+
+    static let handler = JobHandler.commit(Self.self) { job, _ in
+        { txn in
+            guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(job.id))?.record,
+                upload.status == .uploading || upload.status == .preview
+            else { return }
+            txn.remove(upload)
+        }
+    }
+}

@@ -1,0 +1,88 @@
+internal import DomainCore
+
+/// What a column of an imported file holds. The raw values are persisted.
+package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
+    case name = 1
+    case firstName, lastName, email, amount, date, currency, method, reference, note, address, anonymous, allowsContact
+    case status
+
+    /// The name used in the API.
+    package var name: String { "\(self)" }
+
+    /// The headers that spreadsheets and other platforms use, folded and without spaces. Earlier ones are preferred.
+    private var headers: String {
+        switch self {
+        case .name:
+            """
+            donorname name fullname donor supportername supporter contactname payername customername spendername spender \
+            spenderin nombrecompleto nombreyapellidos donante nomcomplet nomdudonateur donateur nombre nom from contact
+            """
+        case .firstName: "donorfirstname firstname givenname forename first vorname prenom"
+        case .lastName: "donorlastname lastname surname familyname last nachname familienname apellidos apellido nomdefamille"
+        case .email:
+            """
+            donoremail donoremailaddress email emailaddress mail mailaddress supporteremail fromemailaddress customeremail \
+            contactemail emailadresse mailadresse correoelectronico correo courriel adresseemail adressemail
+            """
+        case .amount:
+            """
+            donationamount giftamount amount amountgiven grossamount gross donationtotal totalamount betrag spendenbetrag \
+            importe monto cantidad montant montantdudon donation gift spende donacion don total sum summe value
+            """
+        case .date:
+            """
+            donationdate giftdate date datedonated dateofgift dateofdonation donatedat donatedon datereceived receiveddate \
+            paymentdate transactiondate datum spendendatum buchungstag buchungsdatum fecha fechadedonacion datedudon \
+            received receivedon datetime createddate createdat created timestamp day when
+            """
+        case .currency: "currency currencycode donationcurrency wahrung waehrung moneda divisa devise"
+        case .method: "paymentmethod method paymenttype paidby zahlungsart metododepago formadepago modedepaiement moyendepaiement"
+        case .reference:
+            "reference ref donationid transactionid receiptid receiptnumber chequenumber checknumber referenz referencia"
+        case .note:
+            """
+            note notes donorcomment comment comments message memo notiz bemerkung kommentar verwendungszweck nota notas \
+            comentario commentaire
+            """
+        case .address: "postaladdress mailingaddress address anschrift adresse direccion"
+        case .anonymous: "anonymous anonymousdonation isanonymous makedonationanonymous anonym anonimo anonyme"
+        case .allowsContact: "agreedtobecontacted allowscontact maycontact"
+        case .status: "status donationstatus paymentstatus estado statut"
+        }
+    }
+
+    private static let known: [String: (column: ImportColumn, rank: Int)] = Dictionary(
+        uniqueKeysWithValues: allCases.flatMap { column in
+            column.headers.split(separator: " ").enumerated().map { (String($1), (column, $0)) }
+        }
+    )
+
+    /// Recognizes a header such as `E-Mail`, `donor_name` or `Amount (USD)`.
+    static func recognizing(_ header: String) -> (column: ImportColumn, rank: Int)? {
+        guard header.utf8.count <= 100 else { return nil }
+        let words = String(header.prefix { $0 != "(" && $0 != "[" }).searchWords
+        if let found = known[words.joined()] { return found }
+        let rest = words.filter { !["in", "en", "utc", "euro", "euros"].contains($0) && Currency($0.uppercased()) == nil }
+        return known[rest.joined()]
+    }
+
+    /// Returns the columns of a header row. One that two headers name equally well is omitted, and so asked about.
+    static func detect(in headers: [String]) -> [ImportColumn: Int] {
+        let found = headers.map(recognizing)
+        var columns: [ImportColumn: Int] = [:]
+        for column in allCases {
+            let ranks = found.map { $0?.column == column ? $0?.rank : nil }
+            guard let best = ranks.compactMap(\.self).min() else { continue }
+            if ranks.count(where: { $0 == best }) > 1, column == .amount || column == .date { continue }
+            columns[column] = ranks.firstIndex(of: best)
+        }
+        // In `Vorname; Name`, `Prénom; Nom` and `Nombre; Apellidos`, the plain name is the other half.
+        if let name = columns[.name], (columns[.firstName] == nil) != (columns[.lastName] == nil),
+            ["name", "nom", "nombre"].contains(headers[name].searchable)
+        {
+            columns[columns[.firstName] == nil ? .firstName : .lastName] = name
+            columns[.name] = nil
+        }
+        return columns
+    }
+}

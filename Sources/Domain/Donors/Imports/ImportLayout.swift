@@ -1,0 +1,107 @@
+package import DomainCore
+
+/// How a file is read: what was detected, and what the organizer has corrected or answered.
+package struct ImportLayout: Record, Hashable {
+    /// The raw values are persisted.
+    package enum DecimalMark: UInt64, Hashable, Sendable, CaseIterable {
+        case point = 1
+        case comma = 2
+
+        package var name: String { "\(self)" }
+    }
+
+    package static let maxColumns = 200
+
+    let delimiter: UInt8
+    /// The first row of data.
+    let start: CSVRows.Position
+    /// The text of each column's header; empty texts if the file has none.
+    package let headers: [String]
+    /// The index of each column that is used.
+    package internal(set) var columns: [ImportColumn: Int]
+    /// Whether the organizer has set the columns.
+    var hasChosenColumns = false
+    /// The organizer's answers, or what the file's other rows prove.
+    package internal(set) var dateOrder: ImportDate.Order?
+    package internal(set) var decimalMark: DecimalMark?
+    package var unknownFields = UnknownFields()
+
+    /// Finds the delimiter and the header, which may follow titles and empty rows.
+    ///
+    /// - Parameter head: The beginning of the file.
+    /// - Throws: `invalid` if it is not a table.
+    @inline(never) init(detectingIn head: [UInt8], isWhole: Bool) throws {
+        // Workbooks are ZIP or OLE containers.
+        let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains { head.starts(with: $0) }
+        guard !isBinary, !head.prefix(4_096).dropLast(4).contains(0) else {
+            throw DomainError.invalid("/file", "not-csv", "must be a CSV file: in your spreadsheet, save or export it as CSV")
+        }
+        let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0) }
+        guard let best = candidates.max(by: { $0.score < $1.score }), best.headers.count <= Self.maxColumns else {
+            let rule = "must be a table of 2 to \(Self.maxColumns) columns, separated by commas, semicolons or tabs"
+            throw DomainError.invalid("/file", "not-csv", rule)
+        }
+        delimiter = best.delimiter
+        start = best.start
+        headers = best.headers.map { String($0.unicodeScalars.prefix(100)) }
+        columns = ImportColumn.detect(in: headers)
+    }
+
+    /// The reading of a file with one delimiter.
+    private struct Candidate {
+        let delimiter: UInt8
+        let headers: [String]
+        let start: CSVRows.Position
+        /// The number of known headers, and then the number of cells in rows as wide as the header.
+        let score: (Int, Int)
+
+        init?(_ head: [UInt8], isWhole: Bool, delimiter: UInt8) {
+            var reader = CSVRows(delimiter: delimiter)
+            reader.append(head, isLast: isWhole)
+            var rows: [(cells: [String], start: CSVRows.Position, end: CSVRows.Position)] = []
+            while rows.count < 40 {
+                let start = reader.position
+                guard let row = reader.next() else { break }
+                if let cells = row.cells, cells.count(where: { !$0.isEmpty }) > 1 { rows.append((cells, start, reader.position)) }
+            }
+            // A header comes before the first gift. A title with a date or a sum may come before the header.
+            let known = rows.map { Set($0.cells.compactMap { ImportColumn.recognizing($0)?.column }).count }
+            let widths = rows.map(\.cells.count)
+            guard let most = known.max(),
+                let width = widths.max(by: { a, b in (widths.count { $0 == a }, a) < (widths.count { $0 == b }, b) }),
+                let index = most > 1 ? known.firstIndex(of: most) : widths.firstIndex(of: width)
+            else { return nil }
+            let row = rows[index]
+            let isData = most < 2 && row.cells.contains { ImportDate($0) != nil }
+            self.delimiter = delimiter
+            headers = isData ? row.cells.map { _ in "" } : row.cells
+            start = isData ? row.start : row.end
+            score = (most > 1 ? most : 0, widths.count { $0 == row.cells.count } * row.cells.count)
+        }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        delimiter = UInt8(truncatingIfNeeded: try reader.number(1))
+        start = CSVRows.Position(offset: try reader.tally(2), line: try reader.tally(3))
+        headers = try reader.texts(4)
+        columns = [:]
+        for number in try reader.numbers(5) {
+            guard let column = ImportColumn(rawValue: number >> 16) else { throw RecordError("field 5 is not a column") }
+            columns[column] = Int(number & 0xFFFF)
+        }
+        hasChosenColumns = try reader.flag(6)
+        dateOrder = try reader.choice(ifPresent: 7)
+        decimalMark = try reader.choice(ifPresent: 8)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.number(1, UInt64(delimiter))
+        writer.tally(2, start.offset)
+        writer.tally(3, start.line)
+        writer.texts(4, headers)
+        writer.numbers(5, columns.map { $0.rawValue << 16 | UInt64($1) }.sorted())
+        writer.flag(6, hasChosenColumns)
+        writer.choice(7, dateOrder)
+        writer.choice(8, decimalMark)
+    }
+}

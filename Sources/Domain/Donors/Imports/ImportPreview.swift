@@ -1,0 +1,178 @@
+package import DomainCore
+
+/// What confirming an import would book.
+package struct ImportPreview: Record, Hashable {
+    package static let maxErrors = 100
+    package static let maxSamples = 10
+
+    /// The rows that are gifts, and their sum in minor units.
+    package internal(set) var rows = 0
+    package internal(set) var sum: Int64 = 0
+    /// The rows that are left out, and the first of them.
+    package internal(set) var errorCount = 0
+    package internal(set) var errors: [LineError] = []
+    /// An import can be confirmed once it has none.
+    package internal(set) var questions: [Question] = []
+    /// The first gifts as they were read.
+    package internal(set) var samples: [Sample] = []
+    /// The cells of the first row of data.
+    package internal(set) var firstRow: [String] = []
+    package var unknownFields = UnknownFields()
+
+    init() {}
+
+    mutating func add(_ result: ImportRowReader.Result, line: Int) {
+        switch result {
+        case .gift(let entry):
+            rows += 1
+            sum += entry.amount
+            if samples.count < Self.maxSamples { samples.append(Sample(entry, line: line)) }
+        case .error(let error):
+            errorCount += 1
+            if errors.count < Self.maxErrors { errors.append(error) }
+        case .undecided, .nothing: break
+        }
+    }
+
+    /// Removes the copies of donors' data, which deleting a contact would not reach.
+    mutating func removePersonalData() {
+        (samples, firstRow) = ([], [])
+        errors = errors.map { error in
+            guard let column = error.column, ![.amount, .date, .currency, .status].contains(column) else { return error }
+            return LineError(line: error.line, column: column, detail: "The \(column.name) is not valid.")
+        }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        rows = try reader.tally(1)
+        sum = try reader.signed(2)
+        errorCount = try reader.tally(3)
+        errors = try reader.records(4)
+        questions = try reader.records(5)
+        samples = try reader.records(6)
+        firstRow = try reader.texts(7)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.tally(1, rows)
+        writer.signed(2, sum)
+        writer.tally(3, errorCount)
+        writer.records(4, errors)
+        writer.records(5, questions)
+        writer.records(6, samples)
+        writer.texts(7, firstRow)
+    }
+}
+
+extension ImportPreview {
+    package struct LineError: Record, Hashable {
+        package let line: Int
+        package let column: ImportColumn?
+        /// A sentence.
+        package let detail: String
+        package var unknownFields = UnknownFields()
+
+        init(line: Int, column: ImportColumn?, detail: String) {
+            self.line = line
+            self.column = column
+            self.detail = detail
+        }
+
+        package init(from reader: inout RecordReader) throws(RecordError) {
+            self.init(line: try reader.tally(1), column: try reader.choice(ifPresent: 2), detail: try reader.text(3))
+        }
+
+        package func write(to writer: inout RecordWriter) {
+            writer.tally(1, line)
+            writer.choice(2, column)
+            writer.text(3, detail)
+        }
+    }
+
+    /// An answer to a question, and what the question's value then means.
+    package struct Choice: Hashable, Sendable {
+        package let answer: String
+        package let meaning: String
+    }
+
+    package struct Question: Record, Hashable {
+        /// Named like the member that answers it. The raw values are persisted.
+        package enum Topic: UInt64, Hashable, Sendable, CaseIterable {
+            case columns = 1
+            case dateOrder = 2
+            case decimalMark = 3
+
+            package var name: String { "\(self)" }
+        }
+
+        package let topic: Topic
+        /// The first line that needs the answer, and its value. For columns, the value says which are missing.
+        package let line: Int
+        package let value: String
+        package let choices: [Choice]
+        package var unknownFields = UnknownFields()
+
+        package var text: String {
+            switch topic {
+            case .columns: "Which column holds \(value)?"
+            case .dateOrder: "Which day is “\(value)” in line \(line)?"
+            case .decimalMark: "How much is “\(value)” in line \(line)?"
+            }
+        }
+
+        init(topic: Topic, line: Int, value: String, choices: [Choice] = []) {
+            self.topic = topic
+            self.line = line
+            self.value = value
+            self.choices = choices
+        }
+
+        package init(from reader: inout RecordReader) throws(RecordError) {
+            topic = try reader.choice(1)
+            line = try reader.tally(2)
+            value = try reader.text(3)
+            choices = zip(try reader.texts(4), try reader.texts(5)).map { Choice(answer: $0, meaning: $1) }
+        }
+
+        package func write(to writer: inout RecordWriter) {
+            writer.choice(1, topic)
+            writer.tally(2, line)
+            writer.text(3, value)
+            writer.texts(4, choices.map(\.answer))
+            writer.texts(5, choices.map(\.meaning))
+        }
+    }
+
+    package struct Sample: Record, Hashable {
+        package let line: Int
+        package let name: String?
+        package let email: String?
+        package let amount: Int64
+        package let date: CalendarDate
+        package var unknownFields = UnknownFields()
+
+        init(_ entry: OfflineGiftEntry, line: Int) {
+            self.line = line
+            name = entry.donor?.name
+            email = entry.donor?.email
+            amount = entry.amount
+            date = entry.date
+        }
+
+        package init(from reader: inout RecordReader) throws(RecordError) {
+            line = try reader.tally(1)
+            name = try reader.text(ifPresent: 2)
+            email = try reader.text(ifPresent: 3)
+            amount = try reader.signed(4)
+            date = try reader.day(5)
+        }
+
+        package func write(to writer: inout RecordWriter) {
+            writer.tally(1, line)
+            writer.text(2, name)
+            writer.text(3, email)
+            writer.signed(4, amount)
+            writer.text(5, date.description)
+        }
+    }
+}

@@ -1,0 +1,179 @@
+internal import DomainAccounts
+internal import DomainCore
+
+/// Turns a file's rows into gifts. The preview and the booking use it alike, so they agree.
+struct ImportRowReader {
+    enum Result {
+        case gift(OfflineGiftEntry)
+        case error(ImportPreview.LineError)
+        /// Its date or amount depends on an answer.
+        case undecided
+        /// An empty row, or a repeated header.
+        case nothing
+    }
+
+    private struct Invalid: Error {
+        let column: ImportColumn?
+        let detail: String
+    }
+
+    private struct Undecided: Error {}
+
+    let layout: ImportLayout
+    let currency: Currency
+    /// The time of the upload.
+    let now: Instant
+    private let thisYear: Int
+    /// By raw value.
+    private let indexes: [Int?]
+    /// A currency other than the event's that the amounts' header names.
+    private let foreignCurrency: String?
+
+    init(_ layout: ImportLayout, in currency: Currency, at now: Instant) {
+        self.layout = layout
+        self.currency = currency
+        self.now = now
+        thisYear = now.utcDay.year
+        indexes = [nil] + ImportColumn.allCases.map { layout.columns[$0] }
+        let header = layout.columns[.amount].map { layout.headers[$0] } ?? ""
+        let names = header.split { !$0.isLetter }.map(String.init) + header.filter(\.isCurrencySymbol).map(String.init)
+        foreignCurrency = names.first { TypedAmount.parse("1 \($0)", in: currency) == .invalid(.otherCurrency) }
+    }
+
+    /// Returns an empty text if the file or the row lacks the column.
+    func cell(_ column: ImportColumn, _ cells: [String]) -> String {
+        guard let index = indexes[Int(column.rawValue)], index < cells.count else { return "" }
+        return cells[index]
+    }
+
+    
+    func date(_ parsed: ImportDate, in order: ImportDate.Order) -> CalendarDate? {
+        parsed.date(in: order, thisYear: thisYear)
+    }
+
+    func read(_ row: CSVRows.Row) -> Result {
+        guard let cells = row.cells else {
+            return .error(.init(line: row.line, column: nil, detail: "The row has an unclosed quotation mark, or is too long."))
+        }
+        if row.isBlank || cells == layout.headers { return .nothing }
+        do {
+            return .gift(try entry(cells))
+        } catch let error as Invalid {
+            return .error(.init(line: row.line, column: error.column, detail: error.detail))
+        } catch {
+            return .undecided
+        }
+    }
+
+    private func entry(_ cells: [String]) throws -> OfflineGiftEntry {
+        // An amount such as 1,250.00 without quotes would otherwise be read as 1.
+        guard cells.dropFirst(layout.headers.count).allSatisfy(\.isEmpty) else {
+            throw Invalid(column: nil, detail: "The row has more cells than the header. A text or an amount may lack its quotes.")
+        }
+        try checkStatusAndCurrency(cells)
+        return OfflineGiftEntry(
+            amount: try amount(cell(.amount, cells)),
+            date: try date(cell(.date, cells)),
+            method: Self.method(cell(.method, cells)),
+            donor: try donor(cells),
+            reference: try text(.reference, cell(.reference, cells), limit: OfflineGift.referenceCharacters),
+            note: try text(.note, cell(.note, cells), limit: OfflineGift.noteCharacters)
+        )
+    }
+
+    private func invalid(_ column: ImportColumn, _ value: String, _ rule: String) -> Invalid {
+        let name = column == .email ? "e-mail address" : column.name
+        guard !value.isEmpty else { return Invalid(column: column, detail: "The \(name) is missing.") }
+        return Invalid(column: column, detail: "The \(name) “\(String(value.unicodeScalars.prefix(60)))” \(rule).")
+    }
+
+    private static let unpaidWords: Set<String> = [
+        "refunded", "failed", "declined", "denied", "cancelled", "canceled", "void", "voided", "pending", "disputed",
+        "reversed", "chargeback", "charged", "abandoned", "unpaid", "incomplete", "storniert", "erstattet",
+        "fehlgeschlagen", "reembolsado", "cancelado", "fallido", "rembourse", "annule", "echoue",
+    ]
+
+    private func checkStatusAndCurrency(_ cells: [String]) throws {
+        let status = cell(.status, cells)
+        if !status.isEmpty, status.searchWords.contains(where: Self.unpaidWords.contains) {
+            throw invalid(.status, status, "says that the gift was not received in full")
+        }
+        let named = cell(.currency, cells).isEmpty ? foreignCurrency ?? "" : cell(.currency, cells)
+        if !named.isEmpty, named != currency.code, TypedAmount.parse("1 \(named)", in: currency).value == nil {
+            throw invalid(.currency, named, "must be the cause's, \(currency.code)")
+        }
+    }
+
+    private func amount(_ text: String) throws -> Int64 {
+        let notation = layout.decimalMark.map { TypedAmount.Notation.known($0 == .point ? .point : .comma) } ?? .unknown
+        switch TypedAmount.parse(text, in: currency, notation: notation) {
+        case .amount(0): throw invalid(.amount, text, "must be more than zero")
+        case .amount(let amount) where amount <= OfflineGift.maxAmount: return amount
+        case .amount: throw invalid(.amount, text, TypedAmount.Fault.tooLarge.rule)
+        case .invalid(let fault): throw invalid(.amount, text, fault.rule)
+        case .ambiguous: throw Undecided()
+        }
+    }
+
+    private func date(_ text: String) throws -> CalendarDate {
+        guard let parsed = ImportDate(text) else {
+            throw invalid(.date, text, "must be a date with day, month and year, such as 2026-12-31")
+        }
+        let readings = Set((layout.dateOrder.map { [$0] } ?? ImportDate.Order.allCases).compactMap { date(parsed, in: $0) })
+        if readings.count > 1 { throw Undecided() }
+        guard let date = readings.first else {
+            let order = layout.dateOrder.flatMap { parsed.needsOrder ? " in the order \($0.name)" : nil } ?? ""
+            throw invalid(.date, text, "must be a day that exists" + order)
+        }
+        guard OfflineGiftEntry.isPlausible(date, at: now) else { throw invalid(.date, text, OfflineGiftEntry.dateRule) }
+        return date
+    }
+
+    private func text(_ column: ImportColumn, _ value: String, limit: Int) throws -> String? {
+        guard value.utf8.count <= limit || value.count <= limit && value.utf8.count <= 4 * limit else {
+            throw invalid(column, value, "must have at most \(limit) characters")
+        }
+        return value.isEmpty ? nil : value
+    }
+
+    private static let blanks: Set<String> = ["", "-", "--", "—", "–", "n/a", "#n/a", "null", "none"]
+    private static let anonymousNames: Set<String> = ["anonymous", "anonymous donor", "anon", "anonym", "anonimo", "anonyme"]
+    private static let yes: Set<String> = ["yes", "y", "true", "1", "x", "ja", "wahr", "si", "verdadero", "oui", "vrai"]
+
+    private func donor(_ cells: [String]) throws -> ContactDetails? {
+        var name = cell(.name, cells)
+        if name.isEmpty { name = [cell(.firstName, cells), cell(.lastName, cells)].filter { !$0.isEmpty }.joined(separator: " ") }
+        let folded = name.searchable
+        if Self.yes.contains(cell(.anonymous, cells).searchable) || Self.anonymousNames.contains(folded) { return nil }
+        let email = try email(cell(.email, cells))
+        if Self.blanks.contains(folded) { name = email ?? "" }
+        guard let name = try text(.name, name, limit: ContactDetails.nameCharacters) else { return nil }
+        return ContactDetails(
+            name: name,
+            email: email,
+            address: try text(.address, cell(.address, cells), limit: ContactDetails.addressCharacters),
+            allowsContact: Self.yes.contains(cell(.allowsContact, cells).searchable)
+        )
+    }
+
+    private func email(_ text: String) throws -> String? {
+        var address = text
+        if address.utf8.last == UInt8(ascii: ">"), let start = address.lastIndex(of: "<") {
+            address = String(address[start...].dropFirst().dropLast())
+        }
+        if address.hasPrefix("mailto:") { address.removeFirst(7) }
+        guard Profile.violatedRule(ofNewAddress: address) != nil else { return address }
+        if Self.blanks.contains(text.lowercased()) || text == "NA" { return nil }
+        throw invalid(.email, text, "is not valid")
+    }
+
+    private static let methods: [String: OfflineGift.Method] = [
+        "cash": .cash, "bar": .cash, "bargeld": .cash, "efectivo": .cash, "especes": .cash, "cheque": .cheque,
+        "check": .cheque, "scheck": .cheque, "transfer": .transfer, "bank": .transfer, "wire": .transfer, "ach": .transfer,
+        "bacs": .transfer, "sepa": .transfer, "uberweisung": .transfer, "transferencia": .transfer, "virement": .transfer,
+    ]
+
+    private static func method(_ text: String) -> OfflineGift.Method {
+        text.isEmpty ? .other : text.searchWords.lazy.compactMap { methods[$0] }.first ?? .other
+    }
+}

@@ -1,0 +1,195 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainEvents
+internal import DomainNotifications
+internal import DomainTickets
+internal import KVStore
+
+/// Queues the mails of a message for one page of its audience, and schedules the next page.
+///
+/// A marker for each address is written in the commit that queues its mail, so that a person gets the message once
+/// however many gifts they have made. The last steps delete the markers.
+struct OrganizerMessageJob: Job {
+    static let kind = JobKind(186, "organizer-message")
+    let message: OrganizerMessageID
+    let organization: OrganizationID
+    /// The number of the step.
+    let revision: UInt64
+    var subject: UInt64 { message.rawValue }
+    var unknownFields = UnknownFields()
+
+    init(_ message: OrganizerMessage, step: UInt64) {
+        self.message = message.id
+        organization = message.organization
+        revision = step
+    }
+
+    private init(after job: Self) {
+        message = job.message
+        organization = job.organization
+        revision = job.revision + 1
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        message = try reader.id(1)
+        organization = try reader.id(2)
+        revision = try reader.number(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, message)
+        writer.id(2, organization)
+        writer.number(3, revision)
+    }
+
+    var next: Self { Self(after: self) }
+}
+
+extension OrganizerMessages {
+    private struct Recipient {
+        let address: String
+        let language: Language
+        /// Whether the address is known to be the person's own.
+        let isConfirmed: Bool
+    }
+
+    var handler: JobHandler { .commit(OrganizerMessageJob.self) { job, run in try await plan(job, run) } }
+
+    private func plan(_ job: OrganizerMessageJob, _ run: JobRun) async throws -> JobChanges {
+        let (snapshot, organization) = (run.snapshot, job.organization)
+        let key = DonorKeys.message(job.message, of: organization)
+        guard let stored = try await snapshot.record(OrganizerMessage.self, at: key), !stored.record.isOver else {
+            return try await deleteMarkers(job, run)
+        }
+        var message = stored.record
+        var batch: [(recipient: Recipient, marker: DomainKey)] = []
+        let limit = context.settings[.organizerMailsPerDay]
+        if try await snapshot.isApproved(organization) {
+            let (found, next) = try await recipients(of: message, snapshot)
+            let unsent = try await unsent(found, job, snapshot)
+            let usage = try await snapshot.dailyUsage(at: DonorKeys.mails(of: organization), now: run.now)
+            batch = Array(unsent.prefix(max(0, limit - usage.used)))
+            message.recipients += batch.count
+            if batch.count < unsent.count {
+                (message.status, message.resumesAt) = (.waiting, usage.resetsAt)
+            } else {
+                (message.status, message.resumesAt, message.cursor) = (next == nil ? .sent : .sending, nil, next)
+            }
+        } else {
+            (message.status, message.resumesAt) = (.stopped, nil)
+        }
+        let mails = try await mails(of: message, to: batch.map(\.recipient), snapshot)
+        let queue = try await Notifier(settings: context.notifications).notify(mails, run.group)
+        let (changed, markers) = (message, batch.map(\.marker))
+        return { txn in
+            // If the message was stopped or another one has used the quota, the next step decides anew.
+            var isCurrent = try await txn.get(key.bytes)?.version == stored.version
+            if isCurrent, !markers.isEmpty {
+                isCurrent = try await txn.use(markers.count, of: limit, at: DonorKeys.mails(of: organization), now: run.now)
+            }
+            if isCurrent {
+                for marker in markers { txn.put(DonorKeys.marker, at: marker.bytes) }
+                try await queue(txn)
+                txn.put(changed, at: key)
+            }
+            try txn.schedule(job.next, at: run.home, due: isCurrent ? changed.resumesAt ?? run.now : run.now)
+        }
+    }
+
+    private func deleteMarkers(_ job: OrganizerMessageJob, _ run: JobRun) async throws -> JobChanges {
+        let markers = DonorKeys.recipients(of: job.message, job.organization)
+        let page = try await run.snapshot.entries(under: markers, PageRequest(limit: 500))
+        return { txn in
+            for item in page.items { txn.delete(item.key) }
+            if page.next != nil { try txn.schedule(job.next, at: run.home, due: run.now.advanced(by: .seconds(1))) }
+        }
+    }
+
+    // MARK: Recipients
+
+    private func recipients(
+        of message: OrganizerMessage,
+        _ snapshot: Snapshot
+    ) async throws -> (found: [Recipient], next: [UInt8]?) {
+        let scope = try await DonorScope(message.organization, event: message.draft.event, snapshot, context)
+        var found: [Recipient]
+        let next: [UInt8]?
+        if message.draft.audience == .ticketHolders, let event = message.draft.event {
+            let page = try await snapshot.ticketHolders(of: event, after: message.cursor)
+            (found, next) = (try await recipients(page.holders, snapshot), page.next)
+        } else {
+            let page = try await scope.gifts(ReceivedGiftFilter(), PageRequest(limit: 100, after: message.cursor))
+            let donors = page.items.filter { !$0.isVoid }.compactMap(\.donor).filter(\.allowsContact)
+            let language = try await snapshot.language(ofUser: message.author)
+            found = try await recipients(donors.filter { $0.kind != .contact }.map { UserID($0.id) }, snapshot)
+            found += donors.filter { $0.kind == .contact }.compactMap(\.email).map {
+                Recipient(address: $0, language: language, isConfirmed: false)
+            }
+            next = page.next
+        }
+        let unsubscribed = try await scope.unsubscribed(among: found.map(\.address))
+        return (found.filter { !unsubscribed.contains($0.address) }, next)
+    }
+
+    /// Omits users who have turned off mail about events, and addresses that bounce.
+    private func recipients(_ users: [UserID], _ snapshot: Snapshot) async throws -> [Recipient] {
+        let accounts = try await snapshot.optionalRecords(User.self, at: users.map { .user($0) })
+        let keys = users.map(NotificationKeys.preferences(of:))
+        let preferences = try await snapshot.optionalRecords(NoticePreferences.self, at: keys)
+        return zip(accounts, preferences).compactMap { user, chosen in
+            guard let user, chosen?.channels(of: .events).contains(.email) ?? true,
+                chosen?.isBounced(user.profile.email) != true
+            else { return nil }
+            return Recipient(
+                address: user.profile.email,
+                language: chosen?.language ?? .english,
+                isConfirmed: user.isEmailConfirmed
+            )
+        }
+    }
+
+    private func unsent(
+        _ recipients: [Recipient],
+        _ job: OrganizerMessageJob,
+        _ snapshot: Snapshot
+    ) async throws -> [(recipient: Recipient, marker: DomainKey)] {
+        let markers = recipients.map { recipient in
+            let digest = context.secrets.donorDigest(of: Array(FoldedAddress(recipient.address).text.utf8))
+            return DonorKeys.recipients(of: job.message, job.organization).appending(digest)
+        }
+        let found = try await snapshot.entries(at: markers)
+        var seen: Set<DomainKey> = []
+        return markers.indices.filter { found[$0] == nil && seen.insert(markers[$0]).inserted }
+            .map { (recipients[$0], markers[$0]) }
+    }
+
+    private func mails(
+        of message: OrganizerMessage,
+        to recipients: [Recipient],
+        _ snapshot: Snapshot
+    ) async throws -> [AddressMail] {
+        if recipients.isEmpty { return [] }
+        var facts = [
+            NoticeArgument("subject", .text(message.draft.subject)),
+            NoticeArgument("sender", .text(try await snapshot.senderName(of: message.organization))),
+            NoticeArgument("organization", .text(message.organization.description)),
+        ]
+        if let id = message.draft.event {
+            let event = try await context.event(id, of: message.organization, in: snapshot)
+            facts.append(NoticeArgument("event", .text(event.details.name)))
+        }
+        return recipients.map { recipient in
+            var mail = AddressMail(
+                to: recipient.address,
+                notice: message.draft.audience == .donors ? Notices.messageToDonors : Notices.messageToTicketHolders,
+                subject: NoticeSubject("organizer-message", message.id.rawValue),
+                facts: facts,
+                language: recipient.language,
+                isLimited: !recipient.isConfirmed,
+                isOptional: true
+            )
+            mail.sender = message.organization
+            return mail
+        }
+    }
+}

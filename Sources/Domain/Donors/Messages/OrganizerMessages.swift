@@ -1,0 +1,138 @@
+internal import DomainAccounts
+package import DomainConfiguration
+package import DomainCore
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// Bulk mail from organizations that an admin has approved.
+package struct OrganizerMessages: Sendable {
+    /// Each message walks a whole list, however few recipients it finds.
+    package static let messagesPerDay = 20
+
+    let context: DonorContext
+
+    /// Whether and how much an organization may send now.
+    package struct Quota: Sendable {
+        package let isApproved: Bool
+        package let hasMail: Bool
+        package let limit: Int
+        package let remaining: Int
+    }
+
+    package func quota(of organization: OrganizationID, for user: UserID) async throws -> Quota {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        let limit = try await context.mailLimit(of: organization, in: snapshot)
+        let usage = try await snapshot.dailyUsage(at: DonorKeys.mails(of: organization), now: snapshot.timestamp.instant)
+        return Quota(
+            isApproved: try await snapshot.isApproved(organization),
+            hasMail: context.notifications.hasMail,
+            limit: limit,
+            remaining: max(0, limit - usage.used)
+        )
+    }
+
+    /// Starts sending. Recipients beyond the daily limit get the message on the following days.
+    ///
+    /// - Throws: ``DomainError`` `invalid`, `organization-not-approved`, `no-mail-server` or `daily-limit-reached`.
+    package func send(
+        _ draft: OrganizerMessage.Draft,
+        from organization: OrganizationID,
+        by user: UserID,
+        once key: RequestKey?,
+        answer: (OrganizerMessage) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        try context.requireLevel()
+        let id: OrganizerMessageID = try await context.services.ids.mint()
+        return try await Requests(context.services).run(key, RequestSubject(.organizerMessage, id)) { txn in
+            try await context.authorize(user, for: organization, in: txn)
+            try draft.validate()
+            if let event = draft.event { _ = try await context.event(event, of: organization, in: txn) }
+            guard try await txn.isApproved(organization) else { throw DomainError.organizationNotApproved }
+            try context.requireMail()
+            let now = try await txn.now()
+            try await requireQuota(of: organization, at: now, txn)
+            let message = OrganizerMessage(id, draft, of: organization, by: user, at: now)
+            txn.put(message, at: message.key)
+            try txn.schedule(OrganizerMessageJob(message, step: 0), at: Home(of: organization), due: context.services.now)
+            try await context.services.recordActivity(
+                .messageSent, by: user, for: organization, event: draft.event, subject: id.rawValue, in: txn)
+            return answer(message)
+        }
+    }
+
+    private func requireQuota(of organization: OrganizationID, at now: Instant, _ txn: Transaction) async throws {
+        let limit = try await context.mailLimit(of: organization, in: txn)
+        let usage = try await txn.dailyUsage(at: DonorKeys.mails(of: organization), now: now)
+        let isUsedUp = usage.used >= limit
+        let hasRoom = try await txn.use(1, of: Self.messagesPerDay, at: DonorKeys.messageCount(of: organization), now: now)
+        guard isUsedUp || !hasRoom else { return }
+        let what = isUsedUp ? "\(limit) mails" : "\(Self.messagesPerDay) messages"
+        throw DomainError.dailyLimitReached("The organization has used its \(what) for today. Try again tomorrow.")
+    }
+
+    /// Stops a message. Mails that the mail server has not taken yet are dropped. Idempotent.
+    package func stop(_ id: OrganizerMessageID, of organization: OrganizationID, by user: UserID) async throws {
+        _ = try await context.database.transact { txn in
+            try await context.authorize(user, for: organization, in: txn)
+            var message = try await txn.organizerMessage(id, of: organization)
+            guard !message.isOver else { return }
+            (message.status, message.resumesAt) = (.stopped, nil)
+            txn.put(message, at: message.key)
+        }
+    }
+
+    package func message(
+        _ id: OrganizerMessageID,
+        of organization: OrganizationID,
+        for user: UserID
+    ) async throws -> OrganizerMessage {
+        try await context.snapshot(for: user, of: organization).organizerMessage(id, of: organization)
+    }
+
+    /// Returns a page of messages, newest first.
+    package func list(
+        of organization: OrganizationID,
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> Page<Stored<OrganizerMessage>> {
+        try await context.snapshot(for: user, of: organization).records(under: DonorKeys.messages(of: organization), page)
+    }
+}
+
+extension RecordView {
+    fileprivate func organizerMessage(
+        _ id: OrganizerMessageID,
+        of organization: OrganizationID
+    ) async throws -> OrganizerMessage {
+        guard let found = try await record(OrganizerMessage.self, at: DonorKeys.message(id, of: organization)) else {
+            throw DomainError.notFound
+        }
+        return found.record
+    }
+}
+
+extension DonorContext {
+    /// Any user can create an organization and type any address, so one that is not approved sends only a few receipts.
+    private static let unapprovedMailsPerDay = 20
+
+    func mailLimit(of organization: OrganizationID, in view: some RecordView) async throws -> Int {
+        let limit = settings[.organizerMailsPerDay]
+        return try await view.isApproved(organization) ? limit : min(limit, Self.unapprovedMailsPerDay)
+    }
+
+    @inline(never) func requireMail() throws {
+        guard notifications.hasMail else {
+            throw DomainError(.conflict, "no-mail-server", "This site cannot send mail: it has no mail server.")
+        }
+    }
+}
+
+extension Setting where Value == Int {
+    package static let organizerMailsPerDay = Setting(
+        "messages.mailsPerDay",
+        default: 2_000,
+        in: 1...1_000_000,
+        summary: "The mails that one organization may send in a day, as messages and as receipts for offline gifts."
+    )
+}

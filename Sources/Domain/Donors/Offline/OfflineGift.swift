@@ -1,0 +1,149 @@
+package import DomainCore
+
+package struct OfflineGiftID: Identifier {
+    package let rawValue: UInt64
+
+    package init(_ rawValue: UInt64) { self.rawValue = rawValue }
+}
+
+/// A gift that an organization received outside the platform. It counts in its event's ``OfflineTotal``.
+package struct OfflineGift: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Method: UInt64, Hashable, Sendable, CaseIterable {
+        case cash = 1
+        case cheque = 2
+        case transfer = 3
+        case other = 4
+
+        package var name: String { "\(self)" }
+    }
+
+    /// A million such gifts still fit into a counter.
+    package static let maxAmount: Int64 = 1_000_000_000_000
+    /// An event's total accepts gifts up to this sum. One running import may add to it, and cannot overflow it.
+    static let maxTotal: Int64 = 4_000_000_000_000_000_000
+    package static let noteCharacters = 500
+    package static let referenceCharacters = 100
+
+    package let id: OfflineGiftID
+    package let organization: OrganizationID
+    package let event: EventID
+    package let money: Money
+    /// The day on which the organization received it; 1970 at the earliest.
+    package let date: CalendarDate
+    package let method: Method
+    /// Nil for an anonymous gift. The contact may have been deleted since.
+    package let contact: DonorContactID?
+    /// A cheque's number, or the gift's id on another platform.
+    package let reference: String?
+    package let note: String?
+    package let recordedAt: Instant
+    package internal(set) var voidedAt: Instant?
+    package internal(set) var importID: GiftImportID?
+    /// The key of its ``ImportedRow``.
+    var row: DonorDigest?
+    package var unknownFields = UnknownFields()
+
+    package var isVoid: Bool { voidedAt != nil }
+
+    init(
+        _ id: OfflineGiftID,
+        _ entry: OfflineGiftEntry,
+        from contact: DonorContactID?,
+        to event: EventID,
+        of organization: OrganizationID,
+        in currency: Currency,
+        at now: Instant
+    ) {
+        self.id = id
+        self.organization = organization
+        self.event = event
+        money = Money(entry.amount, currency)
+        date = entry.date
+        method = entry.method
+        self.contact = contact
+        reference = entry.reference
+        note = entry.note
+        recordedAt = now
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        organization = try reader.id(2)
+        event = try reader.id(3)
+        money = try reader.money(4)
+        date = try reader.day(5)
+        method = try reader.choice(6)
+        contact = try reader.id(ifPresent: 7)
+        reference = try reader.text(ifPresent: 8)
+        note = try reader.text(ifPresent: 9)
+        recordedAt = try reader.instant(10)
+        voidedAt = try reader.instant(ifPresent: 11)
+        importID = try reader.id(ifPresent: 12)
+        row = try reader.bytes(ifPresent: 13).map { DonorDigest(bytes: $0) }
+        guard date.year >= 1970 else { throw RecordError("field 5 is before 1970") }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.id(2, organization)
+        writer.id(3, event)
+        writer.money(4, money)
+        writer.text(5, date.description)
+        writer.choice(6, method)
+        writer.id(7, contact)
+        writer.text(8, reference)
+        writer.text(9, note)
+        writer.instant(10, recordedAt)
+        writer.instant(11, voidedAt)
+        writer.id(12, importID)
+        writer.bytes(13, row?.bytes)
+    }
+}
+
+/// An offline gift as a form or a file's row describes it.
+package struct OfflineGiftEntry: Hashable, Sendable {
+    /// In minor units of the event's currency.
+    package var amount: Int64
+    package var date: CalendarDate
+    package var method: OfflineGift.Method
+    /// Finds or creates the contact. Nil for an anonymous gift.
+    package var donor: ContactDetails?
+    package var reference: String?
+    package var note: String?
+
+    package init(
+        amount: Int64,
+        date: CalendarDate,
+        method: OfflineGift.Method,
+        donor: ContactDetails?,
+        reference: String? = nil,
+        note: String? = nil
+    ) {
+        self.amount = amount
+        self.date = date
+        self.method = method
+        self.donor = donor
+        self.reference = reference
+        self.note = note
+    }
+
+    static let dateRule = "must be a day from 1970 to today"
+
+    /// Tomorrow in UTC is accepted, because it is today in some time zones.
+    static func isPlausible(_ date: CalendarDate, at now: Instant) -> Bool {
+        date.year >= 1970 && date.daysSince1970 <= now.utcDay.daysSince1970 + 1
+    }
+
+    @inline(never) func validate(at now: Instant) throws {
+        var errors = ValidationErrorCollector()
+        if !(1...OfflineGift.maxAmount).contains(amount) {
+            errors.add("/amount", "out-of-range", "must be from 1 to \(OfflineGift.maxAmount) minor units")
+        }
+        if !Self.isPlausible(date, at: now) { errors.add("/date", "out-of-range", Self.dateRule) }
+        if let reference { errors.check("/reference", reference, characters: 1...OfflineGift.referenceCharacters) }
+        if let note { errors.check("/note", note, characters: 1...OfflineGift.noteCharacters, lines: true) }
+        donor?.validate(under: "/donor", &errors)
+        try errors.finish()
+    }
+}

@@ -1,0 +1,99 @@
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Verifies the memo accounts:
+///
+/// - An event's offline total is the sum and the number of its gifts that are not void.
+/// - A contact has sums only if it has gifts.
+/// - The indexes list exactly the gifts, and each contact has one identity.
+///
+/// An organization's rows share a bucket. They are compared by sums, so memory grows only with the number of events.
+struct OfflineGiftRule: GlobalVerificationRule {
+    private static let rule = "offline-gift"
+
+    private struct Difference {
+        var amount: Int128 = 0
+        var count: Int128 = 0
+    }
+
+    /// The gifts less the counters.
+    private var differences: [EventID: Difference] = [:]
+    private var bucket: Bucket?
+    /// Of the current bucket: wrapping sums of hashes, which cancel out if both sides agree.
+    private var indexBalance: UInt64 = 0
+    private var identityBalance: UInt64 = 0
+    private var count = 0
+
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+        guard (Table.offlineTotals.rawValue...Table.contactIndexes.rawValue).contains(item.table.rawValue) else { return [] }
+        if bucket != item.bucket { closeBucket(&report) }
+        bucket = item.bucket
+        var key = item.key
+        let owner = try key.number()
+        switch item.table {
+        case .offlineTotals:
+            let value = Int128(try item.counter())
+            if try key.byte() == 0 {
+                differences[EventID(owner), default: Difference()].amount -= value
+            } else {
+                differences[EventID(owner), default: Difference()].count -= value
+            }
+        case .offlineGifts: try add(item.record(OfflineGift.self), item)
+        case .offlineGiftIndexes: indexBalance &-= Self.hash(item.keyBytes)
+        case .contacts:
+            let contact = try item.record(DonorContact.self)
+            try item.require(DonorKeys.contact(contact.id, of: OrganizationID(owner)))
+            identityBalance &+= Self.hash(item.keyBytes)
+            if contact.given.all.contains(where: { $0.amount < 0 }) || (contact.giftCount == 0) != contact.given.all.isEmpty {
+                report.breach(Self.rule, "the sums of contact \(contact.id) do not fit its number of gifts")
+            }
+        default:
+            guard try key.byte() == 1 else { break }
+            let id = DonorContactID(try item.record(DonorReference.self).id)
+            identityBalance &-= Self.hash(DonorKeys.contact(id, of: OrganizationID(owner)).bytes)
+        }
+        return []
+    }
+
+    private mutating func add(_ gift: OfflineGift, _ item: ScannedEntry) throws {
+        try item.require(DonorKeys.gift(gift.id, of: gift.organization))
+        count += 1
+        indexBalance &+= Self.hash(DonorKeys.eventEntry(gift).bytes)
+        guard !gift.isVoid else { return }
+        if let entry = DonorKeys.contactEntry(gift) { indexBalance &+= Self.hash(entry.bytes) }
+        differences[gift.event, default: Difference()].amount += Int128(gift.money.amount)
+        differences[gift.event, default: Difference()].count += 1
+    }
+
+    private mutating func closeBucket(_ report: inout VerificationReport) {
+        let place = "bucket \(bucket?.rawValue ?? 0)"
+        if indexBalance != 0 { report.breach(Self.rule, "the indexes in \(place) differ from its offline gifts") }
+        if identityBalance != 0 { report.breach(Self.rule, "the index in \(place) differs from its contacts") }
+        (indexBalance, identityBalance) = (0, 0)
+    }
+
+    mutating func finish(_ report: inout VerificationReport) {
+        closeBucket(&report)
+        if count > 0 { report.counts.additional["offlineGifts"] = count }
+    }
+
+    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
+        differences.merge(later.differences) { Difference(amount: $0.amount + $1.amount, count: $0.count + $1.count) }
+    }
+
+    func conclude(_ report: inout VerificationReport) {
+        for (event, difference) in differences.sorted(by: { $0.key < $1.key }) where difference.amount != 0 || difference.count != 0 {
+            report.breach(
+                Self.rule,
+                "the offline gifts of event \(event) exceed its total by \(difference.amount) in \(difference.count) gifts"
+            )
+        }
+    }
+
+    /// FNV-1a, with a final mix so that sums of similar keys do not cancel out.
+    private static func hash(_ bytes: [UInt8]) -> UInt64 {
+        let hash = bytes.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+        return (hash ^ hash >> 30) &* 0xBF58_476D_1CE4_E5B9
+    }
+}
