@@ -15,6 +15,13 @@ let capabilities: [Target] = [
     .capability("Donations", uses: ["Accounts", "Configuration", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("Tickets", uses: ["Accounts", "Calendar", "Events", "Ledger", "Notifications", "Payments"]),
+    .capability(
+        "Donors",
+        uses: [
+            "Accounts", "Calendar", "Configuration", "Donations", "Events", "Ledger", "Notifications", "RecurringGifts",
+            "Tickets",
+        ]
+    ),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),
     .capability("Meetings", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Events", "Notifications"]),
     .capability("Support", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Notifications"]),

@@ -6,6 +6,7 @@
 @_exported public import DomainCore
 @_exported public import DomainDispatch
 @_exported public import DomainDonations
+@_exported public import DomainDonors
 @_exported public import DomainEvents
 @_exported public import DomainLedger
 @_exported public import DomainMeetings
@@ -31,6 +32,7 @@ package enum Capabilities {
         DonationsCapability.self,
         RecurringGiftsCapability.self,
         TicketsCapability.self,
+        DonorsCapability.self,
         AttachmentsCapability.self,
         MeetingsCapability.self,
         SupportCapability.self,

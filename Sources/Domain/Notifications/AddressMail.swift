@@ -13,6 +13,8 @@ package struct AddressMail: Record {
     let language: Language
     let isLimited: Bool
     let isOptional: Bool
+    /// If set, the link in the mail opts out of this organization's mails, and not of the whole topic.
+    package var sender: OrganizationID?
     package var unknownFields = UnknownFields()
 
     /// - Parameters:
@@ -44,6 +46,7 @@ package struct AddressMail: Record {
         language = Language(rawValue: try reader.text(6)) ?? .english
         isLimited = try reader.flag(7)
         isOptional = try reader.flag(8)
+        sender = try reader.id(ifPresent: 20)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -55,6 +58,7 @@ package struct AddressMail: Record {
         writer.text(6, language.rawValue)
         writer.flag(7, isLimited)
         writer.flag(8, isOptional)
+        writer.id(20, sender)
     }
 }
 

@@ -52,13 +52,14 @@ extension DeliveryService {
         let status =
             mailbox == address
             ? exact : try await run.snapshot.record(MailboxStatus.self, at: MailboxStatus.key(mailbox))?.record
-        return status?.stoppedTopics.contains(topic.rawValue) == true
+        return status?.stoppedTopics.contains { $0 == topic.rawValue || $0 == mail.sender?.optOutScope } == true
     }
 
     private func mail(_ job: AddressMailJob, _ notice: Notice, _ content: MailContent, _ run: JobRun) -> Mail {
         let (address, mailbox) = fingerprints(of: job.mail)
         let text = NoticeText(notice, job.mail.facts, in: job.mail.language, links: content.arguments)
-        let optOut = mailTokens.sign(MailboxStatus.optOutPurpose, [mailbox, notice.topic.rawValue])
+        let scope = job.mail.sender?.optOutScope ?? notice.topic.rawValue
+        let optOut = mailTokens.sign(MailboxStatus.optOutPurpose, [mailbox, scope])
             .flatMap { job.mail.isOptional ? unsubscribeURL($0) : nil }
         var mail = Mail(
             id: job.id,

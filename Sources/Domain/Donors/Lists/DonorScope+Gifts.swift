@@ -127,7 +127,7 @@ extension DonorScope {
         return zip(donations, users).map { donation, user in
             ListedDonor(
                 donation.donor,
-                name: user.map { donation.options.donorName ?? donation.guest?.name ?? $0.profile.name },
+                name: user.map { donation.guest?.name ?? $0.profile.name },
                 email: user?.profile.email,
                 allowsContact: user != nil && donation.options.allowsContact
             )
