@@ -14,14 +14,14 @@ struct CSVWriter: Sendable {
         let start = bytes.count
         for (index, value) in row.enumerated() {
             if index > 0 { bytes.append(UInt8(ascii: ",")) }
-            if case .text(let text) = value { write(text, to: &bytes) } else { formatter.write(value, to: &bytes) }
+            if case .text(let text) = value { Self.write(text, to: &bytes) } else { formatter.write(value, to: &bytes) }
         }
         // Readers skip a blank line, which would lose a row whose only field is empty.
         if bytes.count == start { bytes.append("\"\"") }
         bytes.append("\r\n")
     }
 
-    private func write(_ text: String, to bytes: inout ByteWriter) {
+    static func write(_ text: String, to bytes: inout ByteWriter) {
         let quote = UInt8(ascii: "\"")
         let isQuoted = text.utf8.contains(where: Self.needsQuotes)
         if isQuoted { bytes.append(quote) }

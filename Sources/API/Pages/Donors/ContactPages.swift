@@ -1,0 +1,104 @@
+internal import APIKit
+internal import APIRoutes
+internal import Domain
+internal import KVStore
+
+/// Adds, corrects and deletes the donors of offline gifts.
+struct ContactPages: PageGroup {
+    private static let path = "/organizations/{organization}/contacts"
+
+    private let platform: Platform
+    private let contacts: DonorContacts
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        contacts = platform.donorContacts
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path + "/new", for: .users, show: showNew, send: create),
+            PageRoute(Self.path + "/{contact}", for: .users, show: show, send: change),
+            PageRoute(Self.path + "/{contact}/delete", for: .users, show: showDeleting, send: delete),
+        ]
+    }
+
+    private struct View {
+        let head: DonorsHead
+        /// Nil for a new contact.
+        var link: String?
+        var who: String?
+    }
+
+    @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        .page("contact-form", View(head: try await DonorsVisit(call, platform).head(.donors)), title: "Add a contact")
+    }
+
+    @Sendable private func create(_ call: PageCall) async throws -> PageReply {
+        let organization: OrganizationID = try call.id("organization")
+        let (details, key) = (try call.read { $0.contactDetails() }, try call.formKey(for: .createContact.with(organization)))
+        return try await call.confirming("We are adding the contact") {
+            let response = try await call.runIdempotent {
+                try await contacts.create(details, in: organization, by: call.user(), once: key) {
+                    OfflineGiftSchemas.created($0, in: organization)
+                }
+            }
+            return .redirect("/organizations/\(organization)/donors/\(try response.made(DonorContactID.self))")
+        }
+    }
+
+    private func find(_ call: PageCall) async throws -> (view: View, details: ContactDetails) {
+        let visit = try await DonorsVisit(call, platform)
+        let contact = try await contacts.contact(call.id("contact"), of: visit.organization, for: visit.user).record
+        let view = View(head: visit.head(.donors), link: "\(visit.root)/contacts/\(contact.id)", who: contact.details.name)
+        return (view, contact.details)
+    }
+
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
+        let (view, details) = try await find(call)
+        var form = call.form
+        if call.request.isRead { form.suggest(details) }
+        return .page("contact-form", view, title: "Edit a contact", form: form)
+    }
+
+    @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        let (id, organization): (DonorContactID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        let details = try call.read { $0.contactDetails() }
+        return try await call.confirming("We are saving the contact") {
+            try await call.repeating { _ = try await contacts.change(id, of: organization, seen: nil, by: call.user()) { $0 = details } }
+            return .redirect("/organizations/\(organization)/donors/\(id)")
+        }
+    }
+
+    @Sendable private func showDeleting(_ call: PageCall) async throws -> PageReply {
+        .page("delete-contact", try await find(call).view, title: "Delete this contact?")
+    }
+
+    @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
+        let (id, organization): (DonorContactID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        return try await call.confirming("We are deleting the contact") {
+            try await call.repeating { try await contacts.delete(id, of: organization, by: call.user()) }
+            return .redirect("/organizations/\(organization)/donors?deleted")
+        }
+    }
+}
+
+/// The fields of the partial `contact-fields`.
+extension Form {
+    mutating func contactDetails() -> ContactDetails {
+        ContactDetails(
+            name: required("name", "Name", OfflineGiftSchemas.name),
+            email: optional("email", "E-mail address", OfflineGiftSchemas.email),
+            address: optional("address", "Postal address", OfflineGiftSchemas.address),
+            allowsContact: isTicked("allowsContact")
+        )
+    }
+
+    mutating func suggest(_ details: ContactDetails) {
+        suggest(details.name, for: "name")
+        suggest(details.email, for: "email")
+        suggest(details.address, for: "address")
+        suggest(details.allowsContact ? "yes" : nil, for: "allowsContact")
+    }
+}

@@ -1,0 +1,211 @@
+internal import APIKit
+internal import APIRoutes
+internal import Domain
+internal import HTTPTypes
+internal import Hummingbird
+
+/// An organization's lists of gifts and donors, their exports, and the page of one donor.
+struct DonorListPages: PageGroup {
+    private static let path = "/organizations/{organization}"
+    private static let pageSize = 50
+    private static let filters = ["q", "event", "source", "from", "to"]
+
+    private let platform: Platform
+    private let lists: DonorLists
+    private let budget: MemoryBudget
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        lists = platform.donorLists
+        budget = services.bodies.budget
+    }
+
+    var routes: [PageRoute] {
+        [
+            PageRoute(Self.path + "/gifts", for: .users, show: showGifts),
+            PageRoute(Self.path + "/gifts.csv", for: .users, show: exportGifts),
+            PageRoute(Self.path + "/donors", for: .users, show: showDonors),
+            PageRoute(Self.path + "/donors.csv", for: .users, show: exportDonors),
+            PageRoute(Self.path + "/donors/{donor}", for: .users, show: showDonor),
+        ]
+    }
+
+    // MARK: Gifts
+
+    private struct GiftsView {
+        let head: DonorsHead
+        let causes: [DonorsOption]
+        let gifts: [ReceivedGiftRow]
+        let isNarrowed: Bool
+        let isFiltered: Bool
+        let export: String
+        let more: String?
+    }
+
+    @Sendable private func showGifts(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        var form = call.form(prefilling: Self.filters)
+        let filter = Self.filter(&form, visit)
+        let page = try await lists.gifts(of: visit.organization, filter, call.page(limit: Self.pageSize), for: visit.user)
+        let query = form.query(Self.filters)
+        let view = GiftsView(
+            head: visit.head(.gifts),
+            causes: visit.overview.events.map {
+                DonorsOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
+            },
+            gifts: page.items.map { ReceivedGiftRow($0, visit) },
+            isNarrowed: !form.query(Array(Self.filters.dropFirst())).isEmpty,
+            isFiltered: !query.isEmpty,
+            export: visit.root + "/gifts.csv" + (query.isEmpty ? "" : "?" + query),
+            more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query }
+        )
+        return .page("received-gifts", view, title: "Gifts", form: form)
+    }
+
+    @Sendable private func exportGifts(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        var form = call.form(prefilling: Self.filters)
+        let filter = Self.filter(&form, visit)
+        guard form.faults.isEmpty else { return .redirect(visit.root + "/gifts?" + form.query(Self.filters)) }
+        let export = DonorExport(gifts: try await lists.exportGifts(of: visit.organization, filter, for: visit.user))
+        return .other(try export.response(within: budget))
+    }
+
+    private static func filter(_ form: inout Form, _ visit: DonorsVisit) -> ReceivedGiftFilter {
+        var filter = ReceivedGiftFilter()
+        filter.search = TextSearch(form.text("q") ?? "")
+        filter.event = form.text("event") == nil ? nil : visit.cause(&form)?.id
+        filter.source = form.optional("source", "Kind", .choice(ReceivedGift.Source.self))
+        filter.from = form.optional("from", "From", .date)
+        filter.to = form.optional("to", "To", .date)
+        return filter
+    }
+
+    // MARK: Donors
+
+    private struct DonorsView {
+        let head: DonorsHead
+        let donors: [DonorRow]
+        let isFiltered: Bool
+        let export: String
+        let more: String?
+        let wasDeleted: Bool
+    }
+
+    @Sendable private func showDonors(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let form = call.form(prefilling: ["q"])
+        let (search, query) = (TextSearch(form.text("q") ?? ""), form.query(["q"]))
+        let page = try await lists.donors(of: visit.organization, matching: search, call.page(limit: Self.pageSize), for: visit.user)
+        let view = DonorsView(
+            head: visit.head(.donors),
+            donors: page.items.map { DonorRow($0, visit) },
+            isFiltered: !query.isEmpty,
+            export: visit.root + "/donors.csv" + (query.isEmpty ? "" : "?" + query),
+            more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query },
+            wasDeleted: call.query["deleted"] != nil
+        )
+        return .page("donors", view, title: "Donors", form: form)
+    }
+
+    @Sendable private func exportDonors(_ call: PageCall) async throws -> PageReply {
+        let search = TextSearch(call.query["q"] ?? "")
+        let rows = try await lists.exportDonors(of: call.id("organization"), matching: search, for: call.user())
+        return .other(try DonorExport(donors: rows).response(within: budget))
+    }
+
+    private struct DonorView {
+        let head: DonorsHead
+        let donor: DonorRow
+        let gifts: [ReceivedGiftRow]
+        let more: String?
+    }
+
+    @Sendable private func showDonor(_ call: PageCall) async throws -> PageReply {
+        let visit = try await DonorsVisit(call, platform)
+        let id = try call.id("donor", as: UserID.self).rawValue
+        let donor = DonorRow(try await lists.donor(id, of: visit.organization, for: visit.user), visit)
+        var filter = ReceivedGiftFilter()
+        filter.donor = id
+        let page = try await lists.gifts(of: visit.organization, filter, call.page(limit: Self.pageSize), for: visit.user)
+        let gifts = page.items.map { ReceivedGiftRow($0, visit, namesDonor: false) }
+        let view = DonorView(head: visit.head(.donors), donor: donor, gifts: gifts, more: call.next(page))
+        return .page("donor", view, title: donor.name)
+    }
+}
+
+/// A row of the partial `received-gift-rows`.
+struct ReceivedGiftRow: Sendable {
+    let who: String?
+    let donorLink: String?
+    let email: String?
+    let cause: String
+    let day: String
+    let how: String
+    let message: String?
+    let tribute: String?
+    /// What the organization has kept.
+    let amount: String
+    /// Why that is less than the gift.
+    let reduction: String?
+    let action: String?
+    let actionLink: String
+
+    init(_ gift: ReceivedGift, _ visit: DonorsVisit, namesDonor: Bool = true) {
+        let name = gift.donor.map { $0.name ?? DonorRow.noName } ?? (gift.isAnonymous ? "Anonymous" : "Deleted contact")
+        who = namesDonor ? name : nil
+        donorLink = gift.donor.map { "\(visit.root)/donors/\($0.id)" }
+        email = namesDonor ? gift.donor?.email : nil
+        cause = gift.cause
+        day = DonorsText.day(gift.date)
+        let parts = [gift.method == "other" ? "offline" : gift.method, gift.reference, gift.recurring.map { "recurring (\($0.name))" }]
+        how = parts.compactMap(\.self).joined(separator: ", ")
+        (message, tribute) = (gift.message, gift.tribute)
+        amount = MoneyText.short(gift.net)
+        reduction = Self.reduction(of: gift)
+        let isOffline = gift.source == .offline
+        action = isOffline ? "Details" : gift.net.amount > 0 ? "Refund" : nil
+        actionLink = isOffline ? "\(visit.root)/offline-gifts/\(gift.id)" : "/organize/\(gift.event)/gifts/\(gift.id)"
+    }
+
+    private static func reduction(of gift: ReceivedGift) -> String? {
+        let given = MoneyText.short(gift.money)
+        if gift.isVoid { return "\(given), void" }
+        let parts = [(gift.refunded, "refunded"), (gift.chargedBack, "charged back")].filter { $0.0 > 0 }
+            .map { "\(MoneyText.short(Money($0, gift.money.currency))) \($1)" }
+        return parts.isEmpty ? nil : (["\(given) given"] + parts).joined(separator: ", ")
+    }
+}
+
+struct DonorRow: Sendable {
+    static let noName = "Deleted account"
+
+    let id: String
+    let link: String
+    let name: String
+    let email: String?
+    let mailto: String?
+    let postal: String?
+    let isContact: Bool
+    let allowsContact: Bool
+    let given: String
+    let giftCount: String
+    let lastGift: String?
+    let recurring: String?
+
+    init(_ row: DonorSummary, _ visit: DonorsVisit) {
+        id = "\(row.donor.id)"
+        link = "\(visit.root)/donors/\(id)"
+        name = row.donor.name ?? Self.noName
+        email = row.donor.email
+        mailto = email.map { "mailto:" + URLText.encoded($0).replacing("%40", with: "@") }
+        postal = row.donor.address
+        isContact = row.donor.kind == .contact
+        allowsContact = row.donor.allowsContact
+        given = row.given.all.isEmpty ? "0" : row.given.all.map(MoneyText.short).joined(separator: " + ")
+        giftCount = DonorsText.count(row.giftCount, "gift")
+        lastGift = row.lastGift.map(DonorsText.day)
+        recurring = row.recurring?.name
+    }
+}

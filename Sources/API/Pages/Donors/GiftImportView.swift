@@ -1,0 +1,140 @@
+internal import Domain
+internal import KVStore
+
+/// The view of the templates `gift-import-preview` and `gift-import`.
+struct GiftImportView: Sendable {
+    struct Question: Sendable {
+        let field: String
+        let text: String
+        let choices: [DonorsOption]
+    }
+
+    struct Column: Sendable {
+        let field: FormField
+        let label: String
+        let options: [DonorsOption]
+    }
+
+    struct Sample: Sendable {
+        let who: String
+        let email: String?
+        let day: String
+        let amount: String
+    }
+
+    struct LineError: Sendable {
+        let line: String
+        let detail: String
+    }
+
+    let head: DonorsHead
+    let headline: String
+    let event: String
+    let cause: String
+    let version: String
+    let rows: String
+    let sum: String
+    let isDuplicate: Bool
+    let canConfirm: Bool
+    let columnQuestion: String?
+    let showsColumns: Bool
+    let questions: [Question]
+    let columns: [Column]
+    let samples: [Sample]
+    let errors: [LineError]
+    let errorCount: String?
+    let hasMoreErrors: Bool
+    let dateOrders: [DonorsOption]
+    let decimalMarks: [DonorsOption]
+    let booked: String
+    let bookedSum: String
+    let skipped: String?
+    let isRunning: Bool
+    let isBusy: Bool
+    let canUndo: Bool
+    let progress: String
+    let progressEnd: String
+
+    init(_ stored: Stored<GiftImport>, _ visit: DonorsVisit, _ form: Form) {
+        let (upload, preview) = (stored.record, stored.record.preview)
+        head = visit.head(.imports)
+        headline = Self.headline(upload.status)
+        event = upload.event.description
+        cause = visit.event(upload.event)?.details.name ?? ""
+        version = "\(stored.version.rawValue)"
+        rows = DonorsText.count(preview.rows, "gift")
+        sum = MoneyText.short(Money(preview.sum, upload.currency))
+        isDuplicate = upload.duplicateOf != nil
+        canConfirm = preview.questions.isEmpty && preview.rows > 0 && !isDuplicate
+        columnQuestion = preview.questions.first { $0.topic == .columns }?.text
+        showsColumns = columnQuestion != nil || !form.faults.isEmpty
+        questions = preview.questions.filter { $0.topic != .columns }.map { question in
+            Question(field: question.topic.name, text: question.text, choices: question.choices.map(Self.option))
+        }
+        columns = ImportColumn.allCases.map { Self.column($0, of: upload, form) }
+        samples = preview.samples.map { sample in
+            let amount = MoneyText.short(Money(sample.amount, upload.currency))
+            return Sample(who: sample.name ?? "Anonymous", email: sample.email, day: DonorsText.day(sample.date), amount: amount)
+        }
+        errors = preview.errors.map { LineError(line: "\($0.line)", detail: $0.detail) }
+        errorCount = preview.errorCount == 0 ? nil : DonorsText.count(preview.errorCount, "row")
+        hasMoreErrors = preview.errorCount > preview.errors.count
+        // A notation can be changed once it has been answered or derived.
+        let (order, mark) = (upload.layout?.dateOrder, upload.layout?.decimalMark)
+        dateOrders = (order == nil ? [] : ImportDate.Order.allCases).map {
+            DonorsOption(value: $0.name, text: CountText.capital($0.name.replacing("-", with: ", ")), isChosen: $0 == order)
+        }
+        decimalMarks = (mark == nil ? [] : ImportLayout.DecimalMark.allCases).map {
+            DonorsOption(value: $0.name, text: $0 == .point ? "1,250.00" : "1.250,00", isChosen: $0 == mark)
+        }
+        booked = DonorsText.count(upload.booked, "gift")
+        bookedSum = MoneyText.short(Money(upload.bookedSum, upload.currency))
+        skipped = upload.skipped == 0 ? nil : DonorsText.count(upload.skipped, "row")
+        isRunning = upload.status == .running
+        isBusy = upload.isBusy
+        canUndo = upload.status == .done && upload.booked > 0
+        progress = "\(upload.booked + upload.skipped)"
+        progressEnd = "\(max(1, preview.rows))"
+    }
+
+    private static func headline(_ status: GiftImport.Status) -> String {
+        switch status {
+        case .uploading, .preview: "Check the import"
+        case .running: "The import is running"
+        case .done: "The import is done"
+        case .undoing: "The import is being undone"
+        case .undone: "The import is undone"
+        }
+    }
+
+    private static func option(_ choice: ImportPreview.Choice) -> DonorsOption {
+        let text = CalendarDate(choice.meaning).map(DonorsText.day) ?? CountText.capital(choice.meaning)
+        return DonorsOption(value: choice.answer, text: text, isChosen: false)
+    }
+
+    private static func column(_ column: ImportColumn, of upload: GiftImport, _ form: Form) -> Column {
+        let chosen = form.text("step") == "columns" ? form.text(column.name) : upload.layout?.columns[column].map { "\($0)" }
+        let cells = upload.preview.firstRow
+        let options = (upload.layout?.headers ?? []).enumerated().map { index, header in
+            let example = cells.indices.contains(index) && !cells[index].isEmpty ? ": \(cells[index])" : ""
+            let text = (header.isEmpty ? "Column \(index + 1)" : header) + example
+            return DonorsOption(value: "\(index)", text: text, isChosen: chosen == "\(index)")
+        }
+        let error = form.faults.first { $0.name == column.name }?.detail
+        return Column(field: FormField(name: column.name, value: "", error: error), label: column.label, options: options)
+    }
+}
+
+extension ImportColumn {
+    var label: String {
+        switch self {
+        case .name: "Full name"
+        case .firstName: "First name"
+        case .lastName: "Last name"
+        case .email: "E-mail address"
+        case .address: "Postal address"
+        case .allowsContact: "Agreed to be contacted"
+        default: CountText.capital(name)
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package import APIKit
+package import Domain
+internal import KVStore
+
+struct OfflineGiftRoutes: RouteGroup {
+    static let title = "Offline gifts"
+    static let about = """
+        Cash, cheques and transfers that an organization received itself. They count in `offline` of an event's totals, \
+        and never in `raised`, `count` or the balance. They can be voided, but not refunded, matched or paid out. \
+        Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree.
+        """
+    static let problems = [contactExists, .dailyLimitReached, .noMailServer]
+
+    private static let contactExists = ProblemKind("contact-exists", 409, "There is such a contact already.")
+
+    private let platform: Platform
+    private let gifts: OfflineGifts
+    private let contacts: DonorContacts
+    private let pdfs: PDFRoutes
+
+    init?(_ services: APIServices) {
+        guard let platform = services.platform, let pdfs = PDFRoutes(services) else { return nil }
+        self.platform = platform
+        self.pdfs = pdfs
+        gifts = platform.offlineGifts
+        contacts = platform.donorContacts
+    }
+
+    var routes: [Route] { giftRoutes + contactRoutes }
+
+    private var giftRoutes: [Route] {
+        let path = Endpoint.recordOfflineGift.path + "/{gift}"
+        return [
+            Route(
+                .recordOfflineGift,
+                "Records an offline gift. Without `donor` or `contactId`, it is anonymous.",
+                for: .users(foreign: 404),
+                key: .optional,
+                body: OfflineGiftSchemas.draft,
+                reply: .recorded(OfflineGiftSchemas.gift),
+                problems: [.forbidden, .eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .upgradeNotFinished]
+            ) { call in
+                try await gifts.record(
+                    call.body, for: call.id("organization"), by: call.user(), once: call.key, answer: OfflineGiftSchemas.created)
+            },
+            Route(
+                .get(path),
+                "Returns an offline gift.",
+                for: .users(foreign: 404),
+                reply: .value(OfflineGiftSchemas.gift),
+                problems: [.forbidden]
+            ) { call in
+                try await gifts.gift(call.id("gift"), of: call.id("organization"), for: call.user()).gift
+            },
+            Route(
+                .post(path + "/void"),
+                "Takes an offline gift out of all sums. It stays in the list. Idempotent.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
+                problems: [.forbidden, .upgradeNotFinished]
+            ) { call in
+                try await gifts.void(call.id("gift"), of: call.id("organization"), by: call.user(), once: call.key) {
+                    OfflineGiftSchemas.gift.recorded($0, status: 200)
+                }
+            },
+            receipt,
+        ]
+    }
+
+    var receipt: Route {
+        Route(
+            .get(Endpoint.recordOfflineGift.path + "/{gift}/receipt"),
+            "Returns the receipt for an offline gift, in the caller's language. That of a void gift says so.",
+            for: .users(foreign: 404),
+            query: [PDFRoutes.size],
+            reply: .paper,
+            problems: [.forbidden, PDFRoutes.noFonts]
+        ) { call in
+            let user = try call.user()
+            let found = try await gifts.gift(call.id("gift"), of: call.id("organization"), for: user)
+            let snapshot = try await platform.services.database.snapshot()
+            let document = try await found.document(
+                in: snapshot.language(ofUser: user), call.parameter(PDFRoutes.size), snapshot, platform)
+            return try await pdfs.print(document, as: "receipt-\(found.gift.id)", call.context)
+        }
+    }
+
+    private var contactRoutes: [Route] {
+        let path = Endpoint.createContact.path + "/{contact}"
+        return [
+            Route(
+                .createContact,
+                "Creates a contact. The list of donors includes the contacts.",
+                for: .users(foreign: 404),
+                key: .optional,
+                body: OfflineGiftSchemas.details,
+                reply: .recorded(OfflineGiftSchemas.contact),
+                problems: [.forbidden, Self.contactExists, .upgradeNotFinished]
+            ) { call in
+                let organization: OrganizationID = try call.id("organization")
+                return try await contacts.create(call.body, in: organization, by: call.user(), once: call.key) {
+                    OfflineGiftSchemas.created($0, in: organization)
+                }
+            },
+            Route(
+                .get(path),
+                "Returns a contact.",
+                for: .users(foreign: 404),
+                reply: .stored(OfflineGiftSchemas.contact.stored),
+                problems: [.forbidden]
+            ) { call in
+                try await contacts.contact(call.id("contact"), of: call.id("organization"), for: call.user())
+            },
+            Route(
+                .patch(path),
+                "Corrects a contact.",
+                for: .users(foreign: 404),
+                hasVersion: true,
+                body: ContactChange.read,
+                reply: .stored(OfflineGiftSchemas.contact.stored),
+                problems: [.forbidden, Self.contactExists]
+            ) { call in
+                try await contacts.change(
+                    call.id("contact"), of: call.id("organization"), seen: call.version, by: call.user(), call.body.apply)
+            },
+            Route(
+                .delete(path),
+                "Deletes a contact. Their gifts stay, without a donor. Idempotent.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.forbidden]
+            ) { call in
+                try await contacts.delete(call.id("contact"), of: call.id("organization"), by: call.user())
+            },
+        ]
+    }
+}
+
+private struct ContactChange {
+    let name: String?
+    let email: Change<String>
+    let address: Change<String>
+    let allowsContact: Bool?
+
+    @Sendable static func read(_ body: inout Body) -> Self {
+        Self(
+            name: body.change("name", OfflineGiftSchemas.name),
+            email: body.removableChange("email", OfflineGiftSchemas.email),
+            address: body.removableChange("address", OfflineGiftSchemas.address),
+            allowsContact: body.change("allowsContact", .flag)
+        )
+    }
+
+    func apply(to details: inout ContactDetails) {
+        details.name = name ?? details.name
+        email.apply(to: &details.email)
+        address.apply(to: &details.address)
+        details.allowsContact = allowsContact ?? details.allowsContact
+    }
+}
+
+package enum OfflineGiftSchemas {
+    package static let name = TextRule.text(1...ContactDetails.nameCharacters)
+    package static let email = EMAILRULE
+    package static let address = TextRule.text(1...ContactDetails.addressCharacters, lines: true)
+    package static let reference = TextRule.text(1...OfflineGift.referenceCharacters)
+    package static let note = TextRule.text(1...OfflineGift.noteCharacters, lines: true)
+
+    @Sendable static func details(_ body: inout Body) -> ContactDetails {
+        ContactDetails(
+            name: body.required("name", name),
+            email: body.optional("email", email),
+            address: body.optional("address", address, "The postal address."),
+            allowsContact: body.optional("allowsContact", .flag, or: false, "Whether they agreed to messages.")
+        )
+    }
+
+    @Sendable static func draft(_ body: inout Body) -> OfflineGifts.Draft {
+        let event = body.required("eventId", .id(EventID.self))
+        let amount = IntegerRule(range: 1...OfflineGift.maxAmount, unit: "minor units")
+        let entry = OfflineGiftEntry(
+            amount: body.required("amount", amount, "Minor units of the event's currency."),
+            date: body.required("date", .date, "The day on which it was received."),
+            method: body.required("method", .choice(OfflineGift.Method.self)),
+            donor: body.optional("donor", .object(details), "Finds or creates the contact."),
+            reference: body.optional("reference", reference, "Such as the number of a cheque."),
+            note: body.optional("note", note)
+        )
+        let contact = body.alternative("contactId", .id(DonorContactID.self), "In place of `donor`.")
+        body.check(contact == nil || entry.donor == nil, at: "contactId", code: "conflict", "must be absent if `donor` is given")
+        let sendsReceipt = body.optional("sendReceipt", .flag, or: false, "Whether to mail the receipt to the donor.")
+        return OfflineGifts.Draft(event: event, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
+    }
+
+    static let gift = ResponseSchema<OfflineGift>("OfflineGift", giftBasics + giftDetails)
+
+    private static let giftBasics: [ResponseSchema<OfflineGift>.Member] = [
+        .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
+        .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+        .member("date", .date) { $0.date }, .choice("method", OfflineGift.Method.allCases.map(\.name)) { $0.method.name },
+    ]
+
+    private static let giftDetails: [ResponseSchema<OfflineGift>.Member] = [
+        .choice("status", ["recorded", "void"]) { $0.isVoid ? "void" : "recorded" },
+        .id("contactId", .orAbsent) { $0.contact }, .text("reference", .orAbsent) { $0.reference },
+        .text("note", .orAbsent) { $0.note }, .id("importId", .orAbsent) { $0.importID },
+        .time("createdAt") { $0.recordedAt }, .time("voidedAt", .orAbsent) { $0.voidedAt },
+    ]
+
+    static let contact = ResponseSchema<DonorContact>(
+        "Contact",
+        [
+            .id("id") { $0.id }, .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
+            .text("address", .orAbsent) { $0.details.address }, .flag("allowsContact") { $0.details.allowsContact },
+            .integer("gifts") { Int64($0.giftCount) }, .member("given", .list(of: .money)) { $0.given.all },
+        ]
+    )
+
+    package static func created(_ made: OfflineGift) -> RecordedResponse {
+        gift.recorded(made, location: "/v1/organizations/\(made.organization)/offline-gifts/\(made.id)")
+    }
+
+    package static func created(_ made: DonorContact, in organization: OrganizationID) -> RecordedResponse {
+        contact.recorded(made, location: "/v1/organizations/\(organization)/contacts/\(made.id)")
+    }
+
+    /// The route of the receipt, which pages serve to browser sessions too.
+    package static func receiptRoute(_ services: APIServices) -> Route? { OfflineGiftRoutes(services)?.receipt }
+}
+
+extension Endpoint {
+    package static let recordOfflineGift = Endpoint.post("/v1/organizations/{organization}/offline-gifts")
+    package static let createContact = Endpoint.post("/v1/organizations/{organization}/contacts")
+}
