@@ -8,7 +8,8 @@ extension Notices {
             .english: "You get this mail because you made a gift to {sender} and agreed to be contacted.",
             .german: "Sie bekommen diese Mail, weil Sie an {sender} gespendet und Nachrichten zugestimmt haben.",
             .spanish: "Recibe este correo porque hizo una donación a {sender} y aceptó recibir mensajes.",
-            .french: "Vous recevez ce courriel car vous avez fait un don à {sender} et accepté d'en recevoir des messages.",
+            .french:
+                "Vous recevez ce courriel car vous avez fait un don à {sender} et accepté d'en recevoir des messages.",
         ]
     )
 

@@ -22,7 +22,10 @@ extension DonorsCapability: PersonalDataProvider {
         .delete(under: { DonorKeys.rows(.organizerMessages, of: .personal($0)) }),
         .delete(under: Table.donorUsage.rows(of:)),
         .tables([.imports], "an organization's; a file is deleted once it is booked, or after a day"),
-        .tables([.offlineTotals, .offlineGifts, .offlineGiftIndexes], "an organization's books, without the donors' names"),
+        .tables(
+            [.offlineTotals, .offlineGifts, .offlineGiftIndexes],
+            "an organization's books, without the donors' names"
+        ),
     ]
 
     @Sendable private static func row(_ contact: DonorContact) -> ExportValue {
@@ -33,7 +36,10 @@ extension DonorsCapability: PersonalDataProvider {
     }
 
     /// A file has more parts than a page of an erasure allows for, so each import has its own commit.
-    @Sendable private static func deleteImport(_ entry: Stored<DonorReference>, _ context: inout ErasureContext) async throws {
+    @Sendable private static func deleteImport(
+        _ entry: Stored<DonorReference>,
+        _ context: inout ErasureContext
+    ) async throws {
         let key = DonorKeys.giftImport(GiftImportID(entry.record.id))
         _ = try await context.registry.services.database.transact { txn in
             if let found = try await txn.record(GiftImport.self, at: key) { txn.remove(found.record) }

@@ -32,7 +32,9 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
 
     package static let settings: [any AnySetting] = [Setting.organizerMailsPerDay]
 
-    package static let templates = [Notices.messageToDonors, Notices.messageToTicketHolders, Notices.offlineGiftReceipt]
+    package static let templates = [
+        Notices.messageToDonors, Notices.messageToTicketHolders, Notices.offlineGiftReceipt,
+    ]
 
     /// The kind of ``MailDocument`` for the receipt of an offline gift.
     package static let receiptDocument = "offline-gift-receipt"

@@ -26,7 +26,9 @@ struct OfflineGiftRule: GlobalVerificationRule {
     private var count = 0
 
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard (Table.offlineTotals.rawValue...Table.contactIndexes.rawValue).contains(item.table.rawValue) else { return [] }
+        guard (Table.offlineTotals.rawValue...Table.contactIndexes.rawValue).contains(item.table.rawValue) else {
+            return []
+        }
         if bucket != item.bucket { closeBucket(&report) }
         bucket = item.bucket
         var key = item.key
@@ -45,7 +47,9 @@ struct OfflineGiftRule: GlobalVerificationRule {
             let contact = try item.record(DonorContact.self)
             try item.require(DonorKeys.contact(contact.id, of: OrganizationID(owner)))
             identityBalance &+= Self.hash(item.keyBytes)
-            if contact.given.all.contains(where: { $0.amount < 0 }) || (contact.giftCount == 0) != contact.given.all.isEmpty {
+            if contact.given.all.contains(where: { $0.amount < 0 })
+                || (contact.giftCount == 0) != contact.given.all.isEmpty
+            {
                 report.breach(Self.rule, "the sums of contact \(contact.id) do not fit its number of gifts")
             }
         default:
@@ -83,7 +87,8 @@ struct OfflineGiftRule: GlobalVerificationRule {
     }
 
     func conclude(_ report: inout VerificationReport) {
-        for (event, difference) in differences.sorted(by: { $0.key < $1.key }) where difference.amount != 0 || difference.count != 0 {
+        for (event, difference) in differences.sorted(by: { $0.key < $1.key })
+        where difference.amount != 0 || difference.count != 0 {
             report.breach(
                 Self.rule,
                 "the offline gifts of event \(event) exceed its total by \(difference.amount) in \(difference.count) gifts"

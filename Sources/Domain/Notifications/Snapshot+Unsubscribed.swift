@@ -16,7 +16,9 @@ extension Snapshot {
         for (index, entry) in try await entries(at: keys).enumerated() {
             guard let entry else { continue }
             let stopped = try Stored<MailboxStatus>(entry, at: keys[index].bytes).record.stoppedTopics
-            if stopped.contains(sender.optOutScope) || stopped.contains(topic.rawValue) { found.insert(addresses[index]) }
+            if stopped.contains(sender.optOutScope) || stopped.contains(topic.rawValue) {
+                found.insert(addresses[index])
+            }
         }
         return found
     }

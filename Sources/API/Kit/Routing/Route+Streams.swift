@@ -31,3 +31,8 @@ extension Route {
         }
     }
 }
+
+extension Problem {
+    /// The 413 of a route that limits its body itself.
+    package static func streamTooLarge(limitBytes: Int) -> Problem { .bodyTooLarge(limitBytes: limitBytes) }
+}

@@ -37,7 +37,9 @@ struct ContactPages: PageGroup {
 
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let organization: OrganizationID = try call.id("organization")
-        let (details, key) = (try call.read { $0.contactDetails() }, try call.formKey(for: .createContact.with(organization)))
+        let (details, key) = (
+            try call.read { $0.contactDetails() }, try call.formKey(for: .createContact.with(organization))
+        )
         return try await call.confirming("We are adding the contact") {
             let response = try await call.runIdempotent {
                 try await contacts.create(details, in: organization, by: call.user(), once: key) {
@@ -51,7 +53,11 @@ struct ContactPages: PageGroup {
     private func find(_ call: PageCall) async throws -> (view: View, details: ContactDetails) {
         let visit = try await DonorsVisit(call, platform)
         let contact = try await contacts.contact(call.id("contact"), of: visit.organization, for: visit.user).record
-        let view = View(head: visit.head(.donors), link: "\(visit.root)/contacts/\(contact.id)", who: contact.details.name)
+        let view = View(
+            head: visit.head(.donors),
+            link: "\(visit.root)/contacts/\(contact.id)",
+            who: contact.details.name
+        )
         return (view, contact.details)
     }
 
@@ -66,7 +72,9 @@ struct ContactPages: PageGroup {
         let (id, organization): (DonorContactID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
         let details = try call.read { $0.contactDetails() }
         return try await call.confirming("We are saving the contact") {
-            try await call.repeating { _ = try await contacts.change(id, of: organization, seen: nil, by: call.user()) { $0 = details } }
+            try await call.repeating {
+                _ = try await contacts.change(id, of: organization, seen: nil, by: call.user()) { $0 = details }
+            }
             return .redirect("/organizations/\(organization)/donors/\(id)")
         }
     }

@@ -47,7 +47,12 @@ struct DonorListPages: PageGroup {
         let visit = try await DonorsVisit(call, platform)
         var form = call.form(prefilling: Self.filters)
         let filter = Self.filter(&form, visit)
-        let page = try await lists.gifts(of: visit.organization, filter, call.page(limit: Self.pageSize), for: visit.user)
+        let page = try await lists.gifts(
+            of: visit.organization,
+            filter,
+            call.page(limit: Self.pageSize),
+            for: visit.user
+        )
         let query = form.query(Self.filters)
         let view = GiftsView(
             head: visit.head(.gifts),
@@ -97,7 +102,12 @@ struct DonorListPages: PageGroup {
         let visit = try await DonorsVisit(call, platform)
         let form = call.form(prefilling: ["q"])
         let (search, query) = (TextSearch(form.text("q") ?? ""), form.query(["q"]))
-        let page = try await lists.donors(of: visit.organization, matching: search, call.page(limit: Self.pageSize), for: visit.user)
+        let page = try await lists.donors(
+            of: visit.organization,
+            matching: search,
+            call.page(limit: Self.pageSize),
+            for: visit.user
+        )
         let view = DonorsView(
             head: visit.head(.donors),
             donors: page.items.map { DonorRow($0, visit) },
@@ -128,7 +138,12 @@ struct DonorListPages: PageGroup {
         let donor = DonorRow(try await lists.donor(id, of: visit.organization, for: visit.user), visit)
         var filter = ReceivedGiftFilter()
         filter.donor = id
-        let page = try await lists.gifts(of: visit.organization, filter, call.page(limit: Self.pageSize), for: visit.user)
+        let page = try await lists.gifts(
+            of: visit.organization,
+            filter,
+            call.page(limit: Self.pageSize),
+            for: visit.user
+        )
         let gifts = page.items.map { ReceivedGiftRow($0, visit, namesDonor: false) }
         let view = DonorView(head: visit.head(.donors), donor: donor, gifts: gifts, more: call.next(page))
         return .page("donor", view, title: donor.name)
@@ -159,7 +174,10 @@ struct ReceivedGiftRow: Sendable {
         email = namesDonor ? gift.donor?.email : nil
         cause = gift.cause
         day = DonorsText.day(gift.date)
-        let parts = [gift.method == "other" ? "offline" : gift.method, gift.reference, gift.recurring.map { "recurring (\($0.name))" }]
+        let parts = [
+            gift.method == "other" ? "offline" : gift.method, gift.reference,
+            gift.recurring.map { "recurring (\($0.name))" },
+        ]
         how = parts.compactMap(\.self).joined(separator: ", ")
         (message, tribute) = (gift.message, gift.tribute)
         amount = MoneyText.short(gift.net)

@@ -97,7 +97,10 @@ extension PageCall {
 
     /// Returns the idempotency key for a form, which differs if the user goes back and changes a field.
     func formKey(for endpoint: Endpoint) throws -> RequestKey {
-        try key(for: endpoint, choosing: .string(form.hidden.map { "\($0.name)=\(URLText.encoded($0.value))" }.joined(separator: "&")))
+        try key(
+            for: endpoint,
+            choosing: .string(form.hidden.map { "\($0.name)=\(URLText.encoded($0.value))" }.joined(separator: "&"))
+        )
     }
 
     /// Runs a change, and offers to send the form again while its outcome is unknown.
@@ -105,7 +108,8 @@ extension PageCall {
         do {
             return try await change()
         } catch TransactionError.unknown, TransactionError.noLeader {
-            let lead = "One of our servers is being replaced. Please look again in a moment, to be sure that it is done."
+            let lead =
+                "One of our servers is being replaced. Please look again in a moment, to be sure that it is done."
             return ConfirmingView(headline, lead, self).reply
         }
     }

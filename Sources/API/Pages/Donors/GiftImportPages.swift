@@ -22,7 +22,9 @@ struct GiftImportPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: showAll, send: upload).acceptingUpload(bytesLimit: Self.fileBytesLimit / 2),
+            PageRoute(Self.path, for: .users, show: showAll, send: upload).acceptingUpload(
+                bytesLimit: Self.fileBytesLimit / 2
+            ),
             PageRoute(Self.path + "/{import}", for: .users, show: show, send: change),
         ]
     }
@@ -72,13 +74,21 @@ struct GiftImportPages: PageGroup {
         let response = try await call.runIdempotent {
             var rest = call.uploads.first?.content ?? []
             return try await imports.upload(
-                to: event?.id, of: visit.organization, by: visit.user,
-                once: RequestKey(caller: key.caller, route: key.route, key: "\(key.key).\(rest.count)", fingerprint: []),
+                to: event?.id,
+                of: visit.organization,
+                by: visit.user,
+                once: RequestKey(
+                    caller: key.caller,
+                    route: key.route,
+                    key: "\(key.key).\(rest.count)",
+                    fingerprint: []
+                ),
                 reading: {
                     defer { rest = rest.dropFirst(64 << 10) }
                     return rest.isEmpty ? nil : Array(rest.prefix(64 << 10))
                 },
-                answer: GiftImportSchemas.created)
+                answer: GiftImportSchemas.created
+            )
         }
         return .redirect("\(visit.root)/imports/\(try response.made(GiftImportID.self))")
     }
@@ -94,7 +104,9 @@ struct GiftImportPages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let found = try await find(call)
         let view = GiftImportView(found, try await DonorsVisit(call, platform), call.form)
-        guard found.record.status != .preview else { return .page("gift-import-preview", view, title: "Check the import") }
+        guard found.record.status != .preview else {
+            return .page("gift-import-preview", view, title: "Check the import")
+        }
         return .page("gift-import", view, title: view.headline, refreshSeconds: found.record.isBusy ? 2 : nil)
     }
 
@@ -107,7 +119,14 @@ struct GiftImportPages: PageGroup {
         return try await call.confirming("We are changing the import") {
             try await call.repeating {
                 switch step {
-                case "confirm": _ = try await imports.confirm(upload.id, seen: version, by: user, once: nil, answer: GiftImportSchemas.begun)
+                case "confirm":
+                    _ = try await imports.confirm(
+                        upload.id,
+                        seen: version,
+                        by: user,
+                        once: nil,
+                        answer: GiftImportSchemas.begun
+                    )
                 case "undo": _ = try await imports.undo(upload.id, by: user, once: nil, answer: GiftImportSchemas.begun)
                 case "discard": try await imports.discard(upload.id, by: user)
                 default: _ = try await imports.correct(upload.id, correction, by: user)

@@ -74,7 +74,12 @@ struct GiftImportView: Sendable {
         columns = ImportColumn.allCases.map { Self.column($0, of: upload, form) }
         samples = preview.samples.map { sample in
             let amount = MoneyText.short(Money(sample.amount, upload.currency))
-            return Sample(who: sample.name ?? "Anonymous", email: sample.email, day: DonorsText.day(sample.date), amount: amount)
+            return Sample(
+                who: sample.name ?? "Anonymous",
+                email: sample.email,
+                day: DonorsText.day(sample.date),
+                amount: amount
+            )
         }
         errors = preview.errors.map { LineError(line: "\($0.line)", detail: $0.detail) }
         errorCount = preview.errorCount == 0 ? nil : DonorsText.count(preview.errorCount, "row")
@@ -82,7 +87,11 @@ struct GiftImportView: Sendable {
         // A notation can be changed once it has been answered or derived.
         let (order, mark) = (upload.layout?.dateOrder, upload.layout?.decimalMark)
         dateOrders = (order == nil ? [] : ImportDate.Order.allCases).map {
-            DonorsOption(value: $0.name, text: CountText.capital($0.name.replacing("-", with: ", ")), isChosen: $0 == order)
+            DonorsOption(
+                value: $0.name,
+                text: CountText.capital($0.name.replacing("-", with: ", ")),
+                isChosen: $0 == order
+            )
         }
         decimalMarks = (mark == nil ? [] : ImportLayout.DecimalMark.allCases).map {
             DonorsOption(value: $0.name, text: $0 == .point ? "1,250.00" : "1.250,00", isChosen: $0 == mark)
@@ -113,7 +122,8 @@ struct GiftImportView: Sendable {
     }
 
     private static func column(_ column: ImportColumn, of upload: GiftImport, _ form: Form) -> Column {
-        let chosen = form.text("step") == "columns" ? form.text(column.name) : upload.layout?.columns[column].map { "\($0)" }
+        let chosen =
+            form.text("step") == "columns" ? form.text(column.name) : upload.layout?.columns[column].map { "\($0)" }
         let cells = upload.preview.firstRow
         let options = (upload.layout?.headers ?? []).enumerated().map { index, header in
             let example = cells.indices.contains(index) && !cells[index].isEmpty ? ": \(cells[index])" : ""
@@ -121,7 +131,11 @@ struct GiftImportView: Sendable {
             return DonorsOption(value: "\(index)", text: text, isChosen: chosen == "\(index)")
         }
         let error = form.faults.first { $0.name == column.name }?.detail
-        return Column(field: FormField(name: column.name, value: "", error: error), label: column.label, options: options)
+        return Column(
+            field: FormField(name: column.name, value: "", error: error),
+            label: column.label,
+            options: options
+        )
     }
 }
 

@@ -15,7 +15,9 @@ struct OfflineGiftPages: PageGroup {
     private let dependencies: RouteDependencies
 
     init?(_ services: PageServices) {
-        guard let platform = services.platform, let receipt = OfflineGiftSchemas.receiptRoute(services.api) else { return nil }
+        guard let platform = services.platform, let receipt = OfflineGiftSchemas.receiptRoute(services.api) else {
+            return nil
+        }
         self.platform = platform
         self.receipt = receipt
         gifts = platform.offlineGifts
@@ -47,7 +49,9 @@ struct OfflineGiftPages: PageGroup {
         var form = call.form(prefilling: ["event"])
         form.suggest(visit.overview.today.description, for: "date")
         if call.request.isRead, let id = call.query["contact"].flatMap({ DonorContactID($0) }) {
-            form.suggest(try await platform.donorContacts.contact(id, of: visit.organization, for: visit.user).record.details)
+            form.suggest(
+                try await platform.donorContacts.contact(id, of: visit.organization, for: visit.user).record.details
+            )
         }
         let view = FormView(
             head: visit.head(.record),
@@ -63,7 +67,13 @@ struct OfflineGiftPages: PageGroup {
         let key = try call.formKey(for: .recordOfflineGift.with(visit.organization))
         return try await call.confirming("We are recording the gift") {
             let response = try await call.runIdempotent {
-                try await gifts.record(draft, for: visit.organization, by: visit.user, once: key, answer: OfflineGiftSchemas.created)
+                try await gifts.record(
+                    draft,
+                    for: visit.organization,
+                    by: visit.user,
+                    once: key,
+                    answer: OfflineGiftSchemas.created
+                )
             }
             let note = draft.sendsReceipt ? "mailed" : "recorded"
             return .redirect("\(visit.root)/offline-gifts/\(try response.made(OfflineGiftID.self))?\(note)")
@@ -148,7 +158,13 @@ struct OfflineGiftPages: PageGroup {
         let (id, organization): (OfflineGiftID, OrganizationID) = (try call.id("gift"), try call.id("organization"))
         return try await call.confirming("We are voiding the gift") {
             try await call.repeating {
-                _ = try await gifts.void(id, of: organization, by: call.user(), once: nil, answer: OfflineGiftSchemas.created)
+                _ = try await gifts.void(
+                    id,
+                    of: organization,
+                    by: call.user(),
+                    once: nil,
+                    answer: OfflineGiftSchemas.created
+                )
             }
             return .redirect("/organizations/\(organization)/offline-gifts/\(id)")
         }

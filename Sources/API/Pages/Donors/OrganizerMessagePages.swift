@@ -106,7 +106,13 @@ struct OrganizerMessagePages: PageGroup {
         let key = try call.formKey(for: .sendOrganizerMessage.with(visit.organization))
         return try await call.confirming("We are sending your message") {
             _ = try await call.runIdempotent {
-                try await messages.send(draft, from: visit.organization, by: visit.user, once: key, answer: OrganizerMessageSchemas.created)
+                try await messages.send(
+                    draft,
+                    from: visit.organization,
+                    by: visit.user,
+                    once: key,
+                    answer: OrganizerMessageSchemas.created
+                )
             }
             return .redirect(visit.root + "/messages?sent")
         }
@@ -126,7 +132,9 @@ struct OrganizerMessagePages: PageGroup {
     }
 
     @Sendable private func stop(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (OrganizerMessageID, OrganizationID) = (try call.id("message"), try call.id("organization"))
+        let (id, organization): (OrganizerMessageID, OrganizationID) = (
+            try call.id("message"), try call.id("organization")
+        )
         try await call.repeating { try await messages.stop(id, of: organization, by: call.user()) }
         return .redirect("/organizations/\(organization)/messages")
     }

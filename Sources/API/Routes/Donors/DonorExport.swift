@@ -81,7 +81,9 @@ package struct DonorExport: Sendable {
             repeat {
                 let page = try await page(after: cursor)
                 for row in page.items { rest.writeBytes(SpreadsheetRow.bytes(row)) }
-                while rest.readableBytes > 0, let chunk = rest.readSlice(length: min(ResponseBody.partBytes, rest.readableBytes)) {
+                while rest.readableBytes > 0,
+                    let chunk = rest.readSlice(length: min(ResponseBody.partBytes, rest.readableBytes))
+                {
                     try await writer.write(chunk)
                 }
                 (rest, cursor) = (ByteBuffer(), page.next)
@@ -106,7 +108,12 @@ package struct DonorExport: Sendable {
 
 extension Reply where Result == DonorExport {
     static var donorExport: Reply {
-        let file = ResponseDescription(status: 200, about: "A CSV file in UTF-8.", schema: .string(), mediaType: "text/csv")
+        let file = ResponseDescription(
+            status: 200,
+            about: "A CSV file in UTF-8.",
+            schema: .string(),
+            mediaType: "text/csv"
+        )
         return Reply([file]) { export, context in try export.response(within: context.budget) }
     }
 }

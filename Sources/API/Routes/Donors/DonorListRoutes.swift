@@ -10,7 +10,7 @@ struct DonorListRoutes: RouteGroup {
         """
     static let problems: [ProblemKind] = []
 
-    private static let path = "/v1/organizations/{organization}"
+    private static let path = "/v1/organizations/{id}"
     private static let search = QueryParameter("q", .bytes(0...800), "Words from a name, an address or a message.")
     private static let event = QueryParameter("eventId", .id(EventID.self), "Only gifts to this event.")
     private static let donor = QueryParameter("donorId", .id(UserID.self), "Only gifts from this user or contact.")
@@ -35,21 +35,20 @@ struct DonorListRoutes: RouteGroup {
                 "Lists an organization's online and offline gifts, latest first.",
                 for: .users(foreign: 404),
                 query: Self.filters,
-                reply: .page(Self.gift),
-                problems: [.forbidden]
+                reply: .page(Self.gift)
             ) { call in
-                try await lists.gifts(of: call.id("organization"), Self.filter(call), call.page, for: call.user())
+                try await lists.gifts(of: call.id("id"), Self.filter(call), call.page, for: call.user())
             },
             Route(
                 .get(Self.path + "/gifts.csv"),
                 "Exports the gifts, from one snapshot. The activity log records it.",
                 for: .users(foreign: 404),
                 query: Self.filters,
-                reply: .donorExport,
-                problems: [.forbidden]
+                reply: .donorExport
             ) { call in
                 DonorExport(
-                    gifts: try await lists.exportGifts(of: call.id("organization"), Self.filter(call), for: call.user()))
+                    gifts: try await lists.exportGifts(of: call.id("id"), Self.filter(call), for: call.user())
+                )
             },
         ]
     }
@@ -61,30 +60,32 @@ struct DonorListRoutes: RouteGroup {
                 "Lists an organization's donors: users and guests by their latest gift, then contacts, newest first.",
                 for: .users(foreign: 404),
                 query: [Self.search],
-                reply: .page(Self.summary),
-                problems: [.forbidden]
+                reply: .page(Self.summary)
             ) { call in
-                try await lists.donors(of: call.id("organization"), matching: Self.words(call), call.page, for: call.user())
+                try await lists.donors(of: call.id("id"), matching: Self.words(call), call.page, for: call.user())
             },
             Route(
                 .get(Self.path + "/donors.csv"),
                 "Exports the donors, from one snapshot. The activity log records it.",
                 for: .users(foreign: 404),
                 query: [Self.search],
-                reply: .donorExport,
-                problems: [.forbidden]
+                reply: .donorExport
             ) { call in
                 DonorExport(
-                    donors: try await lists.exportDonors(of: call.id("organization"), matching: Self.words(call), for: call.user()))
+                    donors: try await lists.exportDonors(
+                        of: call.id("id"),
+                        matching: Self.words(call),
+                        for: call.user()
+                    )
+                )
             },
             Route(
                 .get(Self.path + "/donors/{donor}"),
                 "Returns one donor, by the id of a user or a contact.",
                 for: .users(foreign: 404),
-                reply: .value(Self.summary),
-                problems: [.forbidden]
+                reply: .value(Self.summary)
             ) { call in
-                try await lists.donor(call.id("donor", as: UserID.self).rawValue, of: call.id("organization"), for: call.user())
+                try await lists.donor(call.id("donor", as: UserID.self).rawValue, of: call.id("id"), for: call.user())
             },
         ]
     }
@@ -146,7 +147,9 @@ struct DonorListRoutes: RouteGroup {
             .member("donor", listedDonor) { $0.donor }, .integer("gifts") { Int64($0.giftCount) },
             .member("given", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.given.all },
             .date("lastGift", .orNull) { $0.lastGift },
-            .member("recurring", recurring, .orAbsent, "The most active of their recurring gifts.") { $0.recurring?.name },
+            .member("recurring", recurring, .orAbsent, "The most active of their recurring gifts.") {
+                $0.recurring?.name
+            },
         ]
     )
 }

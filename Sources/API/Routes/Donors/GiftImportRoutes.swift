@@ -44,17 +44,16 @@ struct GiftImportRoutes: RouteGroup {
                     (.string(), .string("@gifts.csv"))
                 },
                 reply: .recorded(GiftImportSchemas.full),
-                problems: [.forbidden, .eventClosed, .dailyLimitReached, .upgradeNotFinished],
+                problems: [.eventClosed, .dailyLimitReached, .upgradeNotFinished],
                 upload
             ),
             Route(
                 .get(Endpoint.uploadImport.path),
                 "Lists an organization's imports, newest first.",
                 for: .users(foreign: 404),
-                reply: .page(GiftImportSchemas.full.stored),
-                problems: [.forbidden]
+                reply: .page(GiftImportSchemas.full.stored)
             ) { call in
-                try await imports.list(of: call.id("organization"), call.page, for: call.user())
+                try await imports.list(of: call.id("id"), call.page, for: call.user())
             },
         ]
     }
@@ -65,18 +64,22 @@ struct GiftImportRoutes: RouteGroup {
         var chunks = call.request.body.makeAsyncIterator()
         var received = 0
         return try await imports.upload(
-            to: call.parameter(Self.event), of: call.id("organization"), by: call.user(), once: call.key,
+            to: call.parameter(Self.event),
+            of: call.id("id"),
+            by: call.user(),
+            once: call.key,
             reading: {
                 guard let chunk = try await chunks.next() else { return nil }
                 received += chunk.readableBytes
                 try Self.checkSize(received)
                 return Array(chunk.readableBytesView)
             },
-            answer: GiftImportSchemas.created)
+            answer: GiftImportSchemas.created
+        )
     }
 
     @inline(never) private static func checkSize(_ bytes: Int) throws {
-        if bytes > GiftImport.maxBytes { throw Problem.bodyTooLarge(limitBytes: GiftImport.maxBytes) }
+        if bytes > GiftImport.maxBytes { throw Problem.streamTooLarge(limitBytes: GiftImport.maxBytes) }
     }
 
     private var ofOne: [Route] {
@@ -85,8 +88,7 @@ struct GiftImportRoutes: RouteGroup {
                 .get(Self.path),
                 "Returns an import's preview, status and progress.",
                 for: .users(foreign: 404),
-                reply: .value(GiftImportSchemas.full.stored),
-                problems: [.forbidden]
+                reply: .value(GiftImportSchemas.full.stored)
             ) { call in
                 try await imports.giftImport(call.id("import"), for: call.user())
             },
@@ -96,7 +98,7 @@ struct GiftImportRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 body: GiftImportSchemas.correction,
                 reply: .value(GiftImportSchemas.full.stored),
-                problems: [.forbidden, .illegalTransition, .preconditionFailed]
+                problems: [.illegalTransition, .versionStale]
             ) { call in
                 try await imports.correct(call.id("import"), call.body, by: call.user())
             },
@@ -105,7 +107,7 @@ struct GiftImportRoutes: RouteGroup {
                 "Deletes an import that is not confirmed.",
                 for: .users(foreign: 404),
                 reply: .nothing,
-                problems: [.forbidden, .illegalTransition]
+                problems: [.illegalTransition]
             ) { call in
                 try await imports.discard(call.id("import"), by: call.user())
             },
@@ -120,9 +122,14 @@ struct GiftImportRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
-                problems: [.forbidden, Self.hasQuestions, Self.running, .illegalTransition, .eventClosed, .balanceLimit]
+                problems: [Self.hasQuestions, Self.running, .illegalTransition, .eventClosed, .balanceLimit]
             ) { call in
-                try await imports.confirm(call.id("import"), by: call.user(), once: call.key, answer: GiftImportSchemas.begun)
+                try await imports.confirm(
+                    call.id("import"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: GiftImportSchemas.begun
+                )
             },
             Route(
                 .post(Self.path + "/undo"),
@@ -130,9 +137,14 @@ struct GiftImportRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
-                problems: [.forbidden, Self.running, .illegalTransition]
+                problems: [Self.running, .illegalTransition]
             ) { call in
-                try await imports.undo(call.id("import"), by: call.user(), once: call.key, answer: GiftImportSchemas.begun)
+                try await imports.undo(
+                    call.id("import"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: GiftImportSchemas.begun
+                )
             },
         ]
     }
@@ -141,7 +153,11 @@ struct GiftImportRoutes: RouteGroup {
 package enum GiftImportSchemas {
     @Sendable static func correction(_ body: inout Body) -> GiftImports.Correction {
         var correction = GiftImports.Correction()
-        correction.columns = body.optional("columns", .object(columns), "Replaces all columns. Each is a position in `headers`, from 0.")
+        correction.columns = body.optional(
+            "columns",
+            .object(columns),
+            "Replaces all columns. Each is a position in `headers`, from 0."
+        )
         correction.dateOrder = body.optional("dateOrder", .choice(ImportDate.Order.self))
         correction.decimalMark = body.optional("decimalMark", .choice(ImportLayout.DecimalMark.self))
         return correction
@@ -150,7 +166,9 @@ package enum GiftImportSchemas {
     @Sendable private static func columns(_ body: inout Body) -> [ImportColumn: Int] {
         var columns: [ImportColumn: Int] = [:]
         for column in ImportColumn.allCases {
-            columns[column] = body.optional(column.name, .integer(0...Int64(ImportLayout.maxColumns - 1))).map { Int($0) }
+            columns[column] = body.optional(column.name, .integer(0...Int64(ImportLayout.maxColumns - 1))).map {
+                Int($0)
+            }
         }
         return columns
     }
@@ -161,14 +179,20 @@ package enum GiftImportSchemas {
         .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
         .choice("status", GiftImport.Status.allCases.dropFirst().map(\.name)) { $0.status.name },
         .member("progress", progress) { $0 }, .time("createdAt") { $0.createdAt },
-        .id("duplicateOf", .orAbsent, "An import that has booked the same file. This one books nothing.") { $0.duplicateOf },
+        .id("duplicateOf", .orAbsent, "An import that has booked the same file. This one books nothing.") {
+            $0.duplicateOf
+        },
     ]
 
     private static let layout: [ResponseSchema<GiftImport>.Member] = [
         .member("headers", .list(of: .text)) { $0.layout?.headers ?? [] },
-        .member("columns", positions, "The position in `headers` of each column that is used.") { $0.layout?.columns ?? [:] },
+        .member("columns", positions, "The position in `headers` of each column that is used.") {
+            $0.layout?.columns ?? [:]
+        },
         .member("dateOrder", .choice(ImportDate.Order.allCases.map(\.name)), .orAbsent) { $0.layout?.dateOrder?.name },
-        .member("decimalMark", .choice(ImportLayout.DecimalMark.allCases.map(\.name)), .orAbsent) { $0.layout?.decimalMark?.name },
+        .member("decimalMark", .choice(ImportLayout.DecimalMark.allCases.map(\.name)), .orAbsent) {
+            $0.layout?.decimalMark?.name
+        },
     ]
 
     private static let preview: [ResponseSchema<GiftImport>.Member] = [
@@ -196,10 +220,15 @@ package enum GiftImportSchemas {
     private static let question = ResponseSchema<ImportPreview.Question>(
         "ImportQuestion",
         [
-            .choice("member", ImportPreview.Question.Topic.allCases.map(\.name), "The member of the PATCH that answers it.") {
+            .choice(
+                "member",
+                ImportPreview.Question.Topic.allCases.map(\.name),
+                "The member of the PATCH that answers it."
+            ) {
                 $0.topic.name
             },
-            .text("text") { $0.text }, .integer("line") { Int64($0.line) }, .member("choices", .list(of: choice)) { $0.choices },
+            .text("text") { $0.text }, .integer("line") { Int64($0.line) },
+            .member("choices", .list(of: choice)) { $0.choices },
         ]
     )
 
@@ -210,13 +239,17 @@ package enum GiftImportSchemas {
 
     private static let error = ResponseSchema<ImportPreview.LineError>(
         "ImportError",
-        [.integer("line") { Int64($0.line) }, .text("column", .orAbsent) { $0.column?.name }, .text("detail") { $0.detail }]
+        [
+            .integer("line") { Int64($0.line) }, .text("column", .orAbsent) { $0.column?.name },
+            .text("detail") { $0.detail },
+        ]
     )
 
     private static let sample = ResponseSchema<ImportPreview.Sample>(
         "ImportSample",
         [
-            .integer("line") { Int64($0.line) }, .text("name", .orNull) { $0.name }, .text("email", .orNull) { $0.email },
+            .integer("line") { Int64($0.line) }, .text("name", .orNull) { $0.name },
+            .text("email", .orNull) { $0.email },
             .integer("amount") { $0.amount }, .member("date", .date) { $0.date },
         ]
     )
@@ -231,5 +264,5 @@ package enum GiftImportSchemas {
 }
 
 extension Endpoint {
-    package static let uploadImport = Endpoint.post("/v1/organizations/{organization}/imports")
+    package static let uploadImport = Endpoint.post("/v1/organizations/{id}/imports")
 }

@@ -38,19 +38,23 @@ struct OfflineGiftRoutes: RouteGroup {
                 key: .optional,
                 body: OfflineGiftSchemas.draft,
                 reply: .recorded(OfflineGiftSchemas.gift),
-                problems: [.forbidden, .eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .upgradeNotFinished]
+                problems: [.eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .upgradeNotFinished]
             ) { call in
                 try await gifts.record(
-                    call.body, for: call.id("organization"), by: call.user(), once: call.key, answer: OfflineGiftSchemas.created)
+                    call.body,
+                    for: call.id("id"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: OfflineGiftSchemas.created
+                )
             },
             Route(
                 .get(path),
                 "Returns an offline gift.",
                 for: .users(foreign: 404),
-                reply: .value(OfflineGiftSchemas.gift),
-                problems: [.forbidden]
+                reply: .value(OfflineGiftSchemas.gift)
             ) { call in
-                try await gifts.gift(call.id("gift"), of: call.id("organization"), for: call.user()).gift
+                try await gifts.gift(call.id("gift"), of: call.id("id"), for: call.user()).gift
             },
             Route(
                 .post(path + "/void"),
@@ -58,30 +62,35 @@ struct OfflineGiftRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
-                problems: [.forbidden, .upgradeNotFinished]
+                problems: [.upgradeNotFinished]
             ) { call in
-                try await gifts.void(call.id("gift"), of: call.id("organization"), by: call.user(), once: call.key) {
+                try await gifts.void(call.id("gift"), of: call.id("id"), by: call.user(), once: call.key) {
                     OfflineGiftSchemas.gift.recorded($0, status: 200)
                 }
             },
-            receipt,
+            receipt(),
         ]
     }
 
-    var receipt: Route {
+    /// - Parameter organization: The name of the path parameter, which differs on pages.
+    func receipt(organization: String = "id") -> Route {
         Route(
-            .get(Endpoint.recordOfflineGift.path + "/{gift}/receipt"),
-            "Returns the receipt for an offline gift, in the caller's language. That of a void gift says so.",
+            .get("/v1/organizations/{\(organization)}/offline-gifts/{gift}/receipt"),
+            "Returns the receipt for an offline gift that is not void, in the caller's language.",
             for: .users(foreign: 404),
             query: [PDFRoutes.size],
             reply: .paper,
-            problems: [.forbidden, PDFRoutes.noFonts]
+            problems: [.notPaid, PDFRoutes.noFonts]
         ) { call in
             let user = try call.user()
-            let found = try await gifts.gift(call.id("gift"), of: call.id("organization"), for: user)
+            let found = try await gifts.gift(call.id("gift"), of: call.id(organization), for: user)
             let snapshot = try await platform.services.database.snapshot()
             let document = try await found.document(
-                in: snapshot.language(ofUser: user), call.parameter(PDFRoutes.size), snapshot, platform)
+                in: snapshot.language(ofUser: user),
+                call.parameter(PDFRoutes.size),
+                snapshot,
+                platform
+            )
             return try await pdfs.print(document, as: "receipt-\(found.gift.id)", call.context)
         }
     }
@@ -96,9 +105,9 @@ struct OfflineGiftRoutes: RouteGroup {
                 key: .optional,
                 body: OfflineGiftSchemas.details,
                 reply: .recorded(OfflineGiftSchemas.contact),
-                problems: [.forbidden, Self.contactExists, .upgradeNotFinished]
+                problems: [Self.contactExists, .upgradeNotFinished]
             ) { call in
-                let organization: OrganizationID = try call.id("organization")
+                let organization: OrganizationID = try call.id("id")
                 return try await contacts.create(call.body, in: organization, by: call.user(), once: call.key) {
                     OfflineGiftSchemas.created($0, in: organization)
                 }
@@ -107,10 +116,9 @@ struct OfflineGiftRoutes: RouteGroup {
                 .get(path),
                 "Returns a contact.",
                 for: .users(foreign: 404),
-                reply: .stored(OfflineGiftSchemas.contact.stored),
-                problems: [.forbidden]
+                reply: .stored(OfflineGiftSchemas.contact.stored)
             ) { call in
-                try await contacts.contact(call.id("contact"), of: call.id("organization"), for: call.user())
+                try await contacts.contact(call.id("contact"), of: call.id("id"), for: call.user())
             },
             Route(
                 .patch(path),
@@ -119,19 +127,23 @@ struct OfflineGiftRoutes: RouteGroup {
                 hasVersion: true,
                 body: ContactChange.read,
                 reply: .stored(OfflineGiftSchemas.contact.stored),
-                problems: [.forbidden, Self.contactExists]
+                problems: [Self.contactExists]
             ) { call in
                 try await contacts.change(
-                    call.id("contact"), of: call.id("organization"), seen: call.version, by: call.user(), call.body.apply)
+                    call.id("contact"),
+                    of: call.id("id"),
+                    seen: call.version,
+                    by: call.user(),
+                    call.body.apply
+                )
             },
             Route(
                 .delete(path),
                 "Deletes a contact. Their gifts stay, without a donor. Idempotent.",
                 for: .users(foreign: 404),
-                reply: .nothing,
-                problems: [.forbidden]
+                reply: .nothing
             ) { call in
-                try await contacts.delete(call.id("contact"), of: call.id("organization"), by: call.user())
+                try await contacts.delete(call.id("contact"), of: call.id("id"), by: call.user())
             },
         ]
     }
@@ -162,7 +174,7 @@ private struct ContactChange {
 
 package enum OfflineGiftSchemas {
     package static let name = TextRule.text(1...ContactDetails.nameCharacters)
-    package static let email = EMAILRULE
+    package static let email = EmailRule.email
     package static let address = TextRule.text(1...ContactDetails.addressCharacters, lines: true)
     package static let reference = TextRule.text(1...OfflineGift.referenceCharacters)
     package static let note = TextRule.text(1...OfflineGift.noteCharacters, lines: true)
@@ -188,7 +200,12 @@ package enum OfflineGiftSchemas {
             note: body.optional("note", note)
         )
         let contact = body.alternative("contactId", .id(DonorContactID.self), "In place of `donor`.")
-        body.check(contact == nil || entry.donor == nil, at: "contactId", code: "conflict", "must be absent if `donor` is given")
+        body.check(
+            contact == nil || entry.donor == nil,
+            at: "contactId",
+            code: "conflict",
+            "must be absent if `donor` is given"
+        )
         let sendsReceipt = body.optional("sendReceipt", .flag, or: false, "Whether to mail the receipt to the donor.")
         return OfflineGifts.Draft(event: event, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
     }
@@ -198,7 +215,8 @@ package enum OfflineGiftSchemas {
     private static let giftBasics: [ResponseSchema<OfflineGift>.Member] = [
         .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
         .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
-        .member("date", .date) { $0.date }, .choice("method", OfflineGift.Method.allCases.map(\.name)) { $0.method.name },
+        .member("date", .date) { $0.date },
+        .choice("method", OfflineGift.Method.allCases.map(\.name)) { $0.method.name },
     ]
 
     private static let giftDetails: [ResponseSchema<OfflineGift>.Member] = [
@@ -226,10 +244,12 @@ package enum OfflineGiftSchemas {
     }
 
     /// The route of the receipt, which pages serve to browser sessions too.
-    package static func receiptRoute(_ services: APIServices) -> Route? { OfflineGiftRoutes(services)?.receipt }
+    package static func receiptRoute(_ services: APIServices) -> Route? {
+        OfflineGiftRoutes(services)?.receipt(organization: "organization")
+    }
 }
 
 extension Endpoint {
-    package static let recordOfflineGift = Endpoint.post("/v1/organizations/{organization}/offline-gifts")
-    package static let createContact = Endpoint.post("/v1/organizations/{organization}/contacts")
+    package static let recordOfflineGift = Endpoint.post("/v1/organizations/{id}/offline-gifts")
+    package static let createContact = Endpoint.post("/v1/organizations/{id}/contacts")
 }

@@ -29,37 +29,39 @@ struct OrganizerMessageRoutes: RouteGroup {
                 bodyBytesLimit: 128 << 10,
                 body: OrganizerMessageSchemas.draft,
                 reply: .recorded(OrganizerMessageSchemas.message),
-                problems: [.forbidden, .organizationNotApproved, .noMailServer, .dailyLimitReached, .upgradeNotFinished]
+                problems: [.organizationNotApproved, .noMailServer, .dailyLimitReached, .upgradeNotFinished]
             ) { call in
                 try await messages.send(
-                    call.body, from: call.id("organization"), by: call.user(), once: call.key, answer: OrganizerMessageSchemas.created)
+                    call.body,
+                    from: call.id("id"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: OrganizerMessageSchemas.created
+                )
             },
             Route(
                 .get(path),
                 "Lists an organization's messages, newest first.",
                 for: .users(foreign: 404),
-                reply: .page(OrganizerMessageSchemas.message.stored),
-                problems: [.forbidden]
+                reply: .page(OrganizerMessageSchemas.message.stored)
             ) { call in
-                try await messages.list(of: call.id("organization"), call.page, for: call.user())
+                try await messages.list(of: call.id("id"), call.page, for: call.user())
             },
             Route(
                 .get(path + "/{message}"),
                 "Returns a message and its progress.",
                 for: .users(foreign: 404),
-                reply: .value(OrganizerMessageSchemas.message),
-                problems: [.forbidden]
+                reply: .value(OrganizerMessageSchemas.message)
             ) { call in
-                try await messages.message(call.id("message"), of: call.id("organization"), for: call.user())
+                try await messages.message(call.id("message"), of: call.id("id"), for: call.user())
             },
             Route(
                 .delete(path + "/{message}"),
                 "Stops a message that is still being sent. It stays in the list. Idempotent.",
                 for: .users(foreign: 404),
-                reply: .nothing,
-                problems: [.forbidden]
+                reply: .nothing
             ) { call in
-                try await messages.stop(call.id("message"), of: call.id("organization"), by: call.user())
+                try await messages.stop(call.id("message"), of: call.id("id"), by: call.user())
             },
         ]
     }
@@ -72,7 +74,11 @@ package enum OrganizerMessageSchemas {
     @Sendable static func draft(_ body: inout Body) -> OrganizerMessage.Draft {
         OrganizerMessage.Draft(
             audience: body.required("audience", .choice(OrganizerMessage.Audience.self)),
-            event: body.optional("eventId", .id(EventID.self), "Required for ticket holders. Limits donors to one cause."),
+            event: body.optional(
+                "eventId",
+                .id(EventID.self),
+                "Required for ticket holders. Limits donors to one cause."
+            ),
             subject: body.required("subject", subject),
             text: body.required("text", text, "Plain text.")
         )
@@ -81,8 +87,10 @@ package enum OrganizerMessageSchemas {
     static let message = ResponseSchema<OrganizerMessage>("OrganizerMessage", content + progress)
 
     private static let content: [ResponseSchema<OrganizerMessage>.Member] = [
-        .id("id") { $0.id }, .choice("audience", OrganizerMessage.Audience.allCases.map(\.name)) { $0.draft.audience.name },
-        .id("eventId", .orAbsent) { $0.draft.event }, .text("subject") { $0.draft.subject }, .text("text") { $0.draft.text },
+        .id("id") { $0.id },
+        .choice("audience", OrganizerMessage.Audience.allCases.map(\.name)) { $0.draft.audience.name },
+        .id("eventId", .orAbsent) { $0.draft.event }, .text("subject") { $0.draft.subject },
+        .text("text") { $0.draft.text },
     ]
 
     private static let progress: [ResponseSchema<OrganizerMessage>.Member] = [
@@ -98,5 +106,5 @@ package enum OrganizerMessageSchemas {
 }
 
 extension Endpoint {
-    package static let sendOrganizerMessage = Endpoint.post("/v1/organizations/{organization}/messages")
+    package static let sendOrganizerMessage = Endpoint.post("/v1/organizations/{id}/messages")
 }

@@ -50,7 +50,8 @@ struct CSVRows {
         var end = parsed?.end ?? buffer[start..<limit].firstIndex(where: Self.endsLine) ?? limit
         if end < buffer.count, Self.endsLine(buffer[end]) { end += buffer[end...].starts(with: [13, 10]) ? 2 : 1 }
         let row = Row(line: position.line, cells: parsed?.cells)
-        for index in start..<end where buffer[index] == 10 || buffer[index] == 13 && (index + 1 == end || buffer[index + 1] != 10) {
+        for index in start..<end
+        where buffer[index] == 10 || buffer[index] == 13 && (index + 1 == end || buffer[index + 1] != 10) {
             position.line += 1
         }
         position.offset += end - start

@@ -55,7 +55,8 @@ package struct GiftImport: Record, Hashable {
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
     package var isBusy: Bool { status == .running || status == .undoing }
 
-    init(_ id: GiftImportID, to event: EventID, of organization: OrganizationID, in currency: Currency, at now: Instant) {
+    init(_ id: GiftImportID, to event: EventID, of organization: OrganizationID, in currency: Currency, at now: Instant)
+    {
         self.id = id
         self.organization = organization
         self.event = event

@@ -96,7 +96,9 @@ extension GiftImports {
                     let delay = Backoff.delay(after: run.attempt, first: .seconds(1), of: JobIdentity(of: job))
                     return .again(after: min(delay, .seconds(60)))
                 }
-                if let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(job.id))?.record, upload.isBusy {
+                if let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(job.id))?.record,
+                    upload.isBusy
+                {
                     try txn.schedule(ImportJob(upload, after: job), at: run.home, due: context.services.now)
                 }
                 return .over
@@ -109,9 +111,13 @@ extension GiftImports {
         for _ in 0..<Self.batchesPerJob {
             try Task.checkCancellation()
             let snapshot = try await context.database.snapshot()
-            guard let stored = try await snapshot.record(GiftImport.self, at: DonorKeys.giftImport(id)), stored.record.isBusy,
+            guard let stored = try await snapshot.record(GiftImport.self, at: DonorKeys.giftImport(id)),
+                stored.record.isBusy,
                 let layout = stored.record.layout,
-                let book = try await snapshot.record(ContactBook.self, at: DonorKeys.book(of: stored.record.organization))
+                let book = try await snapshot.record(
+                    ContactBook.self,
+                    at: DonorKeys.book(of: stored.record.organization)
+                )
             else { return try await dropIfOrphaned(id) }
             let upload = stored.record
             let batch: Batch
@@ -133,7 +139,8 @@ extension GiftImports {
     /// An erasure deletes a personal organization's book. An import without one could never finish.
     private func dropIfOrphaned(_ id: GiftImportID) async throws {
         _ = try await context.database.transact { txn in
-            guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record, upload.isBusy,
+            guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record,
+                upload.isBusy,
                 try await txn.get(DonorKeys.book(of: upload.organization).bytes) == nil
             else { return }
             txn.remove(upload)
@@ -196,8 +203,14 @@ extension GiftImports {
                 }
             }
             var gift = OfflineGift(
-                OfflineGiftID(ids.removeFirst()), candidate.entry, from: candidate.identity.flatMap { contacts[$0]?.id },
-                to: upload.event, of: organization, in: upload.currency, at: snapshot.timestamp.instant)
+                OfflineGiftID(ids.removeFirst()),
+                candidate.entry,
+                from: candidate.identity.flatMap { contacts[$0]?.id },
+                to: upload.event,
+                of: organization,
+                in: upload.currency,
+                at: snapshot.timestamp.instant
+            )
             (gift.importID, gift.row) = (upload.id, candidate.digest)
             if let identity = candidate.identity { contacts[identity]?.add(gift) }
             batch.gifts.append(gift)
@@ -227,7 +240,11 @@ extension GiftImports {
     }
 
     /// Counts the candidates in their ``ImportedRow``, and returns the new ones.
-    private func withoutBooked(_ candidates: [Candidate], _ batch: inout Batch, _ snapshot: Snapshot) async throws -> [Candidate] {
+    private func withoutBooked(
+        _ candidates: [Candidate],
+        _ batch: inout Batch,
+        _ snapshot: Snapshot
+    ) async throws -> [Candidate] {
         let upload = batch.upload
         let keys = candidates.map { DonorKeys.row($0.digest, of: upload.organization) }
         let stored = try await snapshot.optionalRecords(ImportedRow.self, at: keys)
@@ -250,7 +267,9 @@ extension GiftImports {
         let keys = identities.map { DonorKeys.identity($0, of: organization) }
         let known = zip(identities, try await snapshot.optionalRecords(DonorReference.self, at: keys))
             .compactMap { identity, entry in entry.map { (identity, DonorContactID($0.id)) } }
-        let found: [Stored<DonorContact>] = try await snapshot.records(at: known.map { DonorKeys.contact($1, of: organization) })
+        let found: [Stored<DonorContact>] = try await snapshot.records(
+            at: known.map { DonorKeys.contact($1, of: organization) }
+        )
         return Dictionary(zip(known.map(\.0), found.map(\.record))) { first, _ in first }
     }
 }

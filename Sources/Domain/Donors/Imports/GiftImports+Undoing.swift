@@ -23,7 +23,9 @@ extension GiftImports {
         try await releaseRows(of: gifts, &batch, snapshot)
         try await releaseContacts(of: gifts, &batch, snapshot)
         batch.upload.undoCursor = listed.next
-        if listed.next == nil || batch.upload.booked == 0 { (batch.upload.status, batch.upload.undoCursor) = (.undone, nil) }
+        if listed.next == nil || batch.upload.booked == 0 {
+            (batch.upload.status, batch.upload.undoCursor) = (.undone, nil)
+        }
         return batch
     }
 
@@ -49,7 +51,9 @@ extension GiftImports {
         for contact in contacts.values.sorted(by: { $0.id < $1.id }) {
             let key = DonorKeys.contact(contact.id, of: organization)
             if contact.giftCount == 0, contact.importID == batch.upload.id {
-                batch.deletions += [key, DonorKeys.identity(contact.details.identity(context.secrets), of: organization)]
+                batch.deletions += [
+                    key, DonorKeys.identity(contact.details.identity(context.secrets), of: organization),
+                ]
             } else {
                 batch.puts.append((key, contact))
             }

@@ -38,7 +38,13 @@ extension GiftImports {
         do {
             _ = try await context.database.transact { txn in
                 let now = try await txn.now()
-                guard try await txn.use(GiftImport.partBytes, of: Self.bytesPerDay, at: DonorKeys.uploads(of: user), now: now)
+                guard
+                    try await txn.use(
+                        GiftImport.partBytes,
+                        of: Self.bytesPerDay,
+                        at: DonorKeys.uploads(of: user),
+                        now: now
+                    )
                 else { throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.") }
                 if upload.partCount == 1 {
                     try txn.schedule(ImportExpiry(upload), at: Home(of: upload.id), due: upload.expiresAt)
@@ -91,7 +97,8 @@ extension GiftImports {
         return missing.isEmpty ? nil : missing.joined(separator: ", and which ")
     }
 
-    private func visit(_ upload: GiftImport, _ layout: ImportLayout, _ visit: (CSVRows.Row) throws -> Void) async throws {
+    private func visit(_ upload: GiftImport, _ layout: ImportLayout, _ visit: (CSVRows.Row) throws -> Void) async throws
+    {
         var file = ImportFile(upload, layout, at: layout.start, context.database)
         while true {
             let rows = try await file.next(limit: 2_000)

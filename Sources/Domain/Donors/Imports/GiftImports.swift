@@ -57,7 +57,8 @@ package struct GiftImports: Sendable {
         once key: RequestKey?,
         _ answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        let fingerprint = context.secrets.donorDigest(of: Array(staged.event.description.utf8), after: staged.digest).bytes
+        let fingerprint = context.secrets.donorDigest(of: Array(staged.event.description.utf8), after: staged.digest)
+            .bytes
         let key = key.map { RequestKey(caller: $0.caller, route: $0.route, key: $0.key, fingerprint: fingerprint) }
         return try await Requests(context.services).run(key, RequestSubject(.giftImport, staged.id)) { txn in
             try await context.authorize(user, for: staged.organization, in: txn)
@@ -99,13 +100,17 @@ package struct GiftImports: Sendable {
     ) async throws -> Page<Stored<GiftImport>> {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let request = PageRequest(limit: min(page.limit, PageRequest.usualLimit), after: page.after)
-        let listed: Page<Stored<DonorReference>> = try await snapshot.records(under: DonorKeys.imports(of: organization), request)
+        let listed: Page<Stored<DonorReference>> = try await snapshot.records(
+            under: DonorKeys.imports(of: organization),
+            request
+        )
         let keys = listed.items.map { DonorKeys.giftImport(GiftImportID($0.record.id)) }
         return Page(items: try await snapshot.records(at: keys), places: listed.places, next: listed.next)
     }
 
     private func find(_ id: GiftImportID, _ user: UserID, _ view: some RecordView) async throws -> Stored<GiftImport> {
-        guard let found = try await view.record(GiftImport.self, at: DonorKeys.giftImport(id)), found.record.status != .uploading
+        guard let found = try await view.record(GiftImport.self, at: DonorKeys.giftImport(id)),
+            found.record.status != .uploading
         else { throw DomainError.notFound }
         try await context.authorize(user, for: found.record.organization, in: view)
         return found
@@ -116,7 +121,11 @@ package struct GiftImports: Sendable {
     /// Corrects the columns or answers questions, and reads the file again.
     ///
     /// - Throws: ``DomainError`` `invalid`, `illegal-transition`, or `precondition-failed` after a concurrent change.
-    package func correct(_ id: GiftImportID, _ correction: Correction, by user: UserID) async throws -> Stored<GiftImport> {
+    package func correct(
+        _ id: GiftImportID,
+        _ correction: Correction,
+        by user: UserID
+    ) async throws -> Stored<GiftImport> {
         let found = try await giftImport(id, for: user)
         var upload = found.record
         try Self.apply(correction, to: &upload)
@@ -137,7 +146,11 @@ package struct GiftImports: Sendable {
             for column in ImportColumn.allCases {
                 guard let index = columns[column] else { continue }
                 if !layout.headers.indices.contains(index) {
-                    errors.add("/columns/\(column.name)", "out-of-range", "must be one of the file's \(layout.headers.count) columns")
+                    errors.add(
+                        "/columns/\(column.name)",
+                        "out-of-range",
+                        "must be one of the file's \(layout.headers.count) columns"
+                    )
                 } else if columns.contains(where: { $0.value == index && $0.key.rawValue < column.rawValue }) {
                     errors.add("/columns/\(column.name)", "duplicate", "must be a column that holds nothing else")
                 }
@@ -200,13 +213,22 @@ package struct GiftImports: Sendable {
         }
     }
 
-    @inline(never) private static func checkConfirmable(_ found: Stored<GiftImport>, seen: Timestamp?, total: Int64) throws {
+    @inline(never) private static func checkConfirmable(
+        _ found: Stored<GiftImport>,
+        seen: Timestamp?,
+        total: Int64
+    ) throws {
         let upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
         guard seen ?? found.version == found.version else { throw DomainError.stale }
         if let question = upload.preview.questions.first {
             let answers = question.choices.map(\.answer)
-            throw DomainError(.conflict, "import-has-questions", "Answer this first: \(question.text)", possible: answers)
+            throw DomainError(
+                .conflict,
+                "import-has-questions",
+                "Answer this first: \(question.text)",
+                possible: answers
+            )
         }
         guard total <= OfflineGift.maxTotal - upload.preview.sum else { throw DomainError.offlineTotalLimit }
     }
@@ -250,13 +272,23 @@ package struct GiftImports: Sendable {
         txn.put(book, at: key)
         try txn.schedule(ImportJob(upload), at: Home(of: upload.organization), due: context.services.now)
         try await context.services.recordActivity(
-            action, by: user, for: upload.organization, event: upload.event, subject: upload.id.rawValue,
-            amount: sum, count: count, in: txn)
+            action,
+            by: user,
+            for: upload.organization,
+            event: upload.event,
+            subject: upload.id.rawValue,
+            amount: sum,
+            count: count,
+            in: txn
+        )
     }
 }
 
 extension GiftImport {
     fileprivate var illegalTransition: DomainError {
-        .illegalTransition(from: status.name, possible: status == .preview ? ["confirm"] : status == .done ? ["undo"] : [])
+        .illegalTransition(
+            from: status.name,
+            possible: status == .preview ? ["confirm"] : status == .done ? ["undo"] : []
+        )
     }
 }

@@ -18,7 +18,8 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
             spenderin nombrecompleto nombreyapellidos donante nomcomplet nomdudonateur donateur nombre nom from contact
             """
         case .firstName: "donorfirstname firstname givenname forename first vorname prenom"
-        case .lastName: "donorlastname lastname surname familyname last nachname familienname apellidos apellido nomdefamille"
+        case .lastName:
+            "donorlastname lastname surname familyname last nachname familienname apellidos apellido nomdefamille"
         case .email:
             """
             donoremail donoremailaddress email emailaddress mail mailaddress supporteremail fromemailaddress customeremail \
@@ -36,7 +37,8 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
             received receivedon datetime createddate createdat created timestamp day when
             """
         case .currency: "currency currencycode donationcurrency wahrung waehrung moneda divisa devise"
-        case .method: "paymentmethod method paymenttype paidby zahlungsart metododepago formadepago modedepaiement moyendepaiement"
+        case .method:
+            "paymentmethod method paymenttype paidby zahlungsart metododepago formadepago modedepaiement moyendepaiement"
         case .reference:
             "reference ref donationid transactionid receiptid receiptnumber chequenumber checknumber referenz referencia"
         case .note:
@@ -62,7 +64,9 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
         guard header.utf8.count <= 100 else { return nil }
         let words = String(header.prefix { $0 != "(" && $0 != "[" }).searchWords
         if let found = known[words.joined()] { return found }
-        let rest = words.filter { !["in", "en", "utc", "euro", "euros"].contains($0) && Currency($0.uppercased()) == nil }
+        let rest = words.filter {
+            !["in", "en", "utc", "euro", "euros"].contains($0) && Currency($0.uppercased()) == nil
+        }
         return known[rest.joined()]
     }
 

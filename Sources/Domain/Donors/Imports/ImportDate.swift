@@ -35,7 +35,8 @@ package struct ImportDate {
             rest = rest.dropFirst(token.count)
             switch kind {
             case .digit:
-                guard token.count <= 8, let value = Digits.value(token), rest.first != UInt8(ascii: ":") || numbers.count == 2
+                guard token.count <= 8, let value = Digits.value(token),
+                    rest.first != UInt8(ascii: ":") || numbers.count == 2
                 else { return nil }
                 guard token.count == 8, numbers.isEmpty else {
                     numbers.append(Number(value: value, digits: token.count))
@@ -60,7 +61,9 @@ package struct ImportDate {
             }
         }
         // `5 Dec 10:30` has no year.
-        guard numbers.count == 3, monthIndex != 2, rest.first != UInt8(ascii: ":") || numbers[2].digits == 4 else { return nil }
+        guard numbers.count == 3, monthIndex != 2, rest.first != UInt8(ascii: ":") || numbers[2].digits == 4 else {
+            return nil
+        }
         if numbers[0].digits == 4 {
             fixedOrder = .yearMonthDay
         } else if let monthIndex {

@@ -32,9 +32,15 @@ package struct ImportLayout: Record, Hashable {
     /// - Throws: `invalid` if it is not a table.
     @inline(never) init(detectingIn head: [UInt8], isWhole: Bool) throws {
         // Workbooks are ZIP or OLE containers.
-        let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains { head.starts(with: $0) }
+        let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains {
+            head.starts(with: $0)
+        }
         guard !isBinary, !head.prefix(4_096).dropLast(4).contains(0) else {
-            throw DomainError.invalid("/file", "not-csv", "must be a CSV file: in your spreadsheet, save or export it as CSV")
+            throw DomainError.invalid(
+                "/file",
+                "not-csv",
+                "must be a CSV file: in your spreadsheet, save or export it as CSV"
+            )
         }
         let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0) }
         guard let best = candidates.max(by: { $0.score < $1.score }), best.headers.count <= Self.maxColumns else {
@@ -62,7 +68,9 @@ package struct ImportLayout: Record, Hashable {
             while rows.count < 40 {
                 let start = reader.position
                 guard let row = reader.next() else { break }
-                if let cells = row.cells, cells.count(where: { !$0.isEmpty }) > 1 { rows.append((cells, start, reader.position)) }
+                if let cells = row.cells, cells.count(where: { !$0.isEmpty }) > 1 {
+                    rows.append((cells, start, reader.position))
+                }
             }
             // A header comes before the first gift. A title with a date or a sum may come before the header.
             let known = rows.map { Set($0.cells.compactMap { ImportColumn.recognizing($0)?.column }).count }
@@ -86,7 +94,9 @@ package struct ImportLayout: Record, Hashable {
         headers = try reader.texts(4)
         columns = [:]
         for number in try reader.numbers(5) {
-            guard let column = ImportColumn(rawValue: number >> 16) else { throw RecordError("field 5 is not a column") }
+            guard let column = ImportColumn(rawValue: number >> 16) else {
+                throw RecordError("field 5 is not a column")
+            }
             columns[column] = Int(number & 0xFFFF)
         }
         hasChosenColumns = try reader.flag(6)

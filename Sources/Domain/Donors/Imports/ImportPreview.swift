@@ -38,7 +38,9 @@ package struct ImportPreview: Record, Hashable {
     mutating func removePersonalData() {
         (samples, firstRow) = ([], [])
         errors = errors.map { error in
-            guard let column = error.column, ![.amount, .date, .currency, .status].contains(column) else { return error }
+            guard let column = error.column, ![.amount, .date, .currency, .status].contains(column) else {
+                return error
+            }
             return LineError(line: error.line, column: column, detail: "The \(column.name) is not valid.")
         }
     }

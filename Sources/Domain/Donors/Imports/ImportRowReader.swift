@@ -46,14 +46,15 @@ struct ImportRowReader {
         return cells[index]
     }
 
-    
     func date(_ parsed: ImportDate, in order: ImportDate.Order) -> CalendarDate? {
         parsed.date(in: order, thisYear: thisYear)
     }
 
     func read(_ row: CSVRows.Row) -> Result {
         guard let cells = row.cells else {
-            return .error(.init(line: row.line, column: nil, detail: "The row has an unclosed quotation mark, or is too long."))
+            return .error(
+                .init(line: row.line, column: nil, detail: "The row has an unclosed quotation mark, or is too long.")
+            )
         }
         if row.isBlank || cells == layout.headers { return .nothing }
         do {
@@ -68,7 +69,10 @@ struct ImportRowReader {
     private func entry(_ cells: [String]) throws -> OfflineGiftEntry {
         // An amount such as 1,250.00 without quotes would otherwise be read as 1.
         guard cells.dropFirst(layout.headers.count).allSatisfy(\.isEmpty) else {
-            throw Invalid(column: nil, detail: "The row has more cells than the header. A text or an amount may lack its quotes.")
+            throw Invalid(
+                column: nil,
+                detail: "The row has more cells than the header. A text or an amount may lack its quotes."
+            )
         }
         try checkStatusAndCurrency(cells)
         return OfflineGiftEntry(
@@ -119,7 +123,9 @@ struct ImportRowReader {
         guard let parsed = ImportDate(text) else {
             throw invalid(.date, text, "must be a date with day, month and year, such as 2026-12-31")
         }
-        let readings = Set((layout.dateOrder.map { [$0] } ?? ImportDate.Order.allCases).compactMap { date(parsed, in: $0) })
+        let readings = Set(
+            (layout.dateOrder.map { [$0] } ?? ImportDate.Order.allCases).compactMap { date(parsed, in: $0) }
+        )
         if readings.count > 1 { throw Undecided() }
         guard let date = readings.first else {
             let order = layout.dateOrder.flatMap { parsed.needsOrder ? " in the order \($0.name)" : nil } ?? ""
@@ -137,12 +143,18 @@ struct ImportRowReader {
     }
 
     private static let blanks: Set<String> = ["", "-", "--", "—", "–", "n/a", "#n/a", "null", "none"]
-    private static let anonymousNames: Set<String> = ["anonymous", "anonymous donor", "anon", "anonym", "anonimo", "anonyme"]
-    private static let yes: Set<String> = ["yes", "y", "true", "1", "x", "ja", "wahr", "si", "verdadero", "oui", "vrai"]
+    private static let anonymousNames: Set<String> = [
+        "anonymous", "anonymous donor", "anon", "anonym", "anonimo", "anonyme",
+    ]
+    private static let yes: Set<String> = [
+        "yes", "y", "true", "1", "x", "ja", "wahr", "si", "verdadero", "oui", "vrai",
+    ]
 
     private func donor(_ cells: [String]) throws -> ContactDetails? {
         var name = cell(.name, cells)
-        if name.isEmpty { name = [cell(.firstName, cells), cell(.lastName, cells)].filter { !$0.isEmpty }.joined(separator: " ") }
+        if name.isEmpty {
+            name = [cell(.firstName, cells), cell(.lastName, cells)].filter { !$0.isEmpty }.joined(separator: " ")
+        }
         let folded = name.searchable
         if Self.yes.contains(cell(.anonymous, cells).searchable) || Self.anonymousNames.contains(folded) { return nil }
         let email = try email(cell(.email, cells))
@@ -169,8 +181,10 @@ struct ImportRowReader {
 
     private static let methods: [String: OfflineGift.Method] = [
         "cash": .cash, "bar": .cash, "bargeld": .cash, "efectivo": .cash, "especes": .cash, "cheque": .cheque,
-        "check": .cheque, "scheck": .cheque, "transfer": .transfer, "bank": .transfer, "wire": .transfer, "ach": .transfer,
-        "bacs": .transfer, "sepa": .transfer, "uberweisung": .transfer, "transferencia": .transfer, "virement": .transfer,
+        "check": .cheque, "scheck": .cheque, "transfer": .transfer, "bank": .transfer, "wire": .transfer,
+        "ach": .transfer,
+        "bacs": .transfer, "sepa": .transfer, "uberweisung": .transfer, "transferencia": .transfer,
+        "virement": .transfer,
     ]
 
     private static func method(_ text: String) -> OfflineGift.Method {

@@ -25,12 +25,16 @@ struct NotationSurvey {
 
     private mutating func noteDate(_ text: String, _ line: Int) {
         guard let parsed = ImportDate(text), parsed.needsOrder else { return }
-        let readings = ImportDate.Order.allCases.compactMap { order in reader.date(parsed, in: order).map { (order, $0) } }
+        let readings = ImportDate.Order.allCases.compactMap { order in
+            reader.date(parsed, in: order).map { (order, $0) }
+        }
         if readings.isEmpty { return }
         orders.removeAll { order in !readings.contains { $0.0 == order } }
         for (a, first) in readings {
             for (b, second) in readings where a.rawValue < b.rawValue && first != second {
-                if !disputedDates.contains(where: { $0.orders == [a, b] }) { disputedDates.append(([a, b], line, text)) }
+                if !disputedDates.contains(where: { $0.orders == [a, b] }) {
+                    disputedDates.append(([a, b], line, text))
+                }
             }
         }
     }
@@ -38,11 +42,14 @@ struct NotationSurvey {
     private mutating func noteAmount(_ text: String, _ line: Int) {
         let isDigit = { (scalar: Unicode.Scalar) in ("0"..."9").contains(scalar) }
         let scalars = text.searchable.unicodeScalars
-        guard let first = scalars.firstIndex(where: isDigit), let last = scalars.lastIndex(where: isDigit) else { return }
+        guard let first = scalars.firstIndex(where: isDigit), let last = scalars.lastIndex(where: isDigit) else {
+            return
+        }
         let marks = scalars[first...last].filter { $0 == "." || $0 == "," }
         let mark: ImportLayout.DecimalMark = marks.last == "," ? .comma : .point
         switch TypedAmount.parse(text, in: reader.currency) {
-        case .ambiguous where !disputedAmounts.contains(where: { $0.mark == mark }): disputedAmounts.append((mark, line, text))
+        case .ambiguous where !disputedAmounts.contains(where: { $0.mark == mark }):
+            disputedAmounts.append((mark, line, text))
         case .amount where !marks.isEmpty:
             let isGrouping = marks.count { $0 == marks.last } > 1
             provenMarks.insert(isGrouping == (mark == .point) ? .comma : .point)
@@ -66,8 +73,12 @@ struct NotationSurvey {
         }
         let proven = provenMarks.count == 1 ? provenMarks.first : nil
         // Beside `12.50`, `1.250` is more likely a slip than 1.25, unless the currency has three decimals.
-        if let disputed = disputedAmounts.first(where: { proven == nil || $0.mark == proven && reader.currency.exponent < 3 }) {
-            questions.append(.init(topic: .decimalMark, line: disputed.line, value: disputed.text, choices: choices(disputed.text)))
+        if let disputed = disputedAmounts.first(where: {
+            proven == nil || $0.mark == proven && reader.currency.exponent < 3
+        }) {
+            questions.append(
+                .init(topic: .decimalMark, line: disputed.line, value: disputed.text, choices: choices(disputed.text))
+            )
         } else if !disputedAmounts.isEmpty {
             layout.decimalMark = proven
         }
@@ -76,8 +87,15 @@ struct NotationSurvey {
 
     private func choices(_ amount: String) -> [ImportPreview.Choice] {
         ImportLayout.DecimalMark.allCases.map { mark in
-            let value = TypedAmount.parse(amount, in: reader.currency, notation: .known(mark == .point ? .point : .comma)).value
-            return .init(answer: mark.name, meaning: value.map { Money($0, reader.currency).text(in: .english) } ?? "an error")
+            let value = TypedAmount.parse(
+                amount,
+                in: reader.currency,
+                notation: .known(mark == .point ? .point : .comma)
+            ).value
+            return .init(
+                answer: mark.name,
+                meaning: value.map { Money($0, reader.currency).text(in: .english) } ?? "an error"
+            )
         }
     }
 }

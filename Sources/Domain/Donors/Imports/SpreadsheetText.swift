@@ -4,7 +4,8 @@
 /// cell that is not valid UTF-8 is read as Windows-1252, which also suits files that were joined from several.
 struct SpreadsheetText {
     private enum Encoding {
-        case undecided, bytes, utf16(isBigEndian: Bool)
+        case undecided, bytes
+        case utf16(isBigEndian: Bool)
     }
 
     private var encoding = Encoding.undecided
@@ -40,8 +41,12 @@ struct SpreadsheetText {
             return
         }
         let head = pending.prefix(256)
-        let (even, odd) = (head.indices.count { head[$0] == 0 && $0 % 2 == 0 }, head.indices.count { head[$0] == 0 && $0 % 2 == 1 })
-        encoding = max(even, odd) > head.count / 4 && min(even, odd) <= head.count / 32 ? .utf16(isBigEndian: even > odd) : .bytes
+        let (even, odd) = (
+            head.indices.count { head[$0] == 0 && $0 % 2 == 0 }, head.indices.count { head[$0] == 0 && $0 % 2 == 1 }
+        )
+        encoding =
+            max(even, odd) > head.count / 4 && min(even, odd) <= head.count / 32
+            ? .utf16(isBigEndian: even > odd) : .bytes
     }
 
     /// The characters of Windows-1252 for 0x80 to 0x9F. The others are those of Unicode.
@@ -52,7 +57,8 @@ struct SpreadsheetText {
         var bytes = bytes
         if bytes.count > 2, bytes.starts(with: "=\"".utf8), bytes.last == UInt8(ascii: "\"") {
             bytes = bytes.dropFirst(2).dropLast()
-        } else if bytes.first == UInt8(ascii: "'"), bytes.dropFirst().first.map("=+-@0123456789".utf8.contains) == true {
+        } else if bytes.first == UInt8(ascii: "'"), bytes.dropFirst().first.map("=+-@0123456789".utf8.contains) == true
+        {
             bytes = bytes.dropFirst()
         }
         var last: UInt8 = 32

@@ -86,7 +86,9 @@ extension DonorScope {
     /// Visits each user's named shares, newest first, for as long as `visit` returns true for that user.
     private func visitShares(of users: [UserID], firstLimit: Int, _ visit: (Int, Share) -> Bool) async throws {
         for start in stride(from: 0, to: users.count, by: 100) {
-            var open = users.indices.dropFirst(start).prefix(100).map { ($0, DonationKeys.history(of: users[$0]).range) }
+            var open = users.indices.dropFirst(start).prefix(100).map {
+                ($0, DonationKeys.history(of: users[$0]).range)
+            }
             var limit = firstLimit
             while !open.isEmpty {
                 let pages = try await snapshot.scan(open.map(\.1), limit: limit)

@@ -31,7 +31,9 @@ extension DonorScope {
         var onlineAfter = Array(cursor.dropFirst().prefix(Int(cursor.first ?? 0)))
         var offlineAfter = Array(cursor.dropFirst(1 + onlineAfter.count))
         var place: [UInt8] { [UInt8(truncatingIfNeeded: onlineAfter.count)] + onlineAfter + offlineAfter }
-        func request(_ after: [UInt8]) -> PageRequest { PageRequest(limit: page.limit, after: after.isEmpty ? nil : after) }
+        func request(_ after: [UInt8]) -> PageRequest {
+            PageRequest(limit: page.limit, after: after.isEmpty ? nil : after)
+        }
 
         let none = Page<ReceivedGift>(items: [], places: [], next: nil)
         let online = filter.source == .offline ? none : try await onlineGifts(request(onlineAfter))

@@ -75,7 +75,8 @@ package struct OrganizerMessage: Record, Hashable {
 
     var key: DomainKey { DonorKeys.message(id, of: organization) }
 
-    init(_ id: OrganizerMessageID, _ draft: Draft, of organization: OrganizationID, by author: UserID, at now: Instant) {
+    init(_ id: OrganizerMessageID, _ draft: Draft, of organization: OrganizationID, by author: UserID, at now: Instant)
+    {
         self.id = id
         self.organization = organization
         self.draft = draft

@@ -85,7 +85,12 @@ extension OrganizerMessages {
             // If the message was stopped or another one has used the quota, the next step decides anew.
             var isCurrent = try await txn.get(key.bytes)?.version == stored.version
             if isCurrent, !markers.isEmpty {
-                isCurrent = try await txn.use(markers.count, of: limit, at: DonorKeys.mails(of: organization), now: run.now)
+                isCurrent = try await txn.use(
+                    markers.count,
+                    of: limit,
+                    at: DonorKeys.mails(of: organization),
+                    now: run.now
+                )
             }
             if isCurrent {
                 for marker in markers { txn.put(DonorKeys.marker, at: marker.bytes) }

@@ -23,7 +23,10 @@ package struct OrganizerMessages: Sendable {
     package func quota(of organization: OrganizationID, for user: UserID) async throws -> Quota {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let limit = try await context.mailLimit(of: organization, in: snapshot)
-        let usage = try await snapshot.dailyUsage(at: DonorKeys.mails(of: organization), now: snapshot.timestamp.instant)
+        let usage = try await snapshot.dailyUsage(
+            at: DonorKeys.mails(of: organization),
+            now: snapshot.timestamp.instant
+        )
         return Quota(
             isApproved: try await snapshot.isApproved(organization),
             hasMail: context.notifications.hasMail,
@@ -54,9 +57,19 @@ package struct OrganizerMessages: Sendable {
             try await requireQuota(of: organization, at: now, txn)
             let message = OrganizerMessage(id, draft, of: organization, by: user, at: now)
             txn.put(message, at: message.key)
-            try txn.schedule(OrganizerMessageJob(message, step: 0), at: Home(of: organization), due: context.services.now)
+            try txn.schedule(
+                OrganizerMessageJob(message, step: 0),
+                at: Home(of: organization),
+                due: context.services.now
+            )
             try await context.services.recordActivity(
-                .messageSent, by: user, for: organization, event: draft.event, subject: id.rawValue, in: txn)
+                .messageSent,
+                by: user,
+                for: organization,
+                event: draft.event,
+                subject: id.rawValue,
+                in: txn
+            )
             return answer(message)
         }
     }
@@ -65,7 +78,12 @@ package struct OrganizerMessages: Sendable {
         let limit = try await context.mailLimit(of: organization, in: txn)
         let usage = try await txn.dailyUsage(at: DonorKeys.mails(of: organization), now: now)
         let isUsedUp = usage.used >= limit
-        let hasRoom = try await txn.use(1, of: Self.messagesPerDay, at: DonorKeys.messageCount(of: organization), now: now)
+        let hasRoom = try await txn.use(
+            1,
+            of: Self.messagesPerDay,
+            at: DonorKeys.messageCount(of: organization),
+            now: now
+        )
         guard isUsedUp || !hasRoom else { return }
         let what = isUsedUp ? "\(limit) mails" : "\(Self.messagesPerDay) messages"
         throw DomainError.dailyLimitReached("The organization has used its \(what) for today. Try again tomorrow.")
@@ -96,7 +114,10 @@ package struct OrganizerMessages: Sendable {
         _ page: PageRequest,
         for user: UserID
     ) async throws -> Page<Stored<OrganizerMessage>> {
-        try await context.snapshot(for: user, of: organization).records(under: DonorKeys.messages(of: organization), page)
+        try await context.snapshot(for: user, of: organization).records(
+            under: DonorKeys.messages(of: organization),
+            page
+        )
     }
 }
 

@@ -72,11 +72,20 @@ package struct DonorContacts: Sendable {
             txn.delete(DonorKeys.identity(contact.details.identity(context.secrets), of: organization))
             try await txn.touchContactBook(of: organization)
             try await context.services.recordActivity(
-                .contactDeleted, by: user, for: organization, subject: id.rawValue, in: txn)
+                .contactDeleted,
+                by: user,
+                for: organization,
+                subject: id.rawValue,
+                in: txn
+            )
         }
     }
 
-    private func claimIdentity(of contact: DonorContact, _ organization: OrganizationID, _ txn: Transaction) async throws {
+    private func claimIdentity(
+        of contact: DonorContact,
+        _ organization: OrganizationID,
+        _ txn: Transaction
+    ) async throws {
         let key = DonorKeys.identity(contact.details.identity(context.secrets), of: organization)
         guard try await txn.get(key.bytes) == nil else {
             throw DomainError(.conflict, "contact-exists", "Another contact has this name and e-mail address.")

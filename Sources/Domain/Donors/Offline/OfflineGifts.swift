@@ -42,7 +42,14 @@ package struct OfflineGifts: Sendable {
             let event = try await context.eventForGifts(draft.event, of: organization, in: txn)
             var contact = try await contact(of: draft, newID: DonorContactID(ids[1]), organization, txn)
             let gift = OfflineGift(
-                id, draft.entry, from: contact?.id, to: event.id, of: organization, in: event.currency, at: now)
+                id,
+                draft.entry,
+                from: contact?.id,
+                to: event.id,
+                of: organization,
+                in: event.currency,
+                at: now
+            )
             contact?.add(gift)
             if let contact { txn.put(contact, at: DonorKeys.contact(contact.id, of: organization)) }
             txn.store(gift)
@@ -94,11 +101,22 @@ package struct OfflineGifts: Sendable {
         return found
     }
 
-    private func conclude(_ action: ActivityAction, _ gift: OfflineGift, by user: UserID, _ txn: Transaction) async throws {
+    private func conclude(
+        _ action: ActivityAction,
+        _ gift: OfflineGift,
+        by user: UserID,
+        _ txn: Transaction
+    ) async throws {
         try await txn.touchContactBook(of: gift.organization)
         try await context.services.recordActivity(
-            action, by: user, for: gift.organization, event: gift.event, subject: gift.id.rawValue,
-            amount: gift.money, in: txn)
+            action,
+            by: user,
+            for: gift.organization,
+            event: gift.event,
+            subject: gift.id.rawValue,
+            amount: gift.money,
+            in: txn
+        )
     }
 
     /// Returns the draft's contact. A known one takes over a new postal address and a new consent.
@@ -109,7 +127,8 @@ package struct OfflineGifts: Sendable {
         _ txn: Transaction
     ) async throws -> DonorContact? {
         if let id = draft.contact {
-            guard let found = try await txn.record(DonorContact.self, at: DonorKeys.contact(id, of: organization)) else {
+            guard let found = try await txn.record(DonorContact.self, at: DonorKeys.contact(id, of: organization))
+            else {
                 throw DomainError.invalid("/contactId", "unknown-contact", "must be a contact of the organization")
             }
             return found.record
@@ -171,7 +190,10 @@ extension Snapshot {
         return try await offlineGifts(listed, of: organization)
     }
 
-    func offlineGifts(_ listed: Page<EntryPage.Entry>, of organization: OrganizationID) async throws -> Page<OfflineGift> {
+    func offlineGifts(
+        _ listed: Page<EntryPage.Entry>,
+        of organization: OrganizationID
+    ) async throws -> Page<OfflineGift> {
         let keys = try listed.items.map { DonorKeys.gift(try DonorKeys.listed($0.key).gift, of: organization) }
         let gifts: [Stored<OfflineGift>] = try await records(at: keys)
         return Page(items: gifts.map(\.record), places: listed.places, next: listed.next)
@@ -204,11 +226,17 @@ extension DonorContext {
     /// Returns an event that may get offline gifts. A closed one may, because cheques arrive late.
     func eventForGifts(_ id: EventID, of organization: OrganizationID, in view: some RecordView) async throws -> Event {
         let event = try await event(id, of: organization, in: view)
-        guard event.status != .cancelled else { throw DomainError(.conflict, "event-closed", "The event is cancelled.") }
+        guard event.status != .cancelled else {
+            throw DomainError(.conflict, "event-closed", "The event is cancelled.")
+        }
         return event
     }
 }
 
 extension DomainError {
-    static let offlineTotalLimit = DomainError(.conflict, "balance-limit", "The event's offline total would be too large.")
+    static let offlineTotalLimit = DomainError(
+        .conflict,
+        "balance-limit",
+        "The event's offline total would be too large."
+    )
 }

@@ -1,7 +1,7 @@
-internal import DomainCore
+package import DomainCore
 internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+package import DomainNotifications
+package import KVStore
 
 /// Mails the receipt of an offline gift to its contact.
 struct OfflineReceiptJob: Job {
@@ -52,7 +52,8 @@ struct OfflineReceiptJob: Job {
 
 extension Snapshot {
     /// Contacts have no language of their own, so their mails use that of an organizer.
-    func language(ofUser user: UserID) async throws -> Language {
-        try await record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))?.record.language ?? .english
+    package func language(ofUser user: UserID) async throws -> Language {
+        try await record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))?.record.language
+            ?? .english
     }
 }
