@@ -25,7 +25,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	papers bench chaos chaos-all chaos-programs chaos-packages upgrade-trial ticket-trial pages-trial \
 	example pages-pictures pages-programs bench-http bench-donations bench-transactions bench-failover bench-profile \
 	bench-timers bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
-	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial config-trial bench-reports \
+	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify
 
 help: ## list the targets
@@ -213,6 +213,9 @@ calendar-trial: programs ## compare the API's occurrences with those that two iC
 reports-trial: programs ## tie the default reports to the ledger while money moves, and open them in LibreOffice
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="libreoffice-calc poppler-utils"
 	Tests/EndToEnd/Reports/reports.py --programs .build/release
+
+import-trial: programs ## import gifts in every ordinary format, and a large file while nodes are killed (OPTIONS="--rows 1000000")
+	Tests/EndToEnd/Imports/imports.py $(OPTIONS)
 
 config-trial: programs ## change settings on three nodes, and measure when all apply them
 	Tests/EndToEnd/Configuration/configuration.py $(OPTIONS)

@@ -233,6 +233,7 @@ import Testing
             let owner = try await client.user("amelie")
             let stranger = try await client.user("berta")
             let things = try await Self.things(of: owner, client)
+            var logged: [String] = []
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 guard case .users(let foreign) = route.access, route.pattern.contains(":"), !route.isFeed else {
@@ -254,11 +255,14 @@ import Testing
                 if RouteAccess.parts.contains(where: { $0.hiddenFromOwners.contains(route.description) }) {
                     #expect(try await client.send(.get, uri, as: owner).status == 404, "\(route)")
                     #expect(try await client.send(.get, uri).status == 200, "\(route)")
+                } else if RouteAccess.parts.contains(where: { $0.loggedReads.contains(route.description) }) {
+                    logged.append(uri)
                 } else if route.method == .get {
                     #expect(try await client.send(.get, uri, as: owner).status == 200, "\(route)")
                 }
             }
             #expect(server.backend.contents == before)
+            for uri in logged { #expect(try await client.send(.get, uri, as: owner).status == 200, "\(uri)") }
             let outcome = try await client.send(.get, "/v1/outcomes/\(things.ids["outcomes"] ?? "")", as: stranger)
             #expect(outcome.json["status"].string == "absent")
         }

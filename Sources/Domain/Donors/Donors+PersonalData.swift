@@ -15,8 +15,9 @@ extension DonorsCapability: PersonalDataProvider {
             ]
         },
         // First, so that a running import creates no more contacts.
-        .each("imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
+        .each("gift-imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
         .delete(under: { DonorKeys.rows(.importIndexes, of: .personal($0)) }),
+        .each("donor-contacts", under: { DonorKeys.contacts(of: .personal($0)) }, deleteContact),
         .delete(under: { DonorKeys.rows(.contactIndexes, of: .personal($0)) }),
         .delete(under: { DonorKeys.contacts(of: .personal($0)) }),
         .delete(under: { DonorKeys.rows(.organizerMessages, of: .personal($0)) }),
@@ -31,8 +32,21 @@ extension DonorsCapability: PersonalDataProvider {
     @Sendable private static func row(_ contact: DonorContact) -> ExportValue {
         [
             "id": .init(contact.id), "name": .text(contact.details.name), "email": .init(contact.details.email),
-            "address": .init(contact.details.address), "allowsContact": .init(contact.details.allowsContact),
+            "address": .init(contact.details.address), "allowContact": .init(contact.details.allowsContact),
         ]
+    }
+
+    /// Deletes a contact together with its index entry, which verification requires.
+    @Sendable private static func deleteContact(
+        _ stored: Stored<DonorContact>,
+        _ context: inout ErasureContext
+    ) async throws {
+        let (contact, organization) = (stored.record, OrganizationID.personal(context.user))
+        let identity = contact.details.identity(context.registry[(any SecretMaker).self])
+        context.change { txn in
+            txn.delete(DonorKeys.contact(contact.id, of: organization))
+            txn.delete(DonorKeys.identity(identity, of: organization))
+        }
     }
 
     /// A file has more parts than a page of an erasure allows for, so each import has its own commit.

@@ -22,6 +22,8 @@ enum RouteAccess: Sendable {
         var bodies: [String: String] = [:]
         /// Reads of a user's entity that only staff may make.
         var hiddenFromOwners: Set<String> = []
+        /// Reads that write to the activity log.
+        var loggedReads: Set<String> = []
         /// Creates the user's entities, and adds their ids by the path segment that precedes the id.
         var create: @Sendable (TestUser, TestServer.Client, inout [String: String]) async throws -> Void = { _, _, _ in
         }
@@ -31,6 +33,7 @@ enum RouteAccess: Sendable {
         .publishing,
         .backup,
         .ticketGuests,
+        .donors,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
         .orders, .billing, .webPush,
     ]

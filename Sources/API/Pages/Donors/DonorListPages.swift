@@ -28,7 +28,20 @@ struct DonorListPages: PageGroup {
             PageRoute(Self.path + "/donors", for: .users, show: showDonors),
             PageRoute(Self.path + "/donors.csv", for: .users, show: exportDonors),
             PageRoute(Self.path + "/donors/{donor}", for: .users, show: showDonor),
+            PageRoute("/organize/{event}/donors/{page}", for: .users, show: leadFromEvent),
         ]
+    }
+
+    /// Leads from an event's pages to its organization's, with the event chosen.
+    @Sendable private func leadFromEvent(_ call: PageCall) async throws -> PageReply {
+        let event = try await platform.events.event(call.id("event")).record
+        let visit = try await DonorsVisit(call, platform, of: event.organizationID)
+        let pages = [
+            "list": "gifts?event=", "record": "offline-gifts/new?event=", "import": "imports?event=",
+            "thank": "messages?to=donors-", "write": "messages?to=tickets-",
+        ]
+        guard let page = pages[call.part("page")] else { throw Problem.notFound() }
+        return .redirect("\(visit.root)/\(page)\(event.id)")
     }
 
     // MARK: Gifts
@@ -45,7 +58,7 @@ struct DonorListPages: PageGroup {
 
     @Sendable private func showGifts(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        var form = call.form(prefilling: Self.filters)
+        var form = call.prefilledForm(Self.filters)
         let filter = Self.filter(&form, visit)
         let page = try await lists.gifts(
             of: visit.organization,
@@ -70,7 +83,7 @@ struct DonorListPages: PageGroup {
 
     @Sendable private func exportGifts(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        var form = call.form(prefilling: Self.filters)
+        var form = call.prefilledForm(Self.filters)
         let filter = Self.filter(&form, visit)
         guard form.faults.isEmpty else { return .redirect(visit.root + "/gifts?" + form.query(Self.filters)) }
         let export = DonorExport(gifts: try await lists.exportGifts(of: visit.organization, filter, for: visit.user))
@@ -100,7 +113,7 @@ struct DonorListPages: PageGroup {
 
     @Sendable private func showDonors(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        let form = call.form(prefilling: ["q"])
+        let form = call.prefilledForm(["q"])
         let (search, query) = (TextSearch(form.text("q") ?? ""), form.query(["q"]))
         let page = try await lists.donors(
             of: visit.organization,
@@ -221,7 +234,7 @@ struct DonorRow: Sendable {
         postal = row.donor.address
         isContact = row.donor.kind == .contact
         allowsContact = row.donor.allowsContact
-        given = row.given.all.isEmpty ? "0" : row.given.all.map(MoneyText.short).joined(separator: " + ")
+        given = row.given.all.isEmpty ? "0" : row.given.all.map { MoneyText.short($0) }.joined(separator: " + ")
         giftCount = DonorsText.count(row.giftCount, "gift")
         lastGift = row.lastGift.map(DonorsText.day)
         recurring = row.recurring?.name

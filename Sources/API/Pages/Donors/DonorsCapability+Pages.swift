@@ -89,7 +89,7 @@ struct DonorsVisit: Sendable {
 
 extension PageCall {
     /// The form with the query's values on a GET request.
-    func form(prefilling names: [String]) -> Form {
+    func prefilledForm(_ names: [String]) -> Form {
         var form = form
         if request.isRead { for name in names { form.suggest(query[name], for: name) } }
         return form

@@ -48,7 +48,7 @@ struct GiftImportPages: PageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        let form = call.form(prefilling: ["event"])
+        let form = call.prefilledForm(["event"])
         let page = try await imports.list(of: visit.organization, call.page(limit: 20), for: visit.user)
         let rows = page.items.map(\.record).map { upload in
             ListView.Row(

@@ -65,7 +65,7 @@ struct GiftImportView: Sendable {
         rows = DonorsText.count(preview.rows, "gift")
         sum = MoneyText.short(Money(preview.sum, upload.currency))
         isDuplicate = upload.duplicateOf != nil
-        canConfirm = preview.questions.isEmpty && preview.rows > 0 && !isDuplicate
+        canConfirm = preview.questions.isEmpty && preview.rows > 0 && upload.duplicateOf == nil
         columnQuestion = preview.questions.first { $0.topic == .columns }?.text
         showsColumns = columnQuestion != nil || !form.faults.isEmpty
         questions = preview.questions.filter { $0.topic != .columns }.map { question in

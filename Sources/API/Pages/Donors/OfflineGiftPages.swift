@@ -46,7 +46,7 @@ struct OfflineGiftPages: PageGroup {
 
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        var form = call.form(prefilling: ["event"])
+        var form = call.prefilledForm(["event"])
         form.suggest(visit.overview.today.description, for: "date")
         if call.request.isRead, let id = call.query["contact"].flatMap({ DonorContactID($0) }) {
             form.suggest(

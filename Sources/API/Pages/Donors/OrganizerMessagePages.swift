@@ -53,7 +53,7 @@ struct OrganizerMessagePages: PageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        let form = call.form(prefilling: ["to"])
+        let form = call.prefilledForm(["to"])
         let quota = try await messages.quota(of: visit.organization, for: visit.user)
         let page = try await messages.list(of: visit.organization, call.page(limit: 20), for: visit.user)
         let choices =

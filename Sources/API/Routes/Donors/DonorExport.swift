@@ -50,7 +50,7 @@ package struct DonorExport: Sendable {
         let (donor, sums) = (row.donor, row.given.all)
         var cells: [String?] = [donor.name, donor.email, donor.address, word(donor.allowsContact), "\(row.giftCount)"]
         cells += [sums.first.map(number) ?? "0", sums.first?.currency.code]
-        cells.append(sums.dropFirst().map { $0.text(in: .english) }.joined(separator: " + "))
+        cells.append(sums.dropFirst().map { "\(number($0)) \($0.currency)" }.joined(separator: " + "))
         cells += [row.lastGift?.description, row.recurring?.name, donor.kind.rawValue, id(donor.id)]
         return cells
     }
@@ -63,7 +63,12 @@ package struct DonorExport: Sendable {
 
     private static func word(_ flag: Bool) -> String { flag ? "yes" : "no" }
 
-    private static func number(_ money: Money) -> String { String(money.text(in: .english).prefix { $0 != " " }) }
+    /// Formats an amount that is not negative, in a form that does not follow any language.
+    private static func number(_ money: Money) -> String {
+        let exponent = money.currency.exponent
+        let digits = Digits.text(Int(money.amount), exponent + 1)
+        return exponent == 0 ? digits : "\(digits.dropLast(exponent)).\(digits.suffix(exponent))"
+    }
 
     /// A spreadsheet would round a bare number of 19 digits.
     private static func id(_ number: UInt64) -> String { "#\(number)" }

@@ -114,7 +114,7 @@ struct DonorListRoutes: RouteGroup {
             .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
             .text("name", .orNull, "Null for a deleted account.") { $0.name }, .text("email", .orNull) { $0.email },
             .text("address", .orAbsent, "A contact's postal address.") { $0.address },
-            .flag("allowsContact", "Whether they agreed to messages, and have not unsubscribed.") { $0.allowsContact },
+            .flag("allowContact", "Whether they agreed to messages, and have not unsubscribed.") { $0.allowsContact },
         ]
     )
 
@@ -135,7 +135,7 @@ struct DonorListRoutes: RouteGroup {
 
     private static let giftDetails: [ResponseSchema<ReceivedGift>.Member] = [
         .flag("anonymous") { $0.isAnonymous },
-        .member("donor", listedDonor, .orAbsent, "`allowsContact` is about this gift.") { $0.donor },
+        .member("donor", listedDonor, .orAbsent, "`allowContact` is about this gift.") { $0.donor },
         .member("recurring", recurring, .orAbsent, "The status of its recurring gift.") { $0.recurring?.name },
         .text("message", .orAbsent, "Or the note of an offline gift.") { $0.message },
         .text("tribute", .orAbsent) { $0.tribute }, .text("reference", .orAbsent) { $0.reference },

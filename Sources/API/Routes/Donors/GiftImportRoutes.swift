@@ -69,7 +69,7 @@ struct GiftImportRoutes: RouteGroup {
             by: call.user(),
             once: call.key,
             reading: {
-                guard let chunk = try await chunks.next() else { return nil }
+                guard let chunk = try await chunks.next(isolation: #isolation) else { return nil }
                 received += chunk.readableBytes
                 try Self.checkSize(received)
                 return Array(chunk.readableBytesView)

@@ -160,7 +160,7 @@ private struct ContactChange {
             name: body.change("name", OfflineGiftSchemas.name),
             email: body.removableChange("email", OfflineGiftSchemas.email),
             address: body.removableChange("address", OfflineGiftSchemas.address),
-            allowsContact: body.change("allowsContact", .flag)
+            allowsContact: body.change("allowContact", .flag)
         )
     }
 
@@ -184,7 +184,7 @@ package enum OfflineGiftSchemas {
             name: body.required("name", name),
             email: body.optional("email", email),
             address: body.optional("address", address, "The postal address."),
-            allowsContact: body.optional("allowsContact", .flag, or: false, "Whether they agreed to messages.")
+            allowsContact: body.optional("allowContact", .flag, or: false, "Whether they agreed to messages.")
         )
     }
 
@@ -230,7 +230,7 @@ package enum OfflineGiftSchemas {
         "Contact",
         [
             .id("id") { $0.id }, .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
-            .text("address", .orAbsent) { $0.details.address }, .flag("allowsContact") { $0.details.allowsContact },
+            .text("address", .orAbsent) { $0.details.address }, .flag("allowContact") { $0.details.allowsContact },
             .integer("gifts") { Int64($0.giftCount) }, .member("given", .list(of: .money)) { $0.given.all },
         ]
     )

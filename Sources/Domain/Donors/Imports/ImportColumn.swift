@@ -7,7 +7,7 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
     case status
 
     /// The name used in the API.
-    package var name: String { "\(self)" }
+    package var name: String { self == .allowsContact ? "allowContact" : "\(self)" }
 
     /// The headers that spreadsheets and other platforms use, folded and without spaces. Earlier ones are preferred.
     private var headers: String {
@@ -48,7 +48,7 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
             """
         case .address: "postaladdress mailingaddress address anschrift adresse direccion"
         case .anonymous: "anonymous anonymousdonation isanonymous makedonationanonymous anonym anonimo anonyme"
-        case .allowsContact: "agreedtobecontacted allowscontact maycontact"
+        case .allowsContact: "agreedtobecontacted allowcontact maycontact"
         case .status: "status donationstatus paymentstatus estado statut"
         }
     }

@@ -36,7 +36,9 @@ struct ImportRowReader {
         thisYear = now.utcDay.year
         indexes = [nil] + ImportColumn.allCases.map { layout.columns[$0] }
         let header = layout.columns[.amount].map { layout.headers[$0] } ?? ""
-        let names = header.split { !$0.isLetter }.map(String.init) + header.filter(\.isCurrencySymbol).map(String.init)
+        // Only capitals are a code: `all` and `top` are words too.
+        let codes = header.split { !$0.isLetter }.map { String($0) }.filter { $0.count == 3 && $0 == $0.uppercased() }
+        let names = codes + header.filter(\.isCurrencySymbol).map { String($0) }
         foreignCurrency = names.first { TypedAmount.parse("1 \($0)", in: currency) == .invalid(.otherCurrency) }
     }
 

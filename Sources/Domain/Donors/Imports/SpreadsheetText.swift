@@ -54,6 +54,7 @@ struct SpreadsheetText {
 
     /// Decodes a cell as one line, with single spaces between its words and without a spreadsheet's escapes.
     static func cell(_ bytes: ArraySlice<UInt8>) -> String {
+        if bytes.isEmpty { return "" }
         var bytes = bytes
         if bytes.count > 2, bytes.starts(with: "=\"".utf8), bytes.last == UInt8(ascii: "\"") {
             bytes = bytes.dropFirst(2).dropLast()

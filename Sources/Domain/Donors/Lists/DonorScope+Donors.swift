@@ -86,13 +86,13 @@ extension DonorScope {
     /// Visits each user's named shares, newest first, for as long as `visit` returns true for that user.
     private func visitShares(of users: [UserID], firstLimit: Int, _ visit: (Int, Share) -> Bool) async throws {
         for start in stride(from: 0, to: users.count, by: 100) {
-            var open = users.indices.dropFirst(start).prefix(100).map {
+            var unread = users.indices.dropFirst(start).prefix(100).map {
                 ($0, DonationKeys.history(of: users[$0]).range)
             }
             var limit = firstLimit
-            while !open.isEmpty {
-                let pages = try await snapshot.scan(open.map(\.1), limit: limit)
-                open = try zip(open, pages).compactMap { user, page in
+            while !unread.isEmpty {
+                let pages = try await snapshot.scan(unread.map(\.1), limit: limit)
+                unread = try zip(unread, pages).compactMap { user, page in
                     for item in page.entries {
                         for share in namedShares(of: try Stored(item.entry, at: item.key)) where !visit(user.0, share) {
                             return nil
@@ -100,7 +100,7 @@ extension DonorScope {
                     }
                     return page.next.map { (user.0, KeyRange($0, user.1.upper)) }
                 }
-                limit = min(4 * limit, max(100, 4_000 / max(1, open.count)), PageRequest.limits.upperBound)
+                limit = min(4 * limit, max(100, 4_000 / max(1, unread.count)), PageRequest.limits.upperBound)
             }
         }
     }

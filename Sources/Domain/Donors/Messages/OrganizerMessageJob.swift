@@ -1,4 +1,5 @@
 internal import DomainAccounts
+internal import DomainConfiguration
 internal import DomainCore
 internal import DomainEvents
 internal import DomainNotifications

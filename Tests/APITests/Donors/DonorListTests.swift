@@ -1,0 +1,97 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@testable import API
+
+@Suite struct DonorListTests {
+    @Test func anonymousGiftsAreInNoRowSumOrSearchHit() async throws {
+        try await DonorWorld.run { world in
+            let (ada, bo) = (try await world.client.user("amelie"), try await world.client.user("berta"))
+            let named = try await world.give(1_000, by: ada)
+            try await world.give(300, by: ada, to: world.cause())
+            try await world.give(7_000, by: ada, #", "anonymous": true, "message": "from amelie""#)
+            try await world.give(9_000, by: bo, #", "anonymous": true"#)
+            try await world.post("/v1/transactions/\(named)/refunds", #"{"amount": 400}"#, key: "r")
+
+            let gifts = try await world.items("/gifts")
+            #expect(gifts.map { $0["net"].int } == [9_000, 7_000, 300, 600])
+            #expect(gifts.map { $0["donor"]["id"].string } == [nil, nil, ada.id, ada.id])
+            for query in ["q=AMELIE", "donorId=\(ada.id)"] {
+                #expect(try await world.items("/gifts?\(query)").map { $0["amount"].int } == [300, 1_000])
+            }
+            let donors = try await world.items("/donors")
+            #expect(donors.count == 1 && donors.first?["gifts"].int == 2)
+            #expect(donors.first?["given"].array?.first?["amount"].int == 900)
+            for path in ["/gifts?q=berta", "/donors?q=berta", "/gifts?donorId=\(bo.id)"] {
+                #expect(try await world.items(path) == [], "\(path)")
+            }
+            #expect(try await world.get(world.root + "/donors/\(bo.id)").status == 404)
+            for file in ["/gifts.csv", "/donors.csv"] {
+                let text = try await world.get(world.root + file).text
+                #expect(text.contains("amelie") && !text.contains("berta") && !text.contains("#\(bo.id),"))
+            }
+        }
+    }
+
+    @Test func pagesOfAnySizeListEachRowOnce() async throws {
+        try await DonorWorld.run { world in
+            let donors = [try await world.client.user("amelie"), try await world.client.user("berta")]
+            let causes = [world.event, try await world.cause()]
+            for index in 0..<5 {
+                let id = try await world.give(101 + index, by: donors[index % 2], to: causes[index / 3])
+                try await world.post("/v1/transactions/\(id)/refunds", #"{"amount": 1}"#, key: "r")
+                try await world.record(
+                    1 + index,
+                    on: "2024-05-0\(5 - index)",
+                    #", "donor": {"name": "N\#(index % 3)"}"#
+                )
+            }
+            #expect(
+                try await world.items("/gifts").map { $0["amount"].int } == [105, 104, 103, 102, 101, 1, 2, 3, 4, 5]
+            )
+            #expect(try await world.items("/donors").count == 5)
+            #expect(try await world.items("/gifts?from=2024-05-02&to=2024-05-03").map { $0["amount"].int } == [3, 4])
+            for (path, limit) in [
+                ("/gifts?", 1), ("/gifts?", 3), ("/donors?", 1), ("/gifts?donorId=\(donors[0].id)&", 2),
+            ] {
+                var (found, cursor): ([ReadJSON], String?) = ([], "")
+                while let after = cursor {
+                    let page = try await world.get(world.root + path + "limit=\(limit)" + after).json
+                    found += try #require(page["items"].array)
+                    cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
+                }
+                #expect(try await world.items(path + "limit=100") == found, "\(path) by \(limit)")
+            }
+        }
+    }
+
+    @Test func anExportHoldsNoFormulaAndCanBeImported() async throws {
+        try await DonorWorld.run { world in
+            try await world.record(125_050, #", "donor": {"name": "=1+1, \"Zoë\"", "email": "z@example.org"}"#)
+            let export = try await world.get(world.root + "/gifts.csv")
+            #expect(
+                export.text.contains(
+                    #"2024-05-01,A well,"'=1+1, ""Zoë""",z@example.org,,1250.50,0.00,0.00,1250.50,EUR"#
+                )
+            )
+            let sample = try await world.upload(export.bytes, to: world.cause()).json["samples"].array?.first
+            #expect(sample?["name"].string == #"=1+1, "Zoë""# && sample?["amount"].int == 125_050)
+        }
+    }
+
+    @Test func doorStaffSeeNoDonors() async throws {
+        try await DonorWorld.run { world in
+            let staff = try await world.client.user("amelie")
+            _ = try await world.client.send(
+                .put,
+                world.root + "/members/\(staff.id)",
+                as: world.tess,
+                body: #"{"role": "member"}"#
+            )
+            for path in ["/gifts", "/gifts.csv", "/donors", "/donors.csv", "/imports", "/messages"] {
+                #expect(try await world.client.send(.get, world.root + path, as: staff).status == 403, "\(path)")
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIRoutes
+@testable import DomainCore
+
+/// A server with mail, and an organization of Tess's with one cause in euros. The store must verify at the end.
+struct DonorWorld {
+    let server: TestServer
+    let client: TestServer.Client
+    let outside: SimulatedOutside
+    let tess: TestUser
+    let organization: String
+    var event = ""
+
+    var root: String { "/v1/organizations/\(organization)" }
+
+    static func run(_ script: @Sendable (DonorWorld) async throws -> Void) async throws {
+        let outside = SimulatedOutside(seed: 1)
+        var options = HTTPOptions(host: "127.0.0.1", port: 0)
+        options.userRequestsPerSecond = 1_000_000
+        let server = try await TestServer(options, hasMail: true, outside: outside)
+        try await server.test { client async throws in
+            let tess = try await client.user("tess")
+            let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
+            let organization = try #require(made.json["id"].string)
+            var world = DonorWorld(
+                server: server,
+                client: client,
+                outside: outside,
+                tess: tess,
+                organization: organization
+            )
+            world.event = try await world.cause()
+            try await script(world)
+            #expect(try await Verification(Database(server.backend)).run().breaches == [])
+        }
+    }
+
+    func get(_ path: String) async throws -> Answer { try await client.send(.get, path, as: tess) }
+
+    func items(_ path: String) async throws -> [ReadJSON] {
+        try #require(try await get(root + path).json["items"].array)
+    }
+
+    @discardableResult
+    func post(
+        _ path: String,
+        _ body: String = "{}",
+        key: String? = nil,
+        as user: TestUser? = nil
+    ) async throws -> Answer {
+        var headers: HTTPFields = [.authorization: (user ?? tess).authorization]
+        headers[.idempotencyKey] = key
+        return try await client.send(.post, path, headers, body: body)
+    }
+
+    func cause() async throws -> String {
+        let body = #"{"name": "A well", "currency": "EUR", "organizationId": "\#(organization)"}"#
+        return try #require(try await post("/v1/events", body).json["id"].string)
+    }
+
+    /// Gives from a wallet, and returns the id of the transaction. The amount must be new for the donor.
+    @discardableResult
+    func give(_ amount: Int, by donor: TestUser, to cause: String? = nil, _ more: String = "") async throws -> String {
+        try await post(
+            "/v1/wallet/top-ups",
+            #"{"amount": \#(amount), "currency": "EUR", "source": "tok_ok"}"#,
+            key: "\(amount)",
+            as: donor
+        )
+        let allocations = #""allocations": [{"eventId": "\#(cause ?? event)", "amount": \#(amount)}]"#
+        let body = #"{\#(allocations), "currency": "EUR", "source": {"type": "wallet"}\#(more)}"#
+        let answer = try await post("/v1/donations", body, key: "\(amount)", as: donor)
+        return try #require(answer.json["transactions"].array?.first?["id"].string, "\(answer.text)")
+    }
+
+    @discardableResult
+    func record(
+        _ amount: Int,
+        on date: String = "2024-05-01",
+        _ more: String = "",
+        key: String? = nil
+    ) async throws -> Answer {
+        let body = #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(date)", "method": "cheque"\#(more)}"#
+        return try await post(root + "/offline-gifts", body, key: key)
+    }
+
+    func offline(of cause: String? = nil) async throws -> Int64? {
+        try await get("/v1/events/\(cause ?? event)/totals").json["offline"]["amount"].int.map { Int64($0) }
+    }
+
+    func upload(_ file: some Sequence<UInt8>, to cause: String? = nil, key: String? = nil) async throws -> Answer {
+        var headers: HTTPFields = [.authorization: tess.authorization, .contentType: "text/csv"]
+        headers[.idempotencyKey] = key
+        return try await client.send(.post, root + "/imports?eventId=\(cause ?? event)", headers, body: Array(file))
+    }
+
+    /// Confirms or undoes an import, and returns it once its jobs have run.
+    @discardableResult
+    func finish(_ preview: Answer, _ step: String = "confirm") async throws -> ReadJSON {
+        let path = "/v1/imports/\(try #require(preview.json["id"].string, "\(preview.text)"))"
+        let begun = try await post("\(path)/\(step)")
+        #expect(begun.status == 202, "\(begun.text)")
+        try await runJobs()
+        return try await get(path).json
+    }
+
+    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs.
+    func runJobs(after duration: Duration = .zero) async throws {
+        server.backend.advance(by: duration)
+        try await server.platform.work.workers.drain()
+    }
+
+    /// The mails of a template, unfolded.
+    func mails(_ notice: String) -> [(to: String, text: String)] {
+        outside.mails.map { ($0.recipient, String(decoding: $0.message, as: UTF8.self).replacing("=\r\n", with: "")) }
+            .filter { $0.1.contains("Gala-Notice: \(notice)") }
+    }
+
+    var storedParts: Int {
+        server.backend.contents.count { $0.key.first == DomainKey.space && $0.key[3] == 0xF1 && $0.key.count > 12 }
+    }
+}

@@ -1,0 +1,123 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct GiftImportTests {
+    private static let file = """
+        Name,Email,Amount,Date
+        Ada,ada@example.org,10.00,2024-12-31
+        Ada,ada@example.org,10.00,2024-12-31
+        Bo,,oops,2024-01-02
+        ,,5,2024-01-03
+
+        """
+
+    @Test func aFileIsBookedOnceHoweverOftenItComes() async throws {
+        try await DonorWorld.run { world in
+            let preview = try await world.upload(Self.file.utf8, key: "k")
+            #expect(
+                preview.status == 201 && preview.json["rows"].int == 3 && preview.json["sum"]["amount"].int == 2_500
+            )
+            #expect(preview.json["errors"].array?.map { $0["line"].int } == [4])
+            #expect(try await world.upload(Self.file.utf8, key: "k").bytes == preview.bytes)
+            #expect(try await world.upload((Self.file + "\n").utf8, key: "k").code == "idempotency-key-reused")
+            #expect(world.storedParts == 1)
+            #expect(try await world.offline() == 0)
+            try await world.runJobs()
+            let mails = world.outside.mails.count
+
+            for _ in 0..<2 { #expect(try await world.finish(preview)["progress"]["booked"].int == 3) }
+            let again = try await world.upload(Self.file.utf8)
+            #expect(again.json["duplicateOf"] == preview.json["id"])
+            #expect(try await world.finish(again)["progress"]["skipped"].int == 3)
+            #expect(try await world.offline() == 2_500)
+
+            let corrected = Self.file.replacing("oops", with: "7").replacing(",", with: ";")
+            let progress = try await world.finish(world.upload(corrected.utf8))["progress"]
+            #expect(progress["booked"].int == 1 && progress["skipped"].int == 3)
+            #expect(try await world.offline() == 3_200)
+            #expect(world.outside.mails.count == mails && world.storedParts == 0)
+        }
+    }
+
+    @Test func anImportCanBeUndoneAndBookedAgain() async throws {
+        try await DonorWorld.run { world in
+            try await world.record(1, #", "donor": {"name": "Cy"}"#)
+            let first = try await world.upload((Self.file + "Cy,,2,2024-02-02").utf8)
+            try await world.finish(first)
+            #expect(try await world.finish(first, "undo")["status"].string == "undone")
+            #expect(try await world.offline() == 1)
+            #expect(try await world.items("/donors").map { $0["donor"]["name"].string } == ["Cy"])
+            #expect(try await world.finish(world.upload(Self.file.utf8))["progress"]["booked"].int == 3)
+        }
+    }
+
+    @Test func questionsMustBeAnsweredBeforeBooking() async throws {
+        try await DonorWorld.run { world in
+            let preview = try await world.upload("Wer;Wieviel;Wann\nAda;1.250;03/04/2024\n".utf8)
+            let path = "/v1/imports/\(preview.json["id"].string ?? "")"
+            func answer(_ body: String) async throws -> [String?]? {
+                try await world.client.send(.patch, path, as: world.tess, body: body).json["questions"].array?.map {
+                    $0["member"].string
+                }
+            }
+            #expect(try await answer("{}") == ["columns"])
+            #expect(
+                try await answer(#"{"columns": {"name": 0, "amount": 1, "date": 2}}"#) == ["dateOrder", "decimalMark"]
+            )
+            #expect(try await world.post(path + "/confirm").code == "import-has-questions")
+            #expect(
+                try await world.client.send(.patch, path, as: world.tess, body: #"{"columns": {"date": 3}}"#).status
+                    == 422
+            )
+            #expect(try await answer(#"{"dateOrder": "day-month-year", "decimalMark": "comma"}"#) == [])
+            try await world.finish(preview)
+            let gift = try await world.items("/gifts").first
+            #expect(gift?["amount"].int == 125_000 && gift?["date"].string == "2024-04-03")
+        }
+    }
+
+    @Test func whatIsNoTableOrIsAbandonedLeavesNothing() async throws {
+        try await DonorWorld.run { world in
+            for file in ["", "PK\u{3}\u{4}a,b\nc,d", "one column\nonly"] {
+                #expect(try await world.upload(file.utf8).status == 422)
+            }
+            #expect(try await world.upload(Self.file.utf8).status == 201)
+            try await world.runJobs(after: .seconds(86_401))
+            #expect(try await world.items("/imports") == [])
+            #expect(world.storedParts == 0)
+        }
+    }
+
+    @Test func lostAndLateCommitsBookEachRowOnce() async throws {
+        try await DonorWorld.run { world in
+            let rows = (1...700).map { "D\($0 % 90),\($0 % 7 + 1),2024-01-01" }
+            let preview = try await world.upload((["name,amount,date"] + rows).joined(separator: "\n").utf8)
+            let path = "/v1/imports/\(preview.json["id"].string ?? "")"
+            try await world.post(path + "/confirm")
+            let second = try await world.upload(Self.file.utf8).json["id"].string ?? ""
+            #expect(try await world.post("/v1/imports/\(second)/confirm").code == "import-running")
+
+            var odds = FailureOdds()
+            (odds.unknownWithEffect, odds.unknownWithoutEffect, odds.unknownWithLateEffect) = (120, 120, 120)
+            let registry = world.server.platform.registry
+            let handlers = JobHandlers(registry.jobHandlers.filter { $0.kind.name == "import" })
+            for round in 0..<16 {
+                world.server.backend.failures = round < 12 ? odds : .none
+                world.server.backend.advance(by: .seconds(120))
+                // New workers know nothing of the earlier ones, as after a crash.
+                try? await JobWorkers(registry.services, handlers, .init(sleep: { _ in })).drain()
+            }
+            world.server.backend.settle()
+            let done = try await world.get(path).json
+            #expect(done["status"].string == "done" && done["progress"]["booked"].int == 700)
+            #expect(try await world.offline() == 700 * 4 * 100)
+            #expect(try await world.items("/donors").count == 90)
+        }
+    }
+}

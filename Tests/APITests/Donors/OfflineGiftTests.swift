@@ -1,0 +1,101 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import DomainCore
+
+@Suite struct OfflineGiftTests {
+    private static let ada = #", "donor": {"name": "Ada Müller", "email": "ada@example.org"}"#
+
+    @Test func aGiftCountsOnlyOfflineUntilItIsVoided() async throws {
+        try await DonorWorld.run { world in
+            let first = try await world.record(5_000, Self.ada, key: "k")
+            #expect(first.status == 201)
+            #expect(try await world.record(5_000, Self.ada, key: "k").bytes == first.bytes)
+            let second = try await world.record(700, #", "donor": {"name": "ada muller", "email": "ADA@example.org"}"#)
+            #expect(second.json["contactId"] == first.json["contactId"])
+            let totals = try await world.get("/v1/events/\(world.event)/totals").json
+            #expect(
+                totals["offline"]["amount"].int == 5_700 && totals["raised"]["amount"].int == 0
+                    && totals["count"].int == 0
+            )
+            let payout = #"{"from": "gifts", "amount": 1, "bankAccount": "A"}"#
+            #expect(
+                try await world.post("/v1/events/\(world.event)/payouts", payout, key: "p").code == "insufficient-funds"
+            )
+            #expect(
+                try await world.post("/v1/transactions/\(first.json["id"].string ?? "")/refunds", key: "r").status
+                    == 404
+            )
+
+            let path = try #require(first.headers[.location])
+            #expect(try await world.get(path + "/receipt").bytes.starts(with: "%PDF".utf8))
+            for _ in 0..<2 { #expect(try await world.post(path + "/void").json["status"].string == "void") }
+            #expect(try await world.offline() == 700)
+            #expect(try await world.items("/donors").map { $0["given"].array?.first?["amount"].int } == [700])
+            #expect(try await world.get(path + "/receipt").code == "not-paid")
+        }
+    }
+
+    @Test func badInputChangesNothing() async throws {
+        try await DonorWorld.run { world in
+            let foreign = try await world.post("/v1/events", #"{"name": "Mine", "currency": "EUR"}"#).json["id"].string
+            var other = world
+            other.event = try #require(foreign)
+            let before = world.server.backend.contents
+            let answers = [
+                ("/date", try await world.record(1, on: "2999-01-01")),
+                ("/date", try await world.record(1, on: "1969-12-31")),
+                ("/eventId", try await other.record(1)),
+                ("/contactId", try await world.record(1, #", "contactId": "99999""#)),
+                ("/sendReceipt", try await world.record(1, #", "sendReceipt": true"#)),
+            ]
+            for (pointer, answer) in answers {
+                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            }
+            #expect(world.server.backend.contents == before)
+        }
+    }
+
+    @Test func aReceiptIsMailedOnlyOnRequest() async throws {
+        try await DonorWorld.run { world in
+            try await world.record(100, Self.ada)
+            try await world.record(200, Self.ada + #", "sendReceipt": true"#)
+            try await world.runJobs()
+            let mails = world.mails("offline-gift-receipt")
+            #expect(mails.map(\.to) == ["ada@example.org"])
+            #expect(mails.allSatisfy { $0.text.contains("2.00 EUR") && $0.text.contains("application/pdf") })
+        }
+    }
+
+    @Test func aDeletedContactLeavesNoName() async throws {
+        try await DonorWorld.run { world in
+            try await world.finish(world.upload("name,email,amount,date\nZebedee,zeb@example.org,5,2024-01-01".utf8))
+            let contact = try #require(try await world.items("/donors").first?["donor"]["id"].string)
+            #expect(
+                try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess).status == 204
+            )
+            #expect(try await world.items("/gifts").map { $0["amount"].int } == [500])
+            for item in world.server.backend.contents {
+                guard case .bytes(let value) = item.entry.content else { continue }
+                let text = String(decoding: item.key + value, as: UTF8.self).lowercased()
+                #expect(!text.contains("zebedee") && !text.contains("zeb@"))
+            }
+        }
+    }
+
+    @Test func verificationFindsAWrongTotal() async throws {
+        try await DonorWorld.run { world in
+            try await world.record(100)
+            let key = EventKeys.offlineAmount(try #require(EventID(world.event))).bytes
+            world.server.backend.damage(key, .counter(101))
+            #expect(
+                try await Verification(Database(world.server.backend)).run().breaches.map(\.rule) == ["offline-gift"]
+            )
+            world.server.backend.damage(key, .counter(100))
+        }
+    }
+}

@@ -1,0 +1,59 @@
+import Domain
+import HTTPTypes
+import KVStore
+import Testing
+
+@testable import APIRoutes
+@testable import DomainDonors
+
+extension RouteAccess.Part {
+    private static let donorRoutes =
+        [
+            "GET gifts", "GET gifts.csv", "GET donors", "GET donors.csv", "GET donors/:donor", "POST offline-gifts",
+            "GET offline-gifts/:gift", "POST offline-gifts/:gift/void", "GET offline-gifts/:gift/receipt",
+            "POST contacts", "GET contacts/:contact", "PATCH contacts/:contact", "DELETE contacts/:contact",
+            "GET imports", "POST imports", "GET messages", "POST messages", "GET messages/:message",
+            "DELETE messages/:message",
+        ].map { $0.replacing(" ", with: " /v1/organizations/:id/") } + [
+            "GET /v1/imports/:import", "PATCH /v1/imports/:import", "DELETE /v1/imports/:import",
+            "POST /v1/imports/:import/confirm", "POST /v1/imports/:import/undo",
+        ]
+
+    static let donors = Self(
+        table: Dictionary(uniqueKeysWithValues: donorRoutes.map { ($0, RouteAccess.users(foreign: 404)) }),
+        bodies: [
+            "POST /v1/organizations/:id/offline-gifts":
+                #"{"eventId": "5", "amount": 1, "date": "2020-01-01", "method": "cash"}"#,
+            "POST /v1/organizations/:id/contacts": #"{"name": "A"}"#,
+            "POST /v1/organizations/:id/messages": #"{"audience": "donors", "subject": "A", "text": "B"}"#,
+        ],
+        loggedReads: ["GET /v1/organizations/:id/gifts.csv", "GET /v1/organizations/:id/donors.csv"]
+    ) { user, client, ids in
+        let organization = try #require(ids["organizations"])
+        let root = "/v1/organizations/\(organization)"
+        let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(organization)"}"#
+        let event = try #require(try await client.send(.post, "/v1/events", as: user, body: cause).json["id"].string)
+        let body =
+            #"{"eventId": "\#(event)", "amount": 1, "date": "2020-01-01", "method": "cash", "donor": {"name": "A"}}"#
+        let gift = try await client.send(.post, root + "/offline-gifts", as: user, body: body).json
+        ids["offline-gifts"] = gift["id"].string
+        ids["contacts"] = gift["contactId"].string
+        ids["donors"] = gift["contactId"].string
+        let file = "name,amount,date\nA,1,2020-01-01\n"
+        ids["imports"] = try await client.send(.post, root + "/imports?eventId=\(event)", as: user, body: file).json[
+            "id"
+        ].string
+
+        // This server has no mail, so the route would refuse the message.
+        let message = OrganizerMessage(
+            OrganizerMessageID(5),
+            .init(audience: .donors, event: nil, subject: "A", text: "B"),
+            of: try #require(OrganizationID(organization)),
+            by: try #require(UserID(user.id)),
+            at: Instant(milliseconds: 1)
+        )
+        ids["messages"] = message.id.description
+        let platform = try #require(client.platform)
+        _ = try await platform.services.database.transact { $0.put(message, at: message.key) }
+    }
+}

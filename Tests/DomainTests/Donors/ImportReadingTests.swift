@@ -1,0 +1,124 @@
+import Domain
+import Raft
+import Testing
+
+@testable import DomainDonors
+
+@Suite struct ImportReadingTests {
+    private static let sample = """
+        Name,Email,Amount,Date
+        Zoë O’Neil,zoe@example.org,1250.00,2025-12-31
+        Ada Lovelace,ada@example.org,12.50,2025-03-04
+
+        """
+    private static let gifts = [
+        "Zoë O’Neil zoe@example.org 125000 2025-12-31", "Ada Lovelace ada@example.org 1250 2025-03-04",
+    ]
+
+    /// Returns the gifts and errors, or else the questions. The bytes arrive in pieces of `size`.
+    private static func read(_ file: some Sequence<UInt8>, size: Int = 7) throws -> [String] {
+        let (raw, currency) = (Array(file), try #require(Currency("EUR")))
+        let now = try #require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
+        var text = SpreadsheetText()
+        var bytes = stride(from: 0, to: raw.count, by: size).flatMap {
+            text.convert(Array(raw[$0...].prefix(size)), isLast: false)
+        }
+        bytes += text.convert([], isLast: true)
+        var layout = try ImportLayout(detectingIn: bytes, isWhole: true)
+        var reader = CSVRows(delimiter: layout.delimiter, at: layout.start)
+        reader.append(bytes.dropFirst(layout.start.offset), isLast: true)
+        let rows = Array(AnyIterator { reader.next() })
+        var survey = NotationSurvey(ImportRowReader(layout, in: currency, at: now))
+        for row in rows { survey.note(row) }
+        let questions = survey.conclude(&layout)
+        guard questions.isEmpty else { return questions.map(\.topic.name) }
+        let rowReader = ImportRowReader(layout, in: currency, at: now)
+        return rows.compactMap { row in
+            switch rowReader.read(row) {
+            case .gift(let gift): "\(gift.donor?.name ?? "-") \(gift.donor?.email ?? "-") \(gift.amount) \(gift.date)"
+            case .error(let error): "line \(error.line)"
+            case .undecided: "undecided without a question"
+            case .nothing: nil
+            }
+        }
+    }
+
+    private static func changed(_ pairs: KeyValuePairs<String, String>) -> String {
+        pairs.reduce(sample) { $0.replacing($1.key, with: $1.value) }
+    }
+
+    @Test(arguments: [
+        sample, changed([",": ";"]), changed([",": "\t"]), changed(["\n": "\r\n"]), changed(["\n": "\r"]),
+        "\u{FEFF}" + sample, "Gifts of 2025,,,\nExported on,2026-01-05\n\n" + sample, changed(["\n": "\n\n,,,\n"]),
+        "sep=;\n" + changed([",": ";", "1250.00": "1.250,00", "12.50": "12,50"]), changed([",": " , "]),
+        changed(["1250.00": "\"€1,250.00\"", "12.50": "\"12,50 EUR\""]),
+        changed(["Ada L": "\"Ada\nL", "lace": "lace\""]),
+        changed(["2025-12-31": "31.12.2025", "2025-03-04": "04.03.2025"]),
+        changed(["2025-12-31": "12/31/25 11:59 PM", "2025-03-04": "3/4/25"]),
+        changed(["2025-12-31": "31. Dezember 2025", "2025-03-04": "\"Tue, Mar 4th, 2025\""]),
+        changed(["2025-12-31": "2025-12-31T23:00:00-05:00", "2025-03-04": "20250304"]),
+        changed(["Name,Email,Amount,Date": "donor_name,E-Mail,Betrag (EUR),DONATION DATE"]),
+        changed(["Name": "Vorname,Name", "Zoë ": "Zoë,", "Ada ": "Ada,"]),
+        changed(["Ada L": "Name,Email,Amount,Date\nAda L"]),
+    ])
+    func ordinaryVariantsGiveTheSameGifts(file: String) throws {
+        #expect(try Self.read(file.utf8) == Self.gifts)
+    }
+
+    @Test func encodingsGiveTheSameGifts() throws {
+        let windows = Self.sample.unicodeScalars.map { $0 == "’" ? 0x92 : UInt8($0.value) }
+        #expect(try Self.read(windows) == Self.gifts)
+        for text in [Self.sample, "\u{FEFF}" + Self.sample] {
+            #expect(try Self.read(text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }) == Self.gifts)
+            #expect(try Self.read(text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }) == Self.gifts)
+        }
+    }
+
+    @Test func ambiguousValuesAreAskedAbout() throws {
+        let cases: [(KeyValuePairs<String, String>, String)] = [
+            (["2025-03-04": "03/04/2025"], "dateOrder"), (["2025-03-04": "25/03/04"], "dateOrder"),
+            (["2025-12-31": "31/12/2025,\nA,,1,12/31/2025", "2025-03-04": "03/04/2025"], "dateOrder"),
+            (["1250.00": "1.250", "12.50": "12"], "decimalMark"), (["1250.00": "1.250"], "decimalMark"),
+        ]
+        for (changes, question) in cases { #expect(try Self.read(Self.changed(changes).utf8) == [question]) }
+    }
+
+    @Test(arguments: [
+        "A,,1,250.00,2025-01-01", "A,,$5,2025-01-01", "A,,-5,2025-01-01", "A,,0,2025-01-01", "A,,5,2025-02-29",
+        "A,,5,2030-01-01", "A,,5,45658", "A,a@@b,5,2025-01-01", "Total,,1262.50,", "\"A,,5,2025-01-01",
+    ])
+    func aBadRowSpoilsOnlyItself(row: String) throws {
+        let file = Self.changed(["Ada L": row + "\nAda L"])
+        #expect(try Self.read(file.utf8) == [Self.gifts[0], "line 3", Self.gifts[1]])
+    }
+
+    @Test func rowsDoNotDependOnHowTheFileIsDividedOrResumed() {
+        let bytes = Array(
+            String(repeating: "a,\"b\r\n\"\"c\"," + String(repeating: "d", count: 999) + "\r\n", count: 100).utf8
+        )
+        var reader = CSVRows(delimiter: 44)
+        var rows: [CSVRows.Row] = []
+        while reader.endOffset < bytes.count {
+            reader.append(bytes[reader.endOffset...].prefix(70_001), isLast: reader.endOffset + 70_001 >= bytes.count)
+            while let row = reader.next() { rows.append(row) }
+            if !reader.isComplete { reader = CSVRows(delimiter: 44, at: reader.position) }
+        }
+        #expect(rows.map(\.line) == Array(stride(from: 1, to: 200, by: 2)))
+        #expect(rows.allSatisfy { $0.cells?.prefix(2) == ["a", "b \"c"] })
+    }
+
+    @Test func damagedFilesAreReadOrRefused() {
+        var random = SeededGenerator(seed: 1)
+        let pieces = Array("\",;\t\r\n/.-:'= 0139Z".utf8) + [0, 0xFF, 0xFE, 0xC3]
+        for _ in 0..<300 {
+            var bytes = Array(Self.sample.utf8)
+            for _ in 0..<Int.random(in: 1...12, using: &random) {
+                bytes[Int.random(in: bytes.indices, using: &random)] =
+                    pieces[Int.random(in: pieces.indices, using: &random)]
+            }
+            let result = try? Self.read(bytes)
+            #expect(result == (try? Self.read(bytes, size: 1_000)))
+            #expect(result?.contains("undecided without a question") != true)
+        }
+    }
+}
