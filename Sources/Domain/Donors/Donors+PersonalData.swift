@@ -7,13 +7,7 @@ internal import KVStore
 extension DonorsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("contacts", under: { DonorKeys.contacts(of: .personal($0)) }, row(_:)),
-        .export("organizerMessages", under: { DonorKeys.messages(of: .personal($0)) }) { (message: OrganizerMessage) in
-            [
-                "id": .init(message.id), "audience": .text(message.draft.audience.name),
-                "subject": .text(message.draft.subject), "text": .text(message.draft.text),
-                "createdAt": .init(message.createdAt),
-            ]
-        },
+        .export("organizerMessages", under: { DonorKeys.messages(of: .personal($0)) }, row(ofMessage:)),
         // First, so that a running import creates no more contacts.
         .each("gift-imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
         .delete(under: { DonorKeys.rows(.importIndexes, of: .personal($0)) }),
@@ -33,6 +27,14 @@ extension DonorsCapability: PersonalDataProvider {
         [
             "id": .init(contact.id), "name": .text(contact.details.name), "email": .init(contact.details.email),
             "address": .init(contact.details.address), "allowContact": .init(contact.details.allowsContact),
+        ]
+    }
+
+    @Sendable private static func row(ofMessage message: OrganizerMessage) -> ExportValue {
+        [
+            "id": .init(message.id), "audience": .text(message.draft.audience.name),
+            "subject": .text(message.draft.subject), "text": .text(message.draft.text),
+            "createdAt": .init(message.createdAt),
         ]
     }
 

@@ -17,7 +17,7 @@ extension Platform {
 
 extension ProblemKind {
     package static let dailyLimitReached = ProblemKind("daily-limit-reached", 409, "A daily limit is used up.")
-    package static let noMailServer = ProblemKind("no-mail-server", 409, "This site cannot send mail.")
+    package static let noMailServer = ProblemKind("no-mail-server", 409, "No mail server is configured.")
 }
 
 extension OfflineGift.Method: NamedCase {}

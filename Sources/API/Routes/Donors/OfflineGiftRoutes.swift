@@ -9,7 +9,7 @@ struct OfflineGiftRoutes: RouteGroup {
         and never in `raised`, `count` or the balance. They can be voided, but not refunded, matched or paid out. \
         Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree.
         """
-    static let problems = [contactExists, .dailyLimitReached, .noMailServer]
+    static let problems = [contactExists, .dailyLimitReached]
 
     private static let contactExists = ProblemKind("contact-exists", 409, "There is such a contact already.")
 

@@ -82,7 +82,7 @@ package struct DonorSummary: Sendable {
     package internal(set) var donor: ListedDonor
     package internal(set) var giftCount = 0
     /// Less refunds and chargebacks.
-    package internal(set) var given = CurrencySums()
+    package internal(set) var given = DonorSums()
     package internal(set) var lastGift: CalendarDate?
     /// The most active status among their recurring gifts to the organization.
     package internal(set) var recurring: RecurringGift.Status?

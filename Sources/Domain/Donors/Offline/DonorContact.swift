@@ -59,7 +59,7 @@ package struct DonorContact: Record, Hashable {
     /// The number of gifts that are not void.
     package private(set) var giftCount = 0
     /// Their sums.
-    package private(set) var given = CurrencySums()
+    package private(set) var given = DonorSums()
     /// The import that created it, which also deletes it if it is undone.
     var importID: GiftImportID?
     package var unknownFields = UnknownFields()
@@ -117,7 +117,7 @@ package struct DonorContact: Record, Hashable {
 }
 
 /// One sum for each currency.
-package struct CurrencySums: Hashable, Sendable {
+package struct DonorSums: Hashable, Sendable {
     /// Ordered by currency, without zeros.
     package private(set) var all: [Money] = []
 
