@@ -16,6 +16,10 @@ let capabilities: [Target] = [
     .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("Tickets", uses: ["Accounts", "Calendar", "Events", "Ledger", "Notifications", "Payments"]),
     .capability(
+        "Guests",
+        uses: ["Accounts", "Donations", "Ledger", "Notifications", "Payments", "RecurringGifts", "Tickets"]
+    ),
+    .capability(
         "Donors",
         uses: [
             "Accounts", "Calendar", "Configuration", "Donations", "Events", "Ledger", "Notifications", "RecurringGifts",

@@ -66,6 +66,7 @@ public struct HTTPService: Service {
             now: options.now
         )
         let users = UserRateLimit(limiter: limiter, now: options.now)
+        let guestVisits = RateLimiter(GuestRoutes.limit, now: options.now)
         let pages = PageDispatcher(
             sessions: PageSessions(
                 sessions: sessions,
@@ -74,6 +75,7 @@ public struct HTTPService: Service {
             inspector: inspector,
             bodies: bodies,
             limit: users,
+            guests: GuestAdmission(platform, rate: guestVisits),
             ledger: platform?.payments.ledger,
             database: platform?.services.database
         )
@@ -109,6 +111,7 @@ public struct HTTPService: Service {
             signUps: signUps,
             passwordResets: RateLimiter(.init(name: "password-reset", quota: 30, windowSeconds: 60), now: options.now),
             wrongPromoCodes: RateLimiter(PromoCodeLimit.policy, now: options.now),
+            guestVisits: guestVisits,
             hasTransactions: database != nil,
             users: sessions.users,
             platform: platform

@@ -136,9 +136,11 @@ extension Accounts {
         if let passwordHash, passwordHash != credentials.passwordHash { throw sessionEnded }
 
         let revocation = try await endSessions(of: id, credentials, txn)
-        for key in [DomainKey.user(id), .credentials(id), .username(user.username), UserList.key(of: id)] {
+        for key in [DomainKey.user(id), .credentials(id), UserList.key(of: id)] {
             txn.delete(key)
         }
+        // A guest user does not hold their user name, so an account may have it.
+        if !id.isGuest { txn.delete(DomainKey.username(user.username)) }
         let now = try await txn.now()
         var erasure = Erasure(id, name: user.profile.name, username: user.username.description, by: requester, at: now)
         // Requests for a password reset wait there.

@@ -8,6 +8,7 @@
 @_exported public import DomainDonations
 @_exported public import DomainDonors
 @_exported public import DomainEvents
+@_exported public import DomainGuests
 @_exported public import DomainLedger
 @_exported public import DomainMeetings
 @_exported public import DomainNotifications
@@ -32,6 +33,7 @@ package enum Capabilities {
         DonationsCapability.self,
         RecurringGiftsCapability.self,
         TicketsCapability.self,
+        GuestsCapability.self,
         DonorsCapability.self,
         AttachmentsCapability.self,
         MeetingsCapability.self,

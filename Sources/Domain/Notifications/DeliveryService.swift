@@ -82,8 +82,9 @@ struct DeliveryService: Sendable {
         }
         let profile = try Stored<User>(userEntry, at: keys[0].bytes).record.profile
         let preferences = try found[1].map { try Stored<NoticePreferences>($0, at: keys[1].bytes).record }
-        let language = preferences?.language ?? .english
         let storedNotification = try Stored<Notification>(notificationEntry, at: keys[2].bytes).record
+        let language =
+            try await templates.guestLanguage(of: storedNotification, run.snapshot) ?? preferences?.language ?? .english
         guard let notice = templates[storedNotification.notice] else {
             return .refusedForNow(reason: "This program does not know the notice.")
         }

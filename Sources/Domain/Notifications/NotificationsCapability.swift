@@ -71,10 +71,12 @@ package struct TemplateCatalog: Sendable {
     private let byNumber: [UInt64: Notice]
     private let providers: [any NotificationProvider.Type]
     private let decorators: [any MailDecorator.Type]
+    let guestLanguages: (any GuestLanguageProvider.Type)?
 
     package init(_ capabilities: [any Capability.Type]) {
         providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }
         decorators = capabilities.compactMap { $0 as? any MailDecorator.Type }
+        guestLanguages = capabilities.compactMap { $0 as? any GuestLanguageProvider.Type }.first
         all = providers.flatMap { $0.templates }
         byNumber = Dictionary(all.map { ($0.rawValue, $0) }) { first, second in
             preconditionFailure("the templates \(first.name) and \(second.name) have the same number")

@@ -153,9 +153,8 @@ package struct Notifier: Sendable {
     ) async throws -> [Target] {
         var targets: [Target] = []
         if settings.hasMail, channels.contains(.email), !preferences.isBounced(user.profile.email) {
-            targets.append(
-                Target(channel: .email, limited: user.emailStatus == .unconfirmed ? user.profile.email : nil)
-            )
+            let isLimited = user.emailStatus == .unconfirmed || user.id.isGuest
+            targets.append(Target(channel: .email, limited: isLimited ? user.profile.email : nil))
         }
         if settings.hasTextMessages, channels.contains(.sms), preferences.phone != nil, !preferences.hasStoppedTexts {
             let isLimited = preferences.phoneStatus == .unconfirmed
@@ -218,7 +217,9 @@ private struct PreparedNotification: Sendable {
         targets = zip(ids.dropFirst(), recipient.targets).map { (DeliveryID($0), $1) }
     }
 
-    var isLimited: Bool { targets.contains { $0.target.limited != nil } && !message.isPaidReceipt }
+    var isLimited: Bool {
+        targets.contains { $0.target.limited != nil } && !message.isPaidReceipt && !message.isExemptForGuest
+    }
 
     /// Counts the deliveries to unconfirmed addresses, and drops those beyond the limit.
     mutating func applyLimit(perDay limit: Int, _ txn: Transaction) async throws {

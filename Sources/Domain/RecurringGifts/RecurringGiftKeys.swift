@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonations
+package import DomainCore
+package import DomainDonations
 
 extension Table {
     /// user │ newest recurring gift first → ``RecurringGift``
@@ -12,12 +12,14 @@ extension Table {
 ///
 ///     gift        0x10 │ bucket of the donor │ 0x78 │ donor │ ~gift     RecurringGift
 ///     of event    0x10 │ bucket of the event │ 0x79 │ event │ gift      RecurringGiftIndexEntry
-enum RecurringGiftKeys {
-    static func gifts(of donor: UserID) -> DomainKey {
+package enum RecurringGiftKeys {
+    package static func gifts(of donor: UserID) -> DomainKey {
         DomainKey(.recurringGifts, in: Bucket(of: donor)).appending(donor)
     }
 
-    static func gift(_ id: RecurringGiftID, of donor: UserID) -> DomainKey { gifts(of: donor).appendingNewestFirst(id) }
+    package static func gift(_ id: RecurringGiftID, of donor: UserID) -> DomainKey {
+        gifts(of: donor).appendingNewestFirst(id)
+    }
 
     static func gifts(to event: EventID) -> DomainKey {
         DomainKey(.recurringGiftsOfEvents, in: Bucket(of: event)).appending(event)

@@ -59,7 +59,7 @@ extension RecurringGifts {
             &faults
         )
         try faults.finish()
-        let screening = try await payments.admit(gift.gift.donor)
+        let screening = try await payments.admit(gift.gift.donor, as: gift.gift.guest)
         // The callback of a decline names no session, and a gift is stored under its donor.
         let reference = "\(gift.id)/\(gift.gift.donor)"
         var request = CheckoutRequest(.setup(reference: reference, gift.gift.currency), successURL: returnURL)

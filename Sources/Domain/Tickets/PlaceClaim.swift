@@ -32,7 +32,7 @@ extension Reservation {
             claims.append(PlaceClaim(key: type, delta: -item.quantity, floor: 0))
             let own = TicketKeys.places(of: holder, item.type)
             let limit = offer.type(item.type)?.details.placesPerUser ?? 0
-            claims.append(PlaceClaim(key: own, delta: item.quantity, ceiling: limit))
+            claims.append(PlaceClaim(key: own, delta: item.quantity, ceiling: holder.isGuest ? nil : limit))
         }
         if let code, let promoCode {
             let (money, uses) = (

@@ -30,6 +30,7 @@ extension Reservations {
         let homes = Array(repeating: Home(of: found.record.event), count: Int(found.record.places) + 1)
         let ids = try await services.ids.mint(at: homes).sorted()
         var offer = try await offer(of: found.record)
+        try await admitWithoutCard(found.record, key.guest, offer)
         // The first attempt uses the record just read and checks its version. Retries read it again.
         var known: Stored<Reservation>? = found
         let once = IdempotentRequest(database: services.database, key: key)
@@ -92,6 +93,7 @@ extension Reservations {
         txn.cancel(HoldExpiry(held), at: Home(of: held.holder), due: held.holdEnds)
         var reservation = held
         reservation.payment = nil
+        reservation.guest?.isConfirmed = true
         if held.total.amount > 0 {
             let transfer = Transfer(
                 id: TransferID(ids[0]),

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 public import DomainCore
 internal import DomainPayments
 internal import KVStore
@@ -33,7 +34,8 @@ extension Reservations {
     public func list(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleReservation> {
         let snapshot = try await services.database.snapshot()
         let found: Page<Stored<Reservation>> = try await snapshot.records(
-            under: TicketKeys.reservations(of: user),
+            ofUserAndGuest: user,
+            under: Reservation.keys(of:),
             page
         )
         return Page(items: found.items.map { $0.listed(snapshot) }, places: found.places, next: found.next)
@@ -75,9 +77,11 @@ extension Stored where Value == Reservation {
 extension TicketContext {
     /// Returns tickets as visible to a user. Reads the sales records from the snapshot, because cached offers may be
     /// stale.
+    ///
+    /// - Parameter user: Nil to show each ticket as to its holder.
     func tickets(
         _ ids: [(TicketID, EventID)],
-        for user: UserID,
+        for user: UserID?,
         _ snapshot: Snapshot
     ) async throws(TransactionError) -> [VisibleTicket] {
         let found: [Stored<Ticket>] = try await snapshot.records(at: ids.map { TicketKeys.ticket($0, of: $1) })
@@ -85,7 +89,7 @@ extension TicketContext {
         let sales: [Stored<TicketSales>] = try await snapshot.records(at: events.map { TicketKeys.sales(of: $0) })
         let salesOfEvents = Dictionary(uniqueKeysWithValues: zip(events, sales.map(\.record)))
         return found.compactMap { ticket in
-            salesOfEvents[ticket.record.event].map { shown(ticket.record, to: user, $0) }
+            salesOfEvents[ticket.record.event].map { shown(ticket.record, to: user ?? ticket.record.holder, $0) }
         }
     }
 }

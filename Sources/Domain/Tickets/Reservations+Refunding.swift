@@ -81,6 +81,7 @@ extension Reservations {
         answer: (TicketRefund) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try draft.validate()
+        if draft.isForWallet, key.caller.isGuest { throw DomainError.guestHasNoWallet("/to") }
         for _ in 0..<Self.maxRefundAttempts {
             let known = try await find(id, for: key.caller, in: services.database.snapshot())
             if draft.isForWallet, known.record.holder != key.caller {

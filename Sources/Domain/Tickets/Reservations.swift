@@ -33,7 +33,7 @@ public struct Reservations: Sendable {
         try draft.validate(context.settings)
         let user = key.caller
         let id = ReservationID(try await services.ids.mint(at: [Home(of: user)])[0])
-        var plan = try await self.plan(draft, id, for: user, insteadOf: nil)
+        var plan = try await self.plan(draft, id, for: user, key.guest, insteadOf: nil)
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.reservation, id)) { txn in
             let plan = try plan.get()
@@ -46,7 +46,7 @@ public struct Reservations: Sendable {
             // The offer may be stale. That also applies to `limit-reached`: the partition that counts the user's places
             // cannot know that the limit has changed. Plan again with the current offer.
             let version = try? plan.get().offer.version
-            plan = try await self.plan(draft, id, for: user, insteadOf: version)
+            plan = try await self.plan(draft, id, for: user, key.guest, insteadOf: version)
             return version == (try? plan.get().offer.version) ? refusal : nil
         }
         return try runResult.concluded()
@@ -76,6 +76,7 @@ public struct Reservations: Sendable {
         _ draft: ReservationDraft,
         _ id: ReservationID,
         for user: UserID,
+        _ guest: GuestMark?,
         insteadOf stale: Timestamp?
     ) async throws -> Result<Plan, DomainError> {
         do {
@@ -84,7 +85,7 @@ public struct Reservations: Sendable {
             let promoCode = try await self.promoCode(draft)
             let step = context.payments.step(of: offer.sales.currency)
             let items = try promoCode?.discounted(wanted, step: step, at: now) ?? wanted
-            let seconds = draft.holdSeconds ?? Int64(context.settings.holdSeconds)
+            let seconds = draft.holdSeconds ?? holdSeconds(of: items, for: guest)
             var reservation = Reservation(
                 id: id,
                 of: user,
@@ -95,12 +96,14 @@ public struct Reservations: Sendable {
                 expires: now.advanced(by: .seconds(seconds))
             )
             reservation.promoCode = promoCode.map { PromoCode.folded($0.code) }
+            reservation.guest = guest
+            try await requireGuestLimit(reservation, guest, offer)
             guard reservation.total.amount <= Money.greatestAmount else {
                 let limit = "must cost at most \(Money.greatestAmount) minor units in total"
                 throw DomainError.invalid("/items", "out-of-range", limit)
             }
             // Free places are held as well while the organizer's questions are answered.
-            guard reservation.total.amount == 0, offer.sales.questions?.isEmpty ?? true else {
+            guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true else {
                 return .success(Plan(offer: offer, reservation: reservation, tickets: [], promoCode: promoCode))
             }
             let tickets = try await makeTickets(of: &reservation)
@@ -191,6 +194,8 @@ public struct Reservations: Sendable {
         try txn.insert(holder, at: TicketKeys.reservations(of: event).appendingNewestFirst(reservation.id))
         guard reservation.status == .held else { return }
         try txn.schedule(HoldExpiry(reservation), at: Home(of: user), due: reservation.expires)
+        guard reservation.needsConfirmation else { return }
+        try txn.schedule(FreePlacesHeld(reservation), at: Home(of: user), due: services.now)
     }
 
     /// Returns the error for a refused hold, based on the counter that reached its bound.

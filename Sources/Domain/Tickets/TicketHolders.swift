@@ -21,12 +21,13 @@ public struct TicketHolders: Sendable {
     public func list(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleTicket> {
         let snapshot = try await services.database.snapshot()
         let listed: Page<Stored<TicketIndexEntry>> = try await snapshot.records(
-            under: TicketKeys.tickets(of: user),
+            ofUserAndGuest: user,
+            under: { TicketKeys.tickets(of: $0) },
             page
         )
         let ids = listed.items.map { ($0.record.ticket, $0.record.event) }
         return Page(
-            items: try await context.tickets(ids, for: user, snapshot),
+            items: try await context.tickets(ids, for: nil, snapshot),
             places: listed.places,
             next: listed.next
         )

@@ -18,7 +18,9 @@ package struct OptionalAuthentication: RouterMiddleware {
         context: APIContext,
         next: NextResponder
     ) async throws -> Response {
-        guard request.headers[.authorization] != nil else { return try await next(request, context) }
+        guard let header = request.headers[.authorization],
+            Authentication.bearerToken(in: header.utf8).map(GuestTokens.isGuestToken) != true
+        else { return try await next(request, context) }
         return try await required.handle(request, context: context, next: next)
     }
 }

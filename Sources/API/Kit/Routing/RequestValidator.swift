@@ -97,10 +97,11 @@ struct RequestValidator: Sendable {
     /// Returns the request's idempotency key. For a route without a body, `{}` is not part of the fingerprint.
     func key(_ request: Request, _ context: APIContext, _ json: JSONInput?) throws(Problem) -> RequestKey? {
         let body = mayBeEmpty ? nil : json
+        let guest = context.caller?.guest?.mark
         switch keyRule {
         case .none, .custom: return nil
-        case .optional: return try IdempotencyKey.optional(request, context.user(), body)
-        case .required: return try IdempotencyKey.required(request, context.user(), body)
+        case .optional: return try IdempotencyKey.optional(request, context.user(), body)?.scoped(to: guest)
+        case .required: return try IdempotencyKey.required(request, context.user(), body).scoped(to: guest)
         }
     }
 }

@@ -23,6 +23,7 @@ public struct AccessTokens: Sendable {
     private let now: @Sendable () -> Int64
     private let verified = VerifiedTokens()
     let devices: DeviceTokens
+    package let guests: GuestTokens
     /// The keys of login tickets. The first issues, and all verify.
     let ticketKeys: [[UInt8]]
 
@@ -42,6 +43,7 @@ public struct AccessTokens: Sendable {
         signingKeyID = JWKIdentifier(string: keys.keys[0].id)
         audience = cluster
         devices = DeviceTokens(keys)
+        guests = GuestTokens(keys)
         ticketKeys = keys.derived(for: "gala login ticket")
         publicKeys = keys.keys.map { ($0.id, Base64.encodeForAddresses([UInt8]($0.key.publicKey.rawRepresentation))) }
         self.now = now

@@ -11,6 +11,8 @@ package struct Authentication: RouterMiddleware {
     let operators: Operators
     /// Tracks revoked tokens. Nil on a node without users.
     package let revocations: RevocationFollower?
+    /// Holds the records of guests. Nil on a node without users.
+    let database: Database?
 
     package func handle(
         _ request: Request,
@@ -19,9 +21,13 @@ package struct Authentication: RouterMiddleware {
     ) async throws -> Response {
         guard let header = request.headers[.authorization] else { throw Problem.unauthenticated }
         guard let token = Self.bearerToken(in: header.utf8) else { throw Problem.unauthenticated }
-        guard let caller = try await caller(String(Substring(token))) else { throw Problem.invalidToken }
         var context = context
-        context.caller = caller
+        if GuestTokens.isGuestToken(token) {
+            context.caller = try await guest(Substring(token), request, context)
+        } else {
+            guard let caller = try await caller(String(Substring(token))) else { throw Problem.invalidToken }
+            context.caller = try await owner(for: caller, request, context)
+        }
         return try await next(request, context)
     }
 

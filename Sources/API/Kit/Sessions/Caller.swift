@@ -5,12 +5,14 @@ package struct Caller: Hashable, Sendable {
     /// The ID of a user or an operator account.
     package let id: String
     /// `id` as a user ID. Nil for an operator account whose ID is not a valid user ID.
-    package let user: UserID?
-    package let roles: Roles
+    package private(set) var user: UserID?
+    package private(set) var roles: Roles
     /// The token's session. Nil for an operator account.
     package var session: SessionID?
     /// The epoch of the user's credentials, or of the operator account, when the token was issued.
     package var epoch: UInt64
+    /// Set while the request runs as a guest user.
+    package private(set) var guest: GuestPass?
 
     package init(id: String, roles: Roles, session: SessionID? = nil, epoch: UInt64 = 0) {
         self.id = id
@@ -18,6 +20,18 @@ package struct Caller: Hashable, Sendable {
         self.roles = roles
         self.session = session
         self.epoch = epoch
+    }
+
+    /// Creates the caller for a guest. Their `id` names the visit, so that each has its own rate limit.
+    package init(_ pass: GuestPass) {
+        self = Caller(id: "guest:\(pass.mark.visit)", roles: .donor).acting(with: pass)
+    }
+
+    /// Returns the caller as the guest user of a pass. They keep their rate limit, and lose their roles.
+    package func acting(with pass: GuestPass) -> Caller {
+        var caller = self
+        (caller.user, caller.roles, caller.session, caller.guest) = (pass.user, .donor, nil, pass)
+        return caller
     }
 
     /// The equivalent operator account role.

@@ -88,7 +88,12 @@ public final class Sessions: Sendable {
 
     /// The authentication middleware.
     package var authentication: Authentication {
-        Authentication(tokens: tokens, operators: operators, revocations: users?.revocations)
+        Authentication(
+            tokens: tokens,
+            operators: operators,
+            revocations: users?.revocations,
+            database: users?.accounts.services.database
+        )
     }
 
     /// Exchanges a refresh token for a new token pair.

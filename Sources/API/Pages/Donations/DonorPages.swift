@@ -114,7 +114,7 @@ struct DonorPages: PageGroup {
         let (user, attempt) = (try call.user(), call.part("attempt"))
         guard (1...64).contains(attempt.utf8.count) else { throw Problem.notFound() }
         var id: DonationID?
-        switch try await platform.requests.outcome(caller: user, route: GiftForm.route.idempotencyScope, key: attempt) {
+        switch try await platform.requests.outcome(caller: user, route: call.scope(of: GiftForm.route), key: attempt) {
         case .paying(let payment):
             id = DonationID(checking: try await platform.payments.payment(payment, for: user).purpose.id)
         case .concluded(.answered(let answer)): id = try answer.made()

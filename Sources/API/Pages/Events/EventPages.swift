@@ -100,7 +100,7 @@ struct EventPages: PageGroup {
         let draft = ReservationDraft(event: event, items: choice.items, promoCode: choice.code)
         do {
             let answer = try await call.runIdempotent {
-                try await promoCodeLimit.check(draft, from: key.caller)
+                try await promoCodeLimit.check(draft, once: key)
                 return try await platform.tickets.reservations.reserve(draft, once: key) { shown in
                     let location = "/v1/reservations/\(shown.reservation.id)"
                     return ReservationSchemas.reservation.recorded(shown, location: location)

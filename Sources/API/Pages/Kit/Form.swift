@@ -199,6 +199,7 @@ extension Form: MustacheParent {
         switch name {
         case "attempt": return attempt
         case "token": return token
+        case "guestNonce": return guestNonce
         case "tickedFiles": return PageTemplates.read(tickedFiles)
         case "fileLimits": return fileBytesLimit.map(Self.fileLimits)
         case "problem": return faults.isEmpty && notice == nil ? nil : FormProblem(notice: notice, faults: faults)

@@ -12,6 +12,7 @@ extension PageCall {
         let digest = BodyDigest.of(choice)
         let key = "\(form.attempt).\(Base64.encodeForAddresses(Array(digest.prefix(9))))"
         return RequestKey(caller: try user(), route: route.idempotencyScope, key: key, fingerprint: digest)
+            .scoped(to: context.caller?.guest?.mark)
     }
 
     /// Runs a request that has an idempotency key. Retries while there is no leader, after a lost response, and while a

@@ -76,7 +76,7 @@ struct PageCall: Sendable {
             route: route.idempotencyScope,
             key: form.attempt,
             fingerprint: BodyDigest.of(body)
-        )
+        ).scoped(to: context.caller?.guest?.mark)
     }
 
     /// Returns the URL of the provider's card entry page, or nil if none is configured.

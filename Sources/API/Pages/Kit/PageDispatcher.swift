@@ -28,6 +28,7 @@ package struct PageDispatcher: Sendable {
     let bodies: RequestBodies
     /// Shared with the API, so page and API requests count against the same limit.
     let limit: UserRateLimit
+    private let guests: GuestAdmission?
     /// Nil on a node without a platform.
     private let ledger: LedgerIdentity?
     private let database: Database?
@@ -37,6 +38,7 @@ package struct PageDispatcher: Sendable {
         inspector: any ClusterInspector,
         bodies: RequestBodies,
         limit: UserRateLimit,
+        guests: GuestAdmission?,
         ledger: LedgerIdentity?,
         database: Database?
     ) {
@@ -44,6 +46,7 @@ package struct PageDispatcher: Sendable {
         self.inspector = inspector
         self.bodies = bodies
         self.limit = limit
+        self.guests = guests
         self.database = database
         self.ledger = ledger
     }
@@ -74,7 +77,8 @@ package struct PageDispatcher: Sendable {
         var context = context
         context.caller = visitor.caller
         do {
-            if let caller = visitor.caller {
+            if let guest = try await guests?.caller(for: route, request, context, sessions) { context.caller = guest }
+            if let caller = context.caller {
                 let allowance = limit.take(caller, request)
                 guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
             }
@@ -137,7 +141,8 @@ package struct PageDispatcher: Sendable {
         )
         call.form.fileBytesLimit = route.attachments?.bytesLimit
         if route.uploadBytesLimit != nil { call.uploads = multipart?.form.files ?? [] }
-        if let other = try signInRedirect(route.sending, call, keeping: route.kept) {
+        let guests = guests?.isGuestForm(route, call) == true ? guests : nil
+        if guests == nil, let other = try signInRedirect(route.sending, call, keeping: route.kept) {
             return await response(other, call)
         }
         do {
@@ -149,6 +154,7 @@ package struct PageDispatcher: Sendable {
             if let attachments = route.attachments, let files = multipart?.form.files, !files.isEmpty {
                 try await call.store(files, in: attachments)
             }
+            if let guests { return await response(try await guests.submit(call, to: send, sessions), call) }
             return await response(try await send(call), call)
         } catch {
             let refusal: FormRejection
@@ -182,7 +188,10 @@ package struct PageDispatcher: Sendable {
     ) throws(Problem) -> PageReply? {
         if case .everybody = access { return nil }
         if let sessionError = call.visitor.sessionError { throw sessionError }
-        guard let caller = call.visitor.caller else {
+        guard let caller = call.context.caller else {
+            if call.request.uri.path.hasPrefix("/guest/") || sessions.needsSignInLink(call.request) {
+                return .redirect("/guest")
+            }
             var returnPath = call.request.isRead ? call.request.uri.description : call.request.uri.path
             let fields = call.form.query(kept)
             if !call.request.isRead, !fields.isEmpty { returnPath += "?" + fields }
@@ -261,7 +270,7 @@ package struct PageDispatcher: Sendable {
             page: content.view,
             preview: content.preview,
             isTestMode: await ledger?.lastKnownMode == .test,
-            unreadNotifications: await AccountNav.unread(for: call.optionalUser, on: content, database),
+            unreadNotifications: await AccountNav.unread(for: call.visitor.caller?.user, on: content, database),
             languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(for: call.request) : []
         )
         var headers = Self.headers

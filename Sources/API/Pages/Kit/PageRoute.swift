@@ -71,6 +71,8 @@ struct PageRoute: Sendable {
     let send: Handler?
     /// Stores the form's files; nil if the form has none. See ``acceptingFiles(_:)``.
     var attachments: Attachments?
+    /// See ``admittingGuests()``.
+    var admitsGuests = false
     /// The size limit of a form whose files go to the handler. See ``acceptingUpload(bytesLimit:)``.
     var uploadBytesLimit: Int?
     /// Whether the page follows the visitor's language.

@@ -115,7 +115,7 @@ extension PageCall {
     ) async throws -> Bool {
         let user = try user()
         var id: PaymentID?
-        switch try await platform.requests.outcome(caller: user, route: route.idempotencyScope, key: form.attempt) {
+        switch try await platform.requests.outcome(caller: user, route: scope(of: route), key: form.attempt) {
         case .paying(let open): id = open
         case .concluded(.answered(let answer)): id = try await payment(answer)
         case .concluded(.refused), .absent, .begun, .refunding: break

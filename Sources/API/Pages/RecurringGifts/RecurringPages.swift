@@ -44,7 +44,7 @@ struct RecurringPages: PageGroup {
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let page = try await gifts.list(of: call.user(), call.page(limit: Self.pageSize))
+        let page = try await call.recurringGifts(platform, limit: Self.pageSize)
         let last = try await gifts.lastDonations(of: page.items.map(\.record))
         let events = try await platform.events.events(page.items.flatMap { $0.record.gift.allocations.map(\.event) })
         let now = platform.services.now
@@ -62,11 +62,11 @@ struct RecurringPages: PageGroup {
     /// Pauses or resumes a recurring gift. The form carries the version that the donor saw, so a late submission cannot
     /// undo a newer change.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let user = try call.user()
         guard let id = call.form.text("gift").flatMap({ RecurringGiftID($0) }),
             let version = call.form.text("version").flatMap({ UInt64($0) }),
             let step = call.form.text("step").flatMap({ Step(rawValue: $0) })
         else { throw Self.refusal(of: .stale, call) }
+        let user = try await call.donor(of: id, platform)
         do {
             try await call.repeating { try await apply(step, id, seen: Timestamp(version), by: user) }
         } catch let error as DomainError {

@@ -12,7 +12,7 @@ struct AddressRoutes: RouteGroup {
         """
     static let problems = [expired, noPhone]
 
-    private static let expired = ProblemKind("link-expired", 410, "The link is no longer valid.")
+    static let expired = ProblemKind("link-expired", 410, "The link is no longer valid.")
     private static let noPhone = ProblemKind("no-phone", 409, "No text message can be sent.")
     private static let accepted = Reply.value(ResponseSchema<Void>("Accepted", []), status: .accepted)
 

@@ -81,6 +81,11 @@ package struct PersonalDataRequests: Sendable {
         return await finish(user, try await data.beginErasure(of: user, by: user, passwordHash: hash))
     }
 
+    /// Erases a guest user who has proved their address.
+    package func erase(guest: UserID) async throws -> Bool {
+        await finish(guest, try await data.beginErasure(of: guest, by: guest))
+    }
+
     /// Erases any user. Requires an admin.
     package func erase(_ user: UserID, by actor: Actor) async throws -> Bool {
         try actor.require(.admin)

@@ -31,7 +31,7 @@ struct PersonalDataRoutes: RouteGroup {
                 "Returns all data about the caller.",
                 details: "One consistent snapshot. Password hashes, tokens and other secrets are omitted.",
                 for: .sessions,
-                reply: download
+                reply: Self.download(requests)
             ) { call in
                 try await requests.export(of: call.user(), for: call.user())
             },
@@ -50,7 +50,7 @@ struct PersonalDataRoutes: RouteGroup {
                 .get("/v1/users/{id}/export"),
                 "Returns all data about a user, except their anonymous donations.",
                 for: .admins,
-                reply: download
+                reply: Self.download(requests)
             ) { call in
                 try await requests.export(of: call.id("id"), for: call.user())
             },
@@ -80,7 +80,7 @@ struct PersonalDataRoutes: RouteGroup {
         body.required("password", .password(PasswordRule.anyBytes), "The caller's password.")
     }
 
-    private var download: Reply<Response> {
+    static func download(_ requests: PersonalDataRequests) -> Reply<Response> {
         let head: [(String, Schema)] = [("userId", .id), ("exportedAt", .time), ("includesAnonymousDonations", .flag)]
         let sections = requests.data.sections.map {
             ($0.name, $0.isList ? .list(of: .object([])) : Schema.any)
@@ -90,7 +90,7 @@ struct PersonalDataRoutes: RouteGroup {
         return Reply([success]) { response, _ in response }
     }
 
-    private static let erased = Reply<Bool>([
+    static let erased = Reply<Bool>([
         ResponseDescription(status: 204, about: "The account is deleted and its data is erased."),
         ResponseDescription(status: 202, about: "The account is deleted. A job erases the rest of its data."),
     ]) { isComplete, _ in Response(status: isComplete ? .noContent : .accepted) }

@@ -81,6 +81,8 @@ package struct APIServices: Sendable {
     package let passwordResets: RateLimiter
     /// Limits wrong promo codes per user. Shared by the pages and the API.
     let wrongPromoCodes: RateLimiter
+    /// Limits guests' tokens and sign-in links per client address. Shared by the pages and the API.
+    package let guestVisits: RateLimiter
     /// Whether operators may run transactions over their keys.
     let hasTransactions: Bool
     /// Nil on a node without transactions, as is `platform`.
@@ -92,6 +94,7 @@ package struct APIServices: Sendable {
         signUps: RateLimiter,
         passwordResets: RateLimiter,
         wrongPromoCodes: RateLimiter,
+        guestVisits: RateLimiter,
         hasTransactions: Bool,
         users: UserAccounts?,
         platform: Platform?
@@ -100,6 +103,7 @@ package struct APIServices: Sendable {
         self.signUps = signUps
         self.passwordResets = passwordResets
         self.wrongPromoCodes = wrongPromoCodes
+        self.guestVisits = guestVisits
         self.hasTransactions = hasTransactions
         self.users = users
         self.platform = platform

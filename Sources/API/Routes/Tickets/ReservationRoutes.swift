@@ -56,7 +56,7 @@ package struct ReservationRoutes: RouteGroup {
             if call.body.isComplimentary {
                 return try await reservations.giveAway(draft, to: call.body.receiver, once: key, answer: answer)
             }
-            try await promoCodeLimit.check(draft, from: key.caller)
+            try await promoCodeLimit.check(draft, once: key)
             return try await reservations.reserve(draft, once: key, answer: answer)
         }
     }
@@ -77,6 +77,7 @@ package struct ReservationRoutes: RouteGroup {
             problems: [
                 .paymentDeclined, .insufficientFunds, .balanceLimit, .tooManyUnsettled, .eventClosed, Self.alreadyPaid,
                 Self.inProgress, Self.holdExpired, TicketGuestRoutes.attendeesMissing,
+                Self.limitReached, GuestRoutes.addressNotConfirmed,
             ] + ProblemKind.cardProblems
         ) { call in
             let (id, key): (ReservationID, RequestKey) = (try call.id("reservation"), call.requiredKey)

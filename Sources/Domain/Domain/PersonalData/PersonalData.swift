@@ -32,6 +32,8 @@ package struct PersonalData: Sendable {
         package let sections: [ExportSection]
         /// False if the export is for an admin, and so omits anonymous donations.
         package let isForUser: Bool
+        /// The guest user of the account's confirmed address. Their rows follow the account's in each list.
+        fileprivate let guest: UserID?
         fileprivate let concealed: Set<UInt64>
         fileprivate let snapshot: Snapshot
         fileprivate let registry: ServiceRegistry
@@ -41,6 +43,18 @@ package struct PersonalData: Sendable {
         /// Reads one page of a section.
         package func page(
             of section: ExportSection,
+            after cursor: [UInt8]?
+        ) async throws -> (rows: [ExportValue], next: [UInt8]?) {
+            guard let guest, section.isList else { return try await page(of: section, for: user, after: cursor) }
+            // The cursor's first byte says whose rows it is in.
+            let (owner, inner) = (cursor?.first ?? 0, Array(cursor?.dropFirst() ?? []))
+            let found = try await page(of: section, for: owner == 0 ? user : guest, after: inner.isEmpty ? nil : inner)
+            return (found.rows, found.next.map { [owner] + $0 } ?? (owner == 0 ? [1] : nil))
+        }
+
+        private func page(
+            of section: ExportSection,
+            for user: UserID,
             after cursor: [UInt8]?
         ) async throws -> (rows: [ExportValue], next: [UInt8]?) {
             let page = PageRequest(limit: 200, after: cursor)
@@ -60,6 +74,7 @@ package struct PersonalData: Sendable {
             user: user,
             sections: sections,
             isForUser: reader == user,
+            guest: reader == user ? try await snapshot.guestUser(of: user) : nil,
             concealed: concealed,
             snapshot: snapshot,
             registry: registry
@@ -89,6 +104,10 @@ package struct PersonalData: Sendable {
         if try await !snapshot.isErased(user) {
             guard try await snapshot.get(DomainKey.user(user).bytes) != nil else { throw DomainError.notFound }
             for plan in beginnings { changes.append(try await plan(user, snapshot)) }
+            // First, because the account is what leads to the guest user.
+            if let guest = try await snapshot.guestUser(of: user) {
+                _ = try await beginErasure(of: guest, by: requester)
+            }
         }
         return try await services.database.transact { txn -> Revocation? in
             let now = try await txn.now()

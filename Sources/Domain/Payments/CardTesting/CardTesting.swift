@@ -53,7 +53,7 @@ package struct CardTesting: Sendable {
     func check(_ payer: UserID, _ screening: Screening) async throws {
         let snapshot = try await services.database.snapshot()
         let now = snapshot.timestamp.instant
-        var limits = [(Self.declines(of: payer), perUser)]
+        var limits = [(Self.declines(of: payer, visit: screening.visit), perUser)]
         if let client = screening.client { limits.append((Self.declines(ofClient: client), perAddress)) }
         var blockedUntil = now
         for case (let prefix, let limit?) in limits {
@@ -100,7 +100,7 @@ package struct CardTesting: Sendable {
     static func recordDecline(of payment: Payment, at time: Instant, in txn: Transaction) async throws(TransactionError)
     {
         guard let screening = payment.screening else { return }
-        try await record(DeclinedCard(payment.id, of: payment.payer, client: screening.client, at: time), in: txn)
+        try await record(DeclinedCard(payment.id, of: payment.payer, screening, at: time), in: txn)
     }
 
     static func record(_ decline: DeclinedCard, in txn: Transaction) async throws(TransactionError) {
@@ -110,8 +110,10 @@ package struct CardTesting: Sendable {
         try txn.schedule(job, at: decline.home, due: decline.at)
     }
 
-    static func declines(of payer: UserID) -> DomainKey {
-        DomainKey(.cardDeclines, in: Bucket(of: payer)).appending(byte: 1).appending(payer)
+    /// A guest's declines are counted per visit, so that a stranger's do not block the owner of the address.
+    static func declines(of payer: UserID, visit: UInt64? = nil) -> DomainKey {
+        let key = DomainKey(.cardDeclines, in: Bucket(of: payer)).appending(byte: 1).appending(payer)
+        return payer.isGuest ? key.appending(visit ?? 0) : key
     }
 
     static func declines(ofClient client: UInt64) -> DomainKey {
@@ -123,13 +125,21 @@ package struct CardTesting: Sendable {
 package struct Screening: Record, Hashable {
     /// A digest of the client's network, or nil if there is no limit per address.
     let client: UInt64?
+    /// See ``GuestMark/visit``.
+    var visit: UInt64?
     package var unknownFields = UnknownFields()
 
     init(client: UInt64?) { self.client = client }
 
-    package init(from reader: inout RecordReader) throws(RecordError) { client = try reader.number(ifPresent: 1) }
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        client = try reader.number(ifPresent: 1)
+        visit = try reader.number(ifPresent: 2)
+    }
 
-    package func write(to writer: inout RecordWriter) { writer.number(1, client) }
+    package func write(to writer: inout RecordWriter) {
+        writer.number(1, client)
+        writer.number(2, visit)
+    }
 }
 
 extension Table {

@@ -7,13 +7,15 @@ struct DeclinedCard: Record, Hashable {
     let payment: PaymentID
     let payer: UserID
     let client: UInt64?
+    let visit: UInt64?
     let at: Instant
     var unknownFields = UnknownFields()
 
-    init(_ payment: PaymentID, of payer: UserID, client: UInt64?, at time: Instant) {
+    init(_ payment: PaymentID, of payer: UserID, _ screening: Screening?, at time: Instant) {
         self.payment = payment
         self.payer = payer
-        self.client = client
+        client = screening?.client
+        visit = screening?.visit
         at = time
     }
 
@@ -21,7 +23,7 @@ struct DeclinedCard: Record, Hashable {
 
     /// The keys of its rows; the payer's comes first.
     var keys: [DomainKey] {
-        [CardTesting.declines(of: payer), client.map(CardTesting.declines(ofClient:))]
+        [CardTesting.declines(of: payer, visit: visit), client.map(CardTesting.declines(ofClient:))]
             .compactMap { $0?.appendingNewestFirst(at.milliseconds).appending(payment) }
     }
 
@@ -30,6 +32,7 @@ struct DeclinedCard: Record, Hashable {
         payer = try reader.id(2)
         client = try reader.number(ifPresent: 3)
         at = try reader.instant(4)
+        visit = try reader.number(ifPresent: 5)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -37,6 +40,7 @@ struct DeclinedCard: Record, Hashable {
         writer.id(2, payer)
         writer.number(3, client)
         writer.instant(4, at)
+        writer.number(5, visit)
     }
 }
 

@@ -41,7 +41,7 @@ extension Payments {
         let now = services.now
         guard (now.advanced(by: .zero - CardTesting.window)...now.advanced(by: CardTesting.window)).contains(time)
         else { return false }
-        let decline = DeclinedCard(PaymentID(subject), of: payer, client: screening?.client, at: time)
+        let decline = DeclinedCard(PaymentID(subject), of: payer, screening, at: time)
         _ = try await services.database.transact { txn in try await CardTesting.record(decline, in: txn) }
         do {
             try await cardTesting.check(payer, screening ?? Screening(client: nil))

@@ -7,16 +7,19 @@ extension Payments {
     ///
     /// - Returns: The state needed to count the card's declines, or nil if no limit applies.
     /// - Throws: ``GatewayUnavailable``, ``TooManyDeclines`` or ``TransactionError``.
-    package func admit(_ payer: UserID) async throws -> Screening? { try await screen(payer) }
+    package func admit(_ payer: UserID, as guest: GuestMark? = nil) async throws -> Screening? {
+        try await screen(payer, guest)
+    }
 
     /// Checks a new payment, and marks it so that its decline is counted.
     func admit(_ payment: inout Payment, once key: RequestKey) async throws {
-        try await services.unlessReplay(of: key) { payment.screening = try await screen(payment.payer) }
+        try await services.unlessReplay(of: key) { payment.screening = try await screen(payment.payer, key.guest) }
     }
 
-    private func screen(_ payer: UserID) async throws -> Screening? {
+    private func screen(_ payer: UserID, _ guest: GuestMark?) async throws -> Screening? {
         try await ledger.requireMatchingMode()
-        guard let id = try await ledger.id(), let screening = cardTesting.screening(ledger: id) else { return nil }
+        guard let id = try await ledger.id(), var screening = cardTesting.screening(ledger: id) else { return nil }
+        screening.visit = guest?.visit
         try await cardTesting.check(payer, screening)
         return screening
     }

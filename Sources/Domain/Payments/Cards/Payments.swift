@@ -137,7 +137,10 @@ public struct Payments: Sendable {
         let pollTime = isAwaited ? now.advanced(by: max(Self.minPollDelay, answerTime + .seconds(2))) : now
         var payment = Payment(id: id, order, begun: order.begun ?? now, firstPoll: pollTime)
         // Top-ups update the unsettled counter themselves, as they do with the built-in gateway.
-        if order.purpose.kind != .topUp { payment.unsettledWeight = limits.weight(of: order.money) }
+        // Guest users have none, because a stranger could fill it with unpaid checkouts.
+        if order.purpose.kind != .topUp, !order.payer.isGuest {
+            payment.unsettledWeight = limits.weight(of: order.money)
+        }
         return payment
     }
 

@@ -79,12 +79,16 @@ struct PaymentBooking {
         var transfer = transfer(Money(amount, payment.money.currency), .wallet(payment.payer), clearing, kind, label)
         transfer.mayOverdraw = true
         try Ledger.post(transfer, in: txn)
-        txn.listDebtor(DebtAccount(.user(payment.payer), payment.money.currency))
+        let account = DebtAccount(.user(payment.payer), payment.money.currency)
+        txn.listDebtor(account)
+        guard payment.payer.isGuest else { return }
+        try txn.schedule(GuestWriteOff(account, after: transfer.id), at: Home(of: payment.payer), due: now)
     }
 
     mutating func returnToWallet(_ amount: Int64, _ kind: Transfer.Kind, label: Transfer.Label? = nil) async throws {
         guard amount > 0 else { return }
         try move(amount, from: clearing, to: .wallet(payment.payer), kind, label: label)
+        txn.listIfGuest(payment.payer, payment.money.currency)
         try await reverseWriteOffs(of: .user(payment.payer), DebtSettlement.Part(.gifts, amount, as: nextID()))
     }
 

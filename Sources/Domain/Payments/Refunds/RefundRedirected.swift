@@ -34,7 +34,7 @@ struct RefundRedirected: Job {
         JobHandler.commit(RefundRedirected.self) { job, run in
             let message = Notifier.Message(
                 user: job.payer,
-                notice: Notices.refundRedirected,
+                notice: job.payer.isGuest ? Notices.refundOwed : Notices.refundRedirected,
                 subject: NoticeSubject("refund", job.refund.rawValue),
                 facts: [
                     NoticeArgument("amount", .money(job.money)),

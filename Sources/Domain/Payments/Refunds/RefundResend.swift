@@ -84,6 +84,7 @@ struct RefundResend: Job {
         try Refunds.move(transfer, for: refund, in: txn)
         // The payer was notified of the original refund.
         try Refunds.write(refund, isNotified: false, in: txn)
+        if target == .wallet { txn.listIfGuest(known.payer, refund.money.currency) }
         if target == .wallet { try txn.schedule(RefundRedirected(refund), at: Home(of: known.payer), due: now) }
         var payment = known
         payment.repayment.withheld = 0

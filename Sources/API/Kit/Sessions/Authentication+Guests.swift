@@ -1,0 +1,70 @@
+package import Domain
+internal import HTTPTypes
+package import Hummingbird
+internal import KVStore
+
+/// Decides, before a route runs, whether a caller may act as a guest user. The route then sees an ordinary user.
+extension Authentication {
+    /// Returns the caller for a guest's token.
+    ///
+    /// - Throws: 401 for an invalid token, 403 on a route that is not for it, and 404 for an object that it does not
+    ///   open, whether or not the object exists.
+    func guest(_ token: Substring, _ request: Request, _ context: APIContext) async throws -> Caller {
+        guard let pass = tokens.guests.pass(in: token), let snapshot = try await database?.snapshot(),
+            try await snapshot.isValid(pass)
+        else { throw Problem.invalidToken }
+        guard let access = Self.guestAccess(request, context), access.admits(pass) else { throw Problem.forbidden }
+        guard try await access.reaches(pass, context, snapshot) else { throw Problem.notFound() }
+        return Caller(pass)
+    }
+
+    /// Returns the guest user of an account if the request addresses one of their records, and otherwise the account.
+    func owner(for account: Caller, _ request: Request, _ context: APIContext) async throws -> Caller {
+        guard account.session != nil, let user = account.user, let database,
+            let access = Self.guestAccess(request, context), access != .creating, access != .address,
+            // Sales at a large event must not pay for these reads. A guest's hold is paid with the guest's token.
+            context.endpointPath != "/v1/reservations/{reservation}/payment"
+        else { return account }
+        let snapshot = try await database.snapshot()
+        guard let pass = try await snapshot.guestPass(of: user), try await access.reaches(pass, context, snapshot)
+        else { return account }
+        return account.acting(with: pass)
+    }
+
+    private static func guestAccess(_ request: Request, _ context: APIContext) -> GuestAccess? {
+        guard let path = context.endpointPath else { return nil }
+        let method = request.method == .head ? .get : request.method
+        return GuestAccess.routes[Endpoint(method: method, path: path).idempotencyScope]
+    }
+}
+
+extension GuestAccess {
+    fileprivate func admits(_ pass: GuestPass) -> Bool {
+        switch self {
+        case .creating: pass.scope == .visit
+        case .object, .outcome: true
+        case .confirmedObject: pass.mark.isConfirmed
+        case .address: pass.scope == .address
+        }
+    }
+
+    fileprivate func reaches(_ pass: GuestPass, _ context: APIContext, _ snapshot: Snapshot) async throws -> Bool {
+        switch self {
+        case .creating, .address: return true
+        case .outcome:
+            let parts = context.parameters.get("outcome").flatMap(OutcomeURL.parts)
+            return parts?.route.hasSuffix(pass.mark.keyScope) ?? false
+        case .object(let kind), .confirmedObject(let kind):
+            guard let object = context.guestObject(kind) else { return false }
+            return try await snapshot.opens(pass, object)
+        }
+    }
+}
+
+extension APIContext {
+    /// Returns the object whose id is in the path, or nil if the id is malformed.
+    package func guestObject(_ kind: GuestObject.Kind) -> GuestObject? {
+        let id = parameters.get(kind == .recurringGift ? "gift" : kind.name).flatMap { UserID($0) }
+        return id.map { GuestObject(kind, $0.rawValue) }
+    }
+}

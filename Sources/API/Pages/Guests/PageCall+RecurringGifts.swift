@@ -1,0 +1,49 @@
+internal import APIKit
+internal import APIRoutes
+internal import Domain
+internal import KVStore
+
+/// The list of recurring gifts is also the page of each of them, so guests see it too, cut down to what their pass opens.
+extension PageCall {
+    /// The number of an address's latest recurring gifts among which those of a visit are looked for.
+    private static let searchedGifts = 200
+
+    func recurringGifts(_ platform: Platform, limit: Int) async throws -> Page<Stored<RecurringGift>> {
+        let gifts = platform.recurringGifts
+        var found: [Stored<RecurringGift>] = []
+        guard let pass = context.caller?.guest else { return try await gifts.list(of: user(), page(limit: limit)) }
+        switch pass.scope {
+        case .address: return try await gifts.list(of: pass.user, page(limit: limit))
+        case .visit:
+            found = try await gifts.list(of: pass.user, PageRequest(limit: Self.searchedGifts)).items
+                .filter { $0.record.gift.guest?.visit == pass.mark.visit }
+        case .object(let object) where object.kind == .recurringGift:
+            let key = RecurringGiftKeys.gift(RecurringGiftID(object.id), of: pass.user)
+            if let gift = try await platform.services.database.snapshot().record(RecurringGift.self, at: key),
+                gift.record.status != .ended, gift.record.status != .declined
+            {
+                found = [gift]
+            }
+        case .object: break
+        }
+        // No cursor, which would tell that there are more.
+        return Page(items: found, places: found.map { _ in [] }, next: nil)
+    }
+
+    /// Returns the user as whom the caller changes a recurring gift that a form names.
+    ///
+    /// - Throws: 404 if a guest's pass does not open it.
+    func donor(of id: RecurringGiftID, _ platform: Platform) async throws -> UserID {
+        let (object, snapshot) = (
+            GuestObject(.recurringGift, id.rawValue), try await platform.services.database.snapshot()
+        )
+        if let pass = context.caller?.guest {
+            guard try await snapshot.opens(pass, object) else { throw Problem.notFound() }
+            return pass.user
+        }
+        guard let pass = try await snapshot.guestPass(of: user()), try await snapshot.opens(pass, object) else {
+            return try user()
+        }
+        return pass.user
+    }
+}

@@ -1,0 +1,102 @@
+package import DomainCore
+internal import DomainDonations
+internal import DomainLedger
+internal import DomainNotifications
+internal import DomainPayments
+internal import DomainRecurringGifts
+internal import DomainTickets
+package import KVStore
+
+/// A record that a guest can be given access to.
+package struct GuestObject: Hashable, Sendable {
+    package let kind: Kind
+    package let id: UInt64
+
+    /// The raw values are in links that have been mailed.
+    package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
+        case donation = 1
+        case recurringGift = 2
+        case reservation = 3
+        case ticket = 4
+        case payment = 5
+        case refund = 6
+        case transaction = 7
+
+        /// The name used in the API and in the subjects of notifications.
+        package var name: String { self == .recurringGift ? "recurring-gift" : "\(self)" }
+    }
+
+    package init(_ kind: Kind, _ id: UInt64) {
+        self.kind = kind
+        self.id = id
+    }
+
+    init?(_ subject: NoticeSubject) {
+        guard let kind = Kind.allCases.first(where: { $0.name == subject.type }) else { return nil }
+        self.init(kind, subject.id)
+    }
+
+    fileprivate init?(_ purpose: Payment.Purpose) {
+        switch purpose.kind {
+        case .donation: self.init(.donation, purpose.id)
+        case .reservation: self.init(.reservation, purpose.id)
+        case .topUp, .order: return nil
+        }
+    }
+}
+
+/// The gift or reservation that a guest user's record belongs to.
+///
+///     payment, refund, transaction ─▶ donation ─▶ recurring gift
+///     payment, refund, ticket ──────▶ reservation
+package struct GuestOrigin: Sendable {
+    /// What a link opens: a recurring gift, a single donation, a reservation, or a ticket that somebody else bought.
+    package let root: GuestObject
+    /// The nearest record that has a page.
+    package let shown: GuestObject
+    /// Nil if no visit made the record.
+    let mark: GuestMark?
+}
+
+extension Snapshot {
+    /// Returns nil unless the object belongs to the guest user.
+    package func origin(of object: GuestObject, guest: UserID) async throws(TransactionError) -> GuestOrigin? {
+        switch object.kind {
+        case .donation:
+            let key = DonationKeys.donation(DonationID(object.id), of: guest)
+            guard let donation = try await record(Donation.self, at: key)?.record else { return nil }
+            let root = donation.recurringGift.map { GuestObject(.recurringGift, $0.rawValue) } ?? object
+            return GuestOrigin(root: root, shown: object, mark: donation.guest)
+        case .recurringGift:
+            let key = RecurringGiftKeys.gift(RecurringGiftID(object.id), of: guest)
+            let gift = try await record(RecurringGift.self, at: key)?.record
+            return gift.map { GuestOrigin(root: object, shown: object, mark: $0.gift.guest) }
+        case .reservation:
+            let key = TicketKeys.reservation(ReservationID(object.id), of: guest)
+            let reservation = try await record(Reservation.self, at: key)?.record
+            return reservation.map { GuestOrigin(root: object, shown: object, mark: $0.guest) }
+        case .ticket:
+            guard let ticket = try await ticket(TicketID(object.id), heldBy: guest) else { return nil }
+            let bought = try await origin(of: GuestObject(.reservation, ticket.reservation.rawValue), guest: guest)
+            return bought ?? GuestOrigin(root: object, shown: object, mark: nil)
+        case .payment, .refund, .transaction:
+            guard let parent = try await parent(of: object, guest) else { return nil }
+            return try await origin(of: parent, guest: guest)
+        }
+    }
+
+    private func parent(of object: GuestObject, _ guest: UserID) async throws(TransactionError) -> GuestObject? {
+        switch object.kind {
+        case .payment:
+            let key = PaymentKeys.payment(PaymentID(object.id), of: guest)
+            return try await record(Payment.self, at: key).flatMap { GuestObject($0.record.purpose) }
+        case .refund:
+            let key = RefundKeys.refund(RefundID(object.id), of: guest)
+            return try await record(Refund.self, at: key).flatMap { GuestObject($0.record.purpose) }
+        default:
+            let transfer = try await record(Transfer.self, at: LedgerKeys.transfer(TransferID(object.id)))?.record
+            guard let transfer, transfer.kind == .donation, transfer.payer == guest else { return nil }
+            return GuestObject(.donation, transfer.reference)
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package import DomainAccounts
+package import DomainCore
+package import DomainNotifications
+internal import KVStore
+
+/// Issues the passes of people without an account: for a typed address, and for the links that mails carry.
+///
+/// Typing an address proves nothing. Such a pass therefore opens only what it creates, and neither its issuance nor
+/// any limit depends on what else the address has done.
+package struct GuestVisits: Sendable {
+    package let services: Services
+    let settings: NotificationSettings
+    let secrets: any SecretMaker
+
+    var tokens: MailTokens { MailTokens(settings, secrets: secrets) }
+
+    /// Whether links can be mailed.
+    package var hasMail: Bool { settings.hasMail }
+
+    /// What a visitor types.
+    package struct Details: Sendable {
+        let name: String
+        let email: String
+        let language: Language
+
+        package init(name: String, email: String, language: Language = .english) {
+            self.name = name
+            self.email = email
+            self.language = language
+        }
+
+        @inline(never) fileprivate func validate() throws(DomainError) {
+            var errors = ValidationErrorCollector()
+            errors.check("/name", name, characters: 1...200)
+            if let rule = Profile.violatedRule(ofNewAddress: email) { errors.add("/email", "no-address", rule) }
+            try errors.finish()
+        }
+    }
+
+    /// Returns the pass of a visit, and creates the address's guest user if there is none.
+    ///
+    /// - Parameters:
+    ///   - nonce: An unguessable value that makes repeated submissions one visit, or nil for a new visit.
+    ///   - held: The passes that the caller already has. A visit of theirs with the same address continues.
+    /// - Throws: `invalid`, `upgrade-not-finished`, or a store error.
+    package func begin(_ details: Details, nonce: [UInt8]? = nil, held: [GuestPass] = []) async throws -> GuestPass {
+        try details.validate()
+        try requireLevel()
+        let (user, now) = try await enter(details)
+        let own = held.filter { $0.user == user && now < $0.expiresAt }
+        let derived = nonce.map { secrets.digest($0, key: Array("visit of \(user)".utf8)) } ?? secrets.random(8)
+        let mark = GuestMark(
+            visit: own.first { $0.scope == .visit }?.mark.visit ?? derived.prefix(8).reduce(0) { $0 << 8 | UInt64($1) },
+            name: details.name,
+            language: details.language.rawValue,
+            isConfirmed: own.contains { $0.scope == .address }
+        )
+        return GuestPass(user, .visit, mark, from: now)
+    }
+
+    private func enter(_ details: Details) async throws -> (UserID, Instant) {
+        for attempt in 1...3 {
+            let newID = UserID.guest(random: secrets)
+            do {
+                return try await services.database.transact { txn in
+                    let (user, now) = (try await txn.guestUser(for: details.email, newID: newID), try await txn.now())
+                    // Always overwritten: a document in an earlier visitor's language would reveal that visitor.
+                    try await txn.setLanguage(details.language, of: user)
+                    if user == newID { try UnusedGuestCheck(user).schedule(after: now, in: txn) }
+                    return (user, now)
+                }.value
+            } catch TransactionError.unknown where attempt < 3 {}
+        }
+        throw TransactionError.unknown
+    }
+
+    func requireLevel() throws(DomainError) {
+        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
+    }
+
+    // MARK: Links to one object
+
+    static let linkPurpose = "guest-link"
+
+    /// Returns the pass for the token of a link to one object, and the object to show. It changes nothing.
+    ///
+    /// - Returns: Nil if the token is not such a link, or its object is no longer the guest user's.
+    package func openLink(_ token: String) async throws -> (pass: GuestPass, shown: GuestObject)? {
+        guard let numbers = tokens.verify(Self.linkPurpose, token), numbers.count == 3,
+            let kind = GuestObject.Kind(rawValue: numbers[1])
+        else { return nil }
+        let (user, snapshot) = (UserID(numbers[0]), try await services.database.snapshot())
+        guard let origin = try await snapshot.origin(of: GuestObject(kind, numbers[2]), guest: user) else { return nil }
+        let mark = GuestMark(visit: origin.root.id, isConfirmed: true)
+        let pass = GuestPass(user, .object(origin.root), mark, from: snapshot.timestamp.instant)
+        return try await snapshot.isValid(pass) ? (pass, origin.shown) : nil
+    }
+}
+
+extension MailContext {
+    /// The URL that opens the mail's subject, or nil unless the recipient is a guest user and the subject is theirs.
+    var guestLink: String? {
+        guard let user, user.isGuest, let object = GuestObject(subject) else { return nil }
+        return tokens.sign(GuestVisits.linkPurpose, [user.rawValue, object.kind.rawValue, object.id])
+            .map { "\(settings.siteURL)/guest/open?token=\($0)" }
+    }
+}

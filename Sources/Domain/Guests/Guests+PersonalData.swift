@@ -1,0 +1,69 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainDonations
+internal import DomainRecurringGifts
+internal import DomainTickets
+internal import KVStore
+
+extension GuestsCapability: PersonalDataProvider {
+    package static let personalData: [PersonalDataPart] = [
+        names("guestDonations", "donationId", under: DonationKeys.history(of:)) { (gift: Donation) in
+            (gift.id.rawValue, gift.guest)
+        },
+        names("guestReservations", "reservationId", under: Reservation.keys(of:)) { (reservation: Reservation) in
+            (reservation.id.rawValue, reservation.guest)
+        },
+        .begin { id, _ in
+            { txn in
+                guard id.isGuest, let user = try await txn.record(User.self, at: .user(id))?.record else { return }
+                txn.delete(GuestEntry.key(of: user.address))
+                txn.delete(GuestSignIns.key(of: id))
+            }
+        },
+        .tables([.guestAddresses, .guestSignIns], "deleted in the first commit"),
+        .tables([.guestLiabilities], "ids; a guest to whom money is owed cannot be erased"),
+        eraseNames("guest-donations", under: DonationKeys.history(of:)) { (gift: inout Donation) in gift.guest.take() },
+        eraseNames("guest-recurring-gifts", under: RecurringGiftKeys.gifts(of:)) { (gift: inout RecurringGift) in
+            gift.removeGuest()
+        },
+        eraseNames("guest-reservations", under: Reservation.keys(of:)) { (reservation: inout Reservation) in
+            reservation.guest.take()
+        },
+    ]
+
+    /// Exports the names under which a guest made their records.
+    private static func names<R: Record>(
+        _ section: String,
+        _ member: String,
+        under prefix: @escaping @Sendable (UserID) -> DomainKey,
+        _ mark: @escaping @Sendable (R) -> (id: UInt64, guest: GuestMark?)
+    ) -> PersonalDataPart {
+        .export(section) { context in
+            guard context.user.isGuest else { return ([], nil) }
+            let page: Page<Stored<R>> = try await context.snapshot.records(under: prefix(context.user), context.page)
+            let rows = page.items.map { mark($0.record) }.compactMap { id, guest -> ExportValue? in
+                guest.map { [member: .text(String(id)), "name": .text($0.name), "language": .init($0.language)] }
+            }
+            return (rows, page.next)
+        }
+    }
+
+    private static func eraseNames<R: Record>(
+        _ step: String,
+        under prefix: @escaping @Sendable (UserID) -> DomainKey,
+        _ remove: @escaping @Sendable (inout R) -> GuestMark?
+    ) -> PersonalDataPart {
+        .step(step) { context in
+            guard context.user.isGuest else { return nil }
+            return try await context.visit(under: prefix(context.user), after: context.cursor) { item, context in
+                var record = try Stored<R>(item.entry, at: item.key).record
+                guard remove(&record) != nil else { return }
+                let (bytes, version) = (record.encoded, item.entry.version)
+                context.change { txn in
+                    txn.check(item.key, .hasVersion(version))
+                    txn.put(bytes, at: item.key)
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+internal import DomainAccounts
+package import DomainCore
+package import DomainNotifications
+internal import DomainPayments
+internal import DomainTickets
+package import KVStore
+
+/// Giving and buying with a name and a mail address, without an account.
+package enum GuestsCapability: NotificationProvider {
+    package static func register(in registry: inout ServiceRegistry) {
+        let visits = GuestVisits(
+            services: registry.services,
+            settings: registry[NotificationSettings.self],
+            secrets: registry[(any SecretMaker).self]
+        )
+        registry.add(visits, jobHandlers: [UnusedGuestCheck.handler, GuestLiabilities.writeOffHandler])
+    }
+
+    package static func verificationRules() -> [any VerificationRule] { [GuestRule(), GuestLiabilities.rule] }
+
+    package static let requestSubjects = [GuestLiabilities.requestSubject]
+
+    package static let templates = [Notices.guestSignIn, Notices.confirmTickets, Notices.refundOwed]
+
+    package static func notificationHandlers(_ notifier: Notifier) -> [JobHandler] {
+        [GuestSignInRequested.handler(notifier), FreePlacesHeld.handler(notifier)]
+    }
+
+    package static func mailContent(for mail: MailContext) async throws -> MailContent? {
+        var content = MailContent()
+        if mail.notice.rawValue == Notices.guestSignIn.rawValue, let user = mail.user {
+            content.arguments["link"] = mail.tokens.sign(GuestVisits.signInPurpose, [user.rawValue, mail.subject.id])
+                .map { "\(mail.settings.siteURL)/guest/sign-in?token=\($0)" }
+        } else if mail.notice.rawValue == Notices.confirmTickets.rawValue {
+            content.arguments["link"] = mail.guestLink
+        }
+        return content
+    }
+}
+
+extension GuestsCapability: MailDecorator {
+    package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
+        guard mail.user?.isGuest == true,
+            ![Notices.guestSignIn.rawValue, Notices.confirmTickets.rawValue].contains(mail.notice.rawValue)
+        else { return }
+        let words = Notices.guestLinkIntroductions(in: mail.language)
+        if let link = mail.guestLink { content.paragraphs.append("\(words.one)\n\(link)") }
+        content.paragraphs.append("\(words.all)\n\(mail.settings.siteURL)/guest")
+    }
+}
+
+extension GuestsCapability: GuestLanguageProvider {
+    package static func language(
+        of subject: NoticeSubject,
+        guest: UserID,
+        _ snapshot: Snapshot
+    ) async throws -> Language? {
+        guard let object = GuestObject(subject) else { return nil }
+        return try await snapshot.origin(of: object, guest: guest)?.mark?.language.flatMap(Language.init(rawValue:))
+    }
+}

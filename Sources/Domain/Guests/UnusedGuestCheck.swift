@@ -1,0 +1,57 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonations
+internal import DomainNotifications
+internal import DomainTickets
+internal import KVStore
+
+/// Deletes a guest user who has given, reserved and received nothing, so that a typed address is not kept for ever.
+struct UnusedGuestCheck: Job {
+    static let kind = JobKind(98, "unused-guest")
+    /// Longer than a pass lasts, so no request can still be acting for the user.
+    static let delay = Duration.seconds(7 * 86_400)
+
+    let user: UserID
+    var unknownFields = UnknownFields()
+
+    var subject: UInt64 { user.rawValue }
+
+    init(_ user: UserID) { self.user = user }
+
+    init(from reader: inout RecordReader) throws(RecordError) { user = try reader.id(1) }
+
+    func write(to writer: inout RecordWriter) { writer.id(1, user) }
+
+    func schedule(after lastUse: Instant, in txn: Transaction) throws(TransactionError) {
+        try txn.schedule(self, at: Home(of: user), due: lastUse.advanced(by: Self.delay))
+    }
+
+    static let handler = JobHandler.commit(UnusedGuestCheck.self) { job, run in
+        guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record,
+            try await !job.hasRecords(run.snapshot)
+        else { return { _ in } }
+        return { txn in
+            // Every new use of the address writes this entry, and so conflicts with the deletion.
+            let key = GuestEntry.key(of: user.address)
+            guard let entry = try await txn.record(GuestEntry.self, at: key)?.record, entry.user == user.id else {
+                return
+            }
+            guard entry.usedAt.advanced(by: delay) <= run.now else {
+                return try job.schedule(after: entry.usedAt, in: txn)
+            }
+            for key in [key, .user(user.id), .credentials(user.id), NotificationKeys.preferences(of: user.id)] {
+                txn.delete(key)
+            }
+        }
+    }
+
+    /// Tickets from others, and sign-in links, come with a notification.
+    private func hasRecords(_ snapshot: Snapshot) async throws -> Bool {
+        let prefixes = [DonationKeys.history(of: user), Reservation.keys(of: user), Notification.keys(of: user)]
+        for prefix in prefixes {
+            let page = try await snapshot.entries(under: prefix, PageRequest(limit: 1))
+            if !page.items.isEmpty || page.next != nil { return true }
+        }
+        return false
+    }
+}

@@ -1,0 +1,32 @@
+package import DomainNotifications
+
+extension Notices {
+    /// Replaces ``refundRedirected`` for a guest, who has no wallet.
+    package static let refundOwed = Notice(
+        99,
+        "refund-owed",
+        .receipts,
+        [
+            .english: .init(
+                "We still owe you {amount}",
+                "Your card could not take the refund of {amount}. We will write to this address to arrange another way "
+                    + "to pay you.\n\nRefund {refund}"
+            ),
+            .german: .init(
+                "Wir schulden Ihnen noch {amount}",
+                "Ihre Karte konnte die Erstattung von {amount} nicht annehmen. Wir schreiben Ihnen an diese Adresse, um "
+                    + "einen anderen Weg zu vereinbaren.\n\nErstattung {refund}"
+            ),
+            .spanish: .init(
+                "Aún le debemos {amount}",
+                "Su tarjeta no pudo recibir la devolución de {amount}. Le escribiremos a esta dirección para acordar "
+                    + "otra forma de pago.\n\nDevolución {refund}"
+            ),
+            .french: .init(
+                "Nous vous devons encore {amount}",
+                "Votre carte n'a pas pu recevoir le remboursement de {amount}. Nous vous écrirons à cette adresse pour "
+                    + "convenir d'un autre moyen.\n\nRemboursement {refund}"
+            ),
+        ]
+    )
+}

@@ -1,0 +1,7 @@
+package import DomainCore
+internal import DomainDonations
+
+extension RecurringGift {
+    /// Removes and returns the guest's name and visit.
+    package mutating func removeGuest() -> GuestMark? { gift.guest.take() }
+}

@@ -1,0 +1,187 @@
+package import DomainCore
+internal import DomainEvents
+package import DomainNotifications
+package import KVStore
+
+/// The rules for the reservations of guests, whose address anybody can type.
+///
+/// - **Free places** are only held until the mailbox's owner opens the link that is sent to it.
+/// - **The limit per user** counts the places of one visit. For a caller who has proved the address, it also counts the
+///   other places taken with such proof. A stranger's holds thus block nobody, and a refusal tells them nothing.
+extension Reservations {
+    /// Long enough for a mail that a receiving server has deferred once.
+    private static let confirmationHold: Int64 = 1_800
+    /// The number of a guest user's latest reservations that count towards a limit.
+    private static let countedReservations = 200
+
+    /// Returns the default duration of a hold, in seconds.
+    func holdSeconds(of items: [Reservation.Item], for guest: GuestMark?) -> Int64 {
+        let usual = Int64(context.settings.holdSeconds)
+        return guest != nil && items.allSatisfy { $0.toPay == 0 } ? max(usual, Self.confirmationHold) : usual
+    }
+
+    /// - Throws: `limit-reached`, or a store error.
+    func requireGuestLimit(_ reservation: Reservation, _ guest: GuestMark?, _ offer: Offer) async throws {
+        guard let guest else { return }
+        let snapshot = try await services.database.snapshot()
+        let latest: Page<Stored<Reservation>> = try await snapshot.records(
+            under: TicketKeys.reservations(of: reservation.holder),
+            PageRequest(limit: Self.countedReservations)
+        )
+        let counted = latest.items.map(\.record).filter { other in
+            guard other.id != reservation.id, other.event == reservation.event, let mark = other.guest,
+                [.held, .processing, .paid].contains(other.status(at: snapshot.timestamp.instant))
+            else { return false }
+            return mark.visit == guest.visit || mark.isConfirmed && guest.isConfirmed
+        }
+        for item in reservation.items {
+            let places = counted.reduce(item.quantity) { $0 + ($1.ownedPlaces[item.type] ?? 0) }
+            if places > offer.type(item.type)?.details.placesPerUser ?? 0 { throw DomainError.limitReached }
+        }
+    }
+
+    /// Checks that a guest may have held places issued without a card payment.
+    ///
+    /// - Throws: `invalid`, `address-not-confirmed`, `limit-reached`, or a store error.
+    func admitWithoutCard(_ reservation: Reservation, _ guest: GuestMark?, _ offer: Offer) async throws {
+        guard reservation.holder.isGuest else { return }
+        try Self.requireConfirmedAndFree(reservation, guest)
+        if reservation.status == .held { try await requireGuestLimit(reservation, guest, offer) }
+    }
+
+    @inline(never) private static func requireConfirmedAndFree(
+        _ reservation: Reservation,
+        _ guest: GuestMark?
+    ) throws(DomainError) {
+        guard reservation.total.amount == 0 else { throw .guestHasNoWallet() }
+        guard guest?.isConfirmed == true else { throw .addressNotConfirmed }
+    }
+}
+
+extension Reservation {
+    /// Whether these are a guest's free places, which are issued once the address is confirmed.
+    package var needsConfirmation: Bool { total.amount == 0 && guest?.isConfirmed == false }
+
+    /// Returns the prefix of a user's reservations.
+    @Sendable package static func keys(of user: UserID) -> DomainKey { TicketKeys.reservations(of: user) }
+}
+
+extension Snapshot {
+    /// Returns a ticket if a user holds it.
+    package func ticket(_ id: TicketID, heldBy user: UserID) async throws(TransactionError) -> Ticket? {
+        guard let entry = try await record(TicketIndexEntry.self, at: TicketKeys.ticket(id, of: user)) else {
+            return nil
+        }
+        return try await record(Ticket.self, at: TicketKeys.ticket(id, of: entry.record.event))?.record
+    }
+}
+
+/// Asks a guest to confirm their free places.
+package struct FreePlacesHeld: Job {
+    package static let kind = JobKind(99, "free-places-held")
+
+    let reservation: ReservationID
+    let holder: UserID
+    package var unknownFields = UnknownFields()
+
+    package var subject: UInt64 { reservation.rawValue }
+
+    init(_ reservation: Reservation) {
+        self.reservation = reservation.id
+        holder = reservation.holder
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        reservation = try reader.id(1)
+        holder = try reader.id(2)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, reservation)
+        writer.id(2, holder)
+    }
+
+    package static func handler(_ notifier: Notifier) -> JobHandler {
+        JobHandler.commit(FreePlacesHeld.self) { job, run in
+            let key = TicketKeys.reservation(job.reservation, of: job.holder)
+            guard let held = try await run.snapshot.record(Reservation.self, at: key)?.record, held.status == .held,
+                let event = try await run.snapshot.record(Event.self, at: EventKeys.event(held.event))?.record
+            else { return { _ in } }
+            // Without the typed name, so that a stranger cannot put words into the mail.
+            let message = Notifier.Message(
+                user: held.holder,
+                notice: Notices.confirmTickets,
+                subject: NoticeSubject("reservation", held.id.rawValue),
+                facts: [
+                    NoticeArgument("event", .text(event.details.name)), NoticeArgument("time", .instant(held.expires)),
+                ]
+            )
+            return try await notifier.notify(message, run)
+        }
+    }
+}
+
+extension Notices {
+    package static let confirmTickets = Notice(
+        98,
+        "confirm-tickets",
+        .receipts,
+        [
+            .english: .init(
+                "Confirm your tickets for {event}",
+                "Free places at {event} are held for you until {time}.",
+                mail: """
+                    Free places at {event} are held for you until {time}. To get the tickets, open this link:
+
+                    {link}
+
+                    If you did not ask for them, do nothing.
+                    """
+            ),
+            .german: .init(
+                "Bestätigen Sie Ihre Tickets für {event}",
+                "Kostenlose Plätze für {event} sind bis {time} für Sie reserviert.",
+                mail: """
+                    Kostenlose Plätze für {event} sind bis {time} für Sie reserviert. Öffnen Sie diesen Link, um die \
+                    Tickets zu erhalten:
+
+                    {link}
+
+                    Wenn Sie sie nicht angefordert haben, tun Sie nichts.
+                    """
+            ),
+            .spanish: .init(
+                "Confirme sus entradas para {event}",
+                "Tiene plazas gratuitas reservadas para {event} hasta el {time}.",
+                mail: """
+                    Tiene plazas gratuitas reservadas para {event} hasta el {time}. Para obtener las entradas, abra \
+                    este enlace:
+
+                    {link}
+
+                    Si no las ha pedido usted, no haga nada.
+                    """
+            ),
+            .french: .init(
+                "Confirmez vos billets pour {event}",
+                "Des places gratuites pour {event} vous sont réservées jusqu'au {time}.",
+                mail: """
+                    Des places gratuites pour {event} vous sont réservées jusqu'au {time}. Pour obtenir les billets, \
+                    ouvrez ce lien :
+
+                    {link}
+
+                    Si vous n'avez rien demandé, ne faites rien.
+                    """
+            ),
+        ]
+    )
+}
+
+extension DomainError {
+    package static let addressNotConfirmed = DomainError(
+        .forbidden,
+        "address-not-confirmed",
+        "Open the link that was mailed to the address, and use its token."
+    )
+}
