@@ -67,7 +67,7 @@ struct CausePages: PageGroup {
                 keeping: GiftForm.names,
                 show: popular.sharing(show),
                 send: give
-            ),
+            ).admittingGuests(),
             PageRoute("/causes/{event}/live") { call in
                 .feed(try await feed.follow(call.id("event"), for: try? call.actor()))
             },

@@ -19,7 +19,8 @@ struct EventPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/events/{event}", sending: .users, keeping: PlaceChoice.names, show: show, send: reserve),
+            PageRoute("/events/{event}", sending: .users, keeping: PlaceChoice.names, show: show, send: reserve)
+                .admittingGuests(),
             PageRoute("/events/{event}/calendar.ics", show: showCalendar),
         ]
     }
@@ -43,6 +44,7 @@ struct EventPages: PageGroup {
             now: now
         )
         view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
+        view.admitsGuests = !call.isSignedIn && (view.hasPrices ? platform.acceptsCards : platform.guests.hasMail)
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
         return .page("event", view, title: event.details.name, about: about.isEmpty ? tr("An event on Gala") : about)
             .previewing(event, at: view.path, site: platform.site)

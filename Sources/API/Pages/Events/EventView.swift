@@ -26,6 +26,8 @@ struct EventView: Sendable {
     /// The URL of the organizer dashboard; nil unless the visitor is an organizer.
     let desk: String?
     var presentation: EventPresentation?
+    /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
+    var admitsGuests = false
 
     struct Holding: Sendable {
         let text: String

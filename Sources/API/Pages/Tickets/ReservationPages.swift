@@ -41,6 +41,7 @@ struct ReservationPages: PageGroup {
         }
         if shown.status == .paid, event.status != .cancelled { return try await purchase(shown, event, catalog, call) }
         guard shown.status == .held else { return outcome(of: shown, event, catalog) }
+        if reservation.needsConfirmation { return .redirect("/reservations/\(id)/confirm") }
         return try await held(reservation, event, catalog, call.form)
     }
 
@@ -77,7 +78,7 @@ struct ReservationPages: PageGroup {
         var view = HoldView(reservation, event, catalog, wallet: wallet, hasCards: hasCards, seconds: max(0, seconds))
         view.attendees = try await AttendeesView(reservation, catalog, form, platform)
         var form = form
-        form.suggest(view.missing == nil ? "wallet" : "card", for: "source")
+        form.suggest(view.missing == nil && !view.isGuest ? "wallet" : "card", for: "source")
         return .page(
             "hold",
             view,
@@ -249,6 +250,8 @@ struct HoldView: Sendable {
     let hasCards: Bool
     let isFree: Bool
     var attendees: AttendeesView?
+    /// A guest has no wallet.
+    let isGuest: Bool
 
     struct Line: Sendable {
         let text: String
@@ -291,5 +294,6 @@ struct HoldView: Sendable {
         let less = reservation.total.amount - wallet.amount
         missing = less > 0 ? MoneyText.short(Money(less, currency)) : nil
         self.hasCards = hasCards
+        isGuest = reservation.holder.isGuest
     }
 }
