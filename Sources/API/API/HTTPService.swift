@@ -21,6 +21,8 @@ public struct HTTPService: Service {
     private let directHandler: DirectHandler
     /// Every method of every API resource, including those that return 405. Tests use it to check coverage.
     let routes: [(method: HTTPRequest.Method, path: String)]
+    /// Likewise for the pages.
+    let pages: [(method: HTTPRequest.Method, path: String)]
     /// The documentation of the routes.
     let chapters: [APIChapter]
     private let onServing: @Sendable (Int) async -> Void
@@ -149,6 +151,8 @@ public struct HTTPService: Service {
             ),
             pages
         )
+        let paths = Set(routes.map(\.path))
+        self.pages = router.routes.map { ($0.method, $0.path.description) }.filter { !paths.contains($0.1) }
         responder = PathNormalizer(next: router.buildResponder())
         directHandler = DirectHandler(
             keys: DirectKeyValueHandler(

@@ -1,5 +1,5 @@
 internal import DomainAccounts
-package import DomainCore
+internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 

@@ -1,4 +1,4 @@
-package import DomainAccounts
+internal import DomainAccounts
 package import DomainCore
 package import DomainNotifications
 internal import KVStore

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 internal import DomainDonations
+internal import DomainPayments
 internal import DomainRecurringGifts
 internal import DomainTickets
 internal import KVStore

@@ -1,6 +1,6 @@
 package import Domain
 internal import HTTPTypes
-package import Hummingbird
+internal import Hummingbird
 internal import KVStore
 
 /// Decides, before a route runs, whether a caller may act as a guest user. The route then sees an ordinary user.

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIRoutes
+package import APIKit
+package import APIRoutes
 internal import Domain
 internal import HTTPTypes
 internal import Hummingbird

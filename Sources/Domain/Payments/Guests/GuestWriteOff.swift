@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainLedger
 internal import KVStore
 
 /// Writes off what a chargeback has taken from a guest user beyond what they were owed. Whoever paid need not own the
