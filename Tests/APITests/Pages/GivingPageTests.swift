@@ -73,7 +73,7 @@ import Testing
         try await Self.browse { _, browser, cause in
             let page = try await browser.open(cause)
             let fields = ["amount": "own", "own": "33", "message": "For you & \"me\"", "anonymous": "on"]
-            let gate = try await browser.send(page.form(), fields)
+            let gate = try await browser.send(page.form(), fields.merging(["sign-in": "1"]) { $1 })
             #expect(gate.address.hasPrefix("/sign-in"))
             let link = try #require(gate.html.firstMatch(of: #/href="(/sign-up[^"]*)"/#)?.1)
             let form = try await browser.open(Browser.unescaped(String(link))).form()

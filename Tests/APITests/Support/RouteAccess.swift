@@ -34,6 +34,7 @@ enum RouteAccess: Sendable {
         .backup,
         .ticketGuests,
         .donors,
+        .guests,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
         .orders, .billing, .webPush,
     ]

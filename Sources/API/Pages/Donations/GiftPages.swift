@@ -43,12 +43,13 @@ struct GiftPages: OrganizerPageGroup {
             call.page(limit: Self.pageSize)
         )
         let names = try await lookup.names(page.items.compactMap { $0.donor(for: viewer) })
+        let guests = try await platform.services.database.snapshot().guestNames(of: page.items, for: viewer)
         let clock = EventTimeFormatter(event, platform.services.now)
         let erased = try await platform.services.database.snapshot().erased(among: Array(names.keys))
         let rows = page.items.map { gift in
             Row(
                 id: gift.transfer.description,
-                who: gift.donor(for: viewer).flatMap { names[$0] } ?? "Anonymous",
+                who: gift.donor(for: viewer).flatMap { guests[gift.transfer] ?? names[$0] } ?? "Anonymous",
                 when: clock.text(gift.at.instant),
                 amount: MoneyText.exact(gift.entry.money),
                 message: gift.message(for: viewer),

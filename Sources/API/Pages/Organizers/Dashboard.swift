@@ -43,8 +43,9 @@ struct Dashboard: Sendable {
         let sales = try await latestSales()
         let donors = gifts.page.items.compactMap { $0.donor(for: gifts.viewer) }
         let names = try await lookup.names(donors + sales.compactMap(\.reservation.buyer))
+        let guests = try await platform.services.database.snapshot().guestNames(of: gifts.page.items, for: gifts.viewer)
         var rows: [(at: Instant, row: DashboardView.Latest.Row)] = gifts.page.items.map { gift in
-            let donor = gift.donor(for: gifts.viewer).flatMap { names[$0] }
+            let donor = gift.donor(for: gifts.viewer).flatMap { guests[gift.transfer] ?? names[$0] }
             let row = DashboardView.Latest.Row(
                 who: donor ?? "Anonymous",
                 what: "\(clock.text(gift.at.instant)), gift",

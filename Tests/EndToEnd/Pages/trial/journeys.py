@@ -67,7 +67,7 @@ def tickets_are_bought_shown_and_scanned(scene):
         page = visitor.page
         visitor.go(f"/events/{s.table}")
         page.get_by_label(re.compile("Place at the table")).select_option("2")
-        visitor.press("Hold these places")
+        visitor.press("Sign in instead")
         # Signing in comes between, and loses nothing.
         page.get_by_label("User name").fill(guest.username)
         page.get_by_label("Password").fill("an otter in the bathtub")
@@ -395,7 +395,7 @@ def a_gift_with_the_keyboard_alone(scene):
         visitor.go(f"/causes/{s.roofs}")
         reach("amount")
         page.keyboard.press("ArrowDown")
-        reach("Give")
+        reach("Sign in instead")
         page.keyboard.press("Enter")
         page.wait_for_url("**/sign-in*")
         reach("username")

@@ -1,0 +1,245 @@
+import Domain
+import HTTPTypes
+import Hummingbird
+import HummingbirdTesting
+import ModelStore
+import NIOCore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIPages
+
+/// What a token or a link reaches, over every route and page that the router has.
+@Suite struct GuestIsolationTests {
+    /// Only the owner's records contain these.
+    private static let secrets = ["Vera Verity", "For my aunt"]
+
+    /// The ways to hold a token for the owner's address without being shown the owner's history.
+    enum Intruder: CaseIterable {
+        /// Typed the address.
+        case stranger
+        /// Was forwarded the mail about another gift.
+        case link
+
+        func token(_ scene: GuestScene) async throws -> String {
+            let token = try await scene.visit("Mallory")
+            let own = try await scene.make("/v1/donations", scene.gift(500), token)
+            return self == .stranger ? token : try await scene.token(of: scene.link(to: own))
+        }
+    }
+
+    private static func uri(_ pattern: String, _ ids: [String: String]) -> String {
+        let parts = pattern.split(separator: "/").map { part in
+            part.hasPrefix("{") || part == "**" ? ids[String(part.dropFirst().dropLast())] ?? "5" : String(part)
+        }
+        return "/" + parts.joined(separator: "/")
+    }
+
+    @Test func everyRouteForGuestsIsDeclared() async throws {
+        let operations = try await TestServer().service.chapters.flatMap(\.operations)
+        let declared = Set(operations.map { "\($0.method.rawValue) \($0.path)" })
+        #expect(Set(GuestAccess.routes.keys).subtracting(declared) == [])
+    }
+
+    @Test(arguments: Intruder.allCases)
+    func noRouteShowsOrChangesAnythingElseOfTheAddress(intruder: Intruder) async throws {
+        try await GuestScene.run { scene in
+            let ids = try await scene.history(scene.visit())
+            let token = try await intruder.token(scene)
+            try await scene.runJobs()
+            var client = scene.client
+            client.contract = nil
+            let before = scene.server.backend.contents
+            var refused = 0
+            for (method, pattern) in scene.server.service.routes where method != .head {
+                let name = "\(method.rawValue) \(pattern)"
+                let row = name.replacing("{", with: ":").replacing("}", with: "")
+                // The other methods of a resource give 405.
+                guard let access = RouteAccess.table[row] else { continue }
+                func send(_ authorization: String, _ ids: [String: String]) async throws -> Answer {
+                    let headers: HTTPFields = [.authorization: authorization, .idempotencyKey: "k", .ifMatch: "\"1\""]
+                    return try await client.send(method, Self.uri(pattern, ids), headers, body: "{}")
+                }
+                switch access {
+                case .everybody: continue
+                case .knownOrNot:
+                    #expect(try await send("Bearer \(token)", ids).status == send("", ids).status, "\(name)")
+                case .users, .admins:
+                    let answer = try await send("Bearer \(token)", ids)
+                    let expected: Set<Int> =
+                        switch GuestAccess.routes[name] {
+                        case nil, .address: [403]
+                        case .creating: intruder == .stranger ? [422] : [403]
+                        case .object, .outcome: [404]
+                        case .confirmedObject: intruder == .stranger ? [403] : [404]
+                        }
+                    #expect(expected.contains(answer.status), "\(name): \(answer.text)")
+                    // An object that does not exist looks the same.
+                    #expect(try await send("Bearer \(token)", [:]).code == answer.code, "\(name)")
+                    refused += 1
+                }
+            }
+            #expect(refused > 200)
+            #expect(scene.server.backend.contents == before)
+        }
+    }
+
+    @Test func theTokenThatMadeThemReadsThemAll() async throws {
+        try await GuestScene.run { scene in
+            let token = try await scene.visit()
+            let ids = try await scene.history(token)
+            for (name, access) in GuestAccess.routes where name.hasPrefix("GET ") {
+                guard case .object = access else { continue }
+                let answer = try await scene.send(.get, Self.uri(String(name.dropFirst(4)), ids), token)
+                #expect(answer.status == 200, "\(name): \(answer.text)")
+            }
+        }
+    }
+
+    @Test(arguments: Intruder.allCases)
+    func everyPageTreatsAnIntruderLikeAnAnonymousVisitor(intruder: Intruder) async throws {
+        try await GuestScene.run { scene in
+            let owner = try await scene.visit()
+            let ids = try await scene.history(owner)
+            let token = try await intruder.token(scene)
+            try await scene.runJobs()
+            func request(_ method: HTTPRequest.Method, _ uri: String, _ token: String?) async throws -> Answer {
+                var headers: HTTPFields = [.accept: "text/html", .contentType: "application/x-www-form-urlencoded"]
+                headers[.cookie] = token.map { "gala-guest=\($0)" }
+                let body = ByteBuffer(string: method == .post ? "gift=\(ids["gift"] ?? "")&version=1&step=pause" : "")
+                let response = try await scene.client.client.executeRequest(
+                    uri: uri,
+                    method: method,
+                    headers: headers,
+                    body: body
+                )
+                return Answer(response: response)
+            }
+            let before = scene.server.backend.contents
+            let pages = scene.server.service.pages.filter { $0.method == .get || $0.method == .post }
+            #expect(pages.count > 200)
+            for (method, pattern) in pages {
+                let uri = Self.uri(pattern, ids)
+                let answer = try await request(method, uri, token)
+                for secret in Self.secrets { #expect(!answer.text.contains(secret), "\(method) \(uri)") }
+                switch GuestPageAccess(path: pattern) {
+                case .filtered:
+                    #expect(!answer.text.contains("/me/recurring/\(ids["gift"] ?? "")/"), "\(method) \(uri)")
+                    #expect(answer.status == (method == .get ? 200 : 404), "\(method) \(uri)")
+                case .visit: break
+                case nil, .object, .address:
+                    #expect(try await request(method, uri, nil).status == answer.status, "\(method) \(uri)")
+                }
+            }
+            #expect(scene.server.backend.contents == before)
+            // The same requests do show the owner's records to the owner.
+            let receipt = try await request(.get, "/me/gifts/\(ids["donation"] ?? "")/receipt", owner)
+            #expect(receipt.text.contains(Self.secrets[0]))
+            #expect(
+                try await request(.get, "/me/recurring", owner).text.contains("/me/recurring/\(ids["gift"] ?? "")/")
+            )
+        }
+    }
+
+    @Test func aKnownAddressGetsTheSameResponseAsANewOne() async throws {
+        try await GuestScene.run { scene in
+            _ = try await scene.history(scene.visit())
+            // A donor's address, an account's, and one that nobody has used.
+            for address in [GuestScene.address, "olga@example.org", "nemo@example.org"] {
+                let answer = try await scene.send(.post, "/v1/guests", "", #"{"name": "M", "email": "\#(address)"}"#)
+                #expect(answer.status == 201 && answer.json.object?.keys.sorted() == ["accessToken"])
+                let token = try #require(answer.json["accessToken"].string)
+                let pass = try #require(scene.server.tokens.guests.pass(in: token[...]))
+                // A minted id would tell the age of the guest user.
+                #expect(pass.user.isGuest && pass.mark.name == "M" && !pass.mark.isConfirmed)
+                let asked = try await scene.send(.post, "/v1/guests/sign-in-links", "", #"{"email": "x\#(address)"}"#)
+                #expect(asked.status == 202)
+            }
+        }
+    }
+
+    @Test func aRejectedFormShowsNothingThatTheAddressHolds() async throws {
+        try await GuestScene.run { scene in
+            let held = try await scene.make("/v1/reservations", scene.places(scene.seat, 2), scene.visit())
+            let browser = Browser(scene.client.client)
+            let typed = ["name": "Mallory", "email": GuestScene.address, "places1": "1", "code": "WRONG"]
+            let page = try await browser.send(browser.open("/events/\(scene.event)").form(), typed)
+            #expect(page.status == 422 && !page.html.contains(held) && !page.text.contains("held for you"))
+        }
+    }
+
+    @Test func aStrangerBlocksNothing() async throws {
+        var policy = SecurityPolicy()
+        policy.declinesPerUser = 2
+        try await GuestScene.run(policy: policy) { scene in
+            let stranger = try await scene.visit("Mallory")
+            let declined = scene.gift(500, #"{"type": "card", "token": "tok_declined"}"#)
+            let checkout = scene.gift(99_999_999, CheckoutScene.checkout)
+            for _ in 0..<12 { #expect(try await scene.send(.post, "/v1/donations", stranger, checkout).status == 202) }
+            var statuses: [Int] = []
+            for key in ["first", "second", "third"] {
+                statuses.append(try await scene.send(.post, "/v1/donations", stranger, declined, key: key).status)
+            }
+            #expect(statuses == [402, 402, 429])
+            _ = try await scene.make("/v1/reservations", scene.places(scene.seat, 3), stranger)
+            let more = try await scene.send(.post, "/v1/reservations", stranger, scene.places(scene.seat, 1))
+            #expect(more.code == "limit-reached")
+            let guess = String(scene.places(scene.free, 1).dropLast()) + #", "promoCode": "WRONG"}"#
+            for _ in 0..<10 { _ = try await scene.send(.post, "/v1/reservations", stranger, guess) }
+            #expect(try await scene.send(.post, "/v1/reservations", stranger, guess).status == 429)
+            // More confirmation mails and sign-in links than an address gets.
+            for _ in 0..<12 {
+                _ = try await scene.make("/v1/reservations", scene.places(scene.free, 1), scene.visit("Mallory"))
+                _ = try await scene.signInLink()
+            }
+            #expect(try await scene.links("/guest/sign-in").count == 3)
+            #expect(try await scene.links("/guest/open", inMailsWith: "Confirm your tickets").count == 10)
+
+            let owner = try await scene.visit()
+            let given = try await scene.send(.post, "/v1/donations", owner, scene.gift(), key: "first")
+            #expect(given.status == 201 && given.headers[.idempotentReplayed] == nil, "\(given.text)")
+            _ = try await scene.link(to: try #require(given.json["id"].string))
+            _ = try await scene.make("/v1/reservations", scene.places(scene.seat, 3), owner)
+            #expect(try await scene.send(.post, "/v1/reservations", owner, guess).status == 422)
+            let free = try await scene.make("/v1/reservations", scene.places(scene.free, 3), owner)
+            let signedIn = try await scene.token(of: scene.signInLink())
+            let issued = try await scene.send(.post, "/v1/reservations/\(free)/payment", signedIn, "{}")
+            #expect(issued.json["tickets"].array?.count == 3, "\(issued.text)")
+        }
+    }
+
+    @Test func anOutcomeBelongsToItsVisit() async throws {
+        try await GuestScene.run { scene in
+            let (owner, stranger) = (try await scene.visit(), try await scene.visit("Mallory"))
+            #expect(try await scene.send(.post, "/v1/donations", owner, scene.gift(), key: "k").status == 201)
+            let pass = try #require(scene.server.tokens.guests.pass(in: owner[...]))
+            let key = RequestKey(caller: pass.user, route: "POST /v1/donations", key: "k", fingerprint: [])
+            let path = OutcomeURL.path(key.scoped(to: pass.mark))
+            #expect(try await scene.send(.get, path, owner).json["status"].string == "completed")
+            #expect(try await scene.send(.get, path, stranger).status == 404)
+        }
+    }
+
+    @Test func aChangedOrExpiredTokenOpensNothing() async throws {
+        try await GuestScene.run { scene in
+            let token = try await scene.visit()
+            let path = "/v1/donations/\(try await scene.make("/v1/donations", scene.gift(), token))"
+            let tokens = scene.server.tokens.guests
+            let bytes = Array(token.utf8)
+            // The last character of a part may have unused bits.
+            for index in bytes.indices.dropLast() where bytes[index + 1] != UInt8(ascii: ".") {
+                var changed = bytes
+                changed[index] = bytes[index] == UInt8(ascii: "A") ? UInt8(ascii: "B") : UInt8(ascii: "A")
+                #expect(tokens.pass(in: String(decoding: changed, as: UTF8.self)[...]) == nil, "\(index)")
+                #expect(tokens.pass(in: token.prefix(index)) == nil)
+            }
+            // The direct handlers and an account's cookie know only access tokens.
+            #expect(await scene.server.tokens.caller(token) == nil)
+            #expect(try await scene.send(.get, path, token).status == 200)
+            scene.server.backend.advance(by: .seconds(86_401))
+            #expect(try await scene.send(.get, path, token).status == 401)
+        }
+    }
+}

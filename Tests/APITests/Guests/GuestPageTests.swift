@@ -1,0 +1,104 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import PaymentSandbox
+import Testing
+
+@testable import API
+
+@Suite struct GuestPageTests {
+    private static let vera = ["name": "Vera Verity", "email": GuestScene.address]
+
+    private static func typed(_ more: [String: String]) -> [String: String] { vera.merging(more) { $1 } }
+
+    @Test func aStrangerGivesOnceHoweverOftenTheFormIsSent() async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/causes/\(scene.event)").form()
+            // The first response is lost, and with it the cookie.
+            _ = try await Browser(scene.client.client).send(form, Self.typed(["amount": "40"]))
+            _ = try await browser.send(form, Self.typed(["amount": "40"]))
+            let thanks = try await scene.payByCard(browser)
+            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+            #expect(scene.world.sessions(at: scene.now).count == 1)
+            #expect(try await browser.open(thanks.address + "/receipt").text.contains("Vera Verity"))
+            #expect(try await browser.open("/me/gifts").address == "/guest")
+        }
+    }
+
+    @Test func onlyTheWrongFieldIsMarkedAndSigningInRemainsPossible() async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/causes/\(scene.event)").form()
+            let wrong = try await browser.send(form, Self.typed(["email": "vera@", "amount": "40"]))
+            #expect(wrong.status == 422 && wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
+            #expect(try wrong.form().fields["name"] == "Vera Verity")
+            #expect(try await browser.send(form, ["sign-in": "1"]).address.hasPrefix("/sign-in?next="))
+        }
+    }
+
+    @Test func aMonthlyGiftIsEndedFromItsMailInAnotherBrowser() async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/causes/\(scene.event)").form()
+            _ = try await browser.send(form, Self.typed(["amount": "40", "interval": "monthly"]))
+            _ = try await scene.payByCard(browser)
+
+            let other = Browser(scene.client.client)
+            let link = try #require(try await scene.links("/guest/open").first)
+            #expect(try await other.open("/guest/open?token=\(link)").address.hasPrefix("/me/gifts/"))
+            let list = try await other.open("/me/recurring")
+            let end = try #require(list.html.firstMatch(of: #/href="([^"]*/end)"/#)?.1, "\(list.text)")
+            let ended = try await other.send(other.open(String(end)).form())
+            #expect(ended.text.contains("Your recurring gift has ended"), "\(ended.text)")
+            #expect(try await other.open("/guest/open?token=\(link.dropLast())").status == 410)
+        }
+    }
+
+    @Test func aStrangerBuysThreeTickets() async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/events/\(scene.event)").form()
+            let held = try await browser.send(form, Self.typed(["places1": "3"]))
+            #expect(!held.html.contains(#"value="wallet""#))
+            _ = try await browser.send(held.form())
+            #expect(try await scene.payByCard(browser).address == held.address)
+            #expect(scene.world.charges(at: scene.now).map(\.amount) == [3_600])
+            let token = try await scene.token(of: scene.signInLink())
+            #expect(try await scene.send(.get, "/v1/users/me/tickets", token).json["items"].array?.count == 3)
+        }
+    }
+
+    @Test func freePlacesWaitForTheMailedLink() async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/events/\(scene.event)").form()
+            let waiting = try await browser.send(form, Self.typed(["places2": "2"]))
+            #expect(waiting.text.contains("open the link that we have sent"), "\(waiting.text)")
+            #expect(try await browser.send(waiting.form()).status == 403)
+
+            let link = try #require(try await scene.links("/guest/open").first)
+            let done = try await browser.send(browser.open("/guest/open?token=\(link)").form())
+            #expect(done.address + "/confirm" == waiting.address, "\(done.text)")
+        }
+    }
+
+    @Test func aSignInLinkIsUsedByItsButtonAndOpensTheLists() async throws {
+        try await GuestScene.run { scene in
+            _ = try await scene.history(scene.visit())
+            let browser = Browser(scene.client.client)
+            let sent = try await browser.send(browser.open("/guest").form(), ["email": "Vera@Example.org"])
+            #expect(sent.text.contains("a link is on its way"))
+            let path = "/guest/sign-in?token=" + (try #require(try await scene.links("/guest/sign-in").first))
+            // A mail filter opens it first.
+            let filtered = try await Browser(scene.client.client).open(path).form()
+            let gifts = try await browser.send(browser.open(path).form())
+            #expect(gifts.address == "/me/gifts" && gifts.text.contains("A well"), "\(gifts.text)")
+            #expect(try await Browser(scene.client.client).send(filtered).status == 410)
+            #expect(try await browser.open("/me/tickets").text.contains("Seat"))
+            #expect(try await browser.open("/me/wallet").address == "/guest")
+            _ = try await browser.send(gifts.form("/guest/sign-out"))
+            #expect(try await browser.open("/me/gifts").address.hasPrefix("/sign-in"))
+        }
+    }
+}
