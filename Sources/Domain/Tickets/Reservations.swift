@@ -103,7 +103,8 @@ public struct Reservations: Sendable {
                 throw DomainError.invalid("/items", "out-of-range", limit)
             }
             // Free places are held as well while the organizer's questions are answered.
-            guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true else {
+            guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true
+            else {
                 return .success(Plan(offer: offer, reservation: reservation, tickets: [], promoCode: promoCode))
             }
             let tickets = try await makeTickets(of: &reservation)

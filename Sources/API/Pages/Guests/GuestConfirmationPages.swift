@@ -16,6 +16,18 @@ struct GuestConfirmationPages: PageGroup {
         [PageRoute("/reservations/{reservation}/confirm", for: .users, show: show, send: confirm)]
     }
 
+    /// The query with which a confirmed guest gets the reservation's own page, to answer the organizer's questions.
+    private static let answers = "answers"
+
+    /// Returns the redirect from a held reservation's page to this one, if it needs a confirmation.
+    static func redirect(for reservation: Reservation, _ call: PageCall) -> PageReply? {
+        let isAnswering = call.query[answers] != nil || !call.request.isRead
+        guard reservation.needsConfirmation, !isAnswering || call.context.caller?.guest?.mark.isConfirmed != true else {
+            return nil
+        }
+        return .redirect("/reservations/\(reservation.id)/confirm")
+    }
+
     private struct View {
         let id: String
         let name: String
@@ -60,6 +72,8 @@ struct GuestConfirmationPages: PageGroup {
         } catch let error as DomainError where error.matches(ReservationRoutes.limitReached) {
             let notice = tr("This address already has as many of these tickets as one person can have")
             throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
+        } catch let error as DomainError where error.matches(TicketGuestRoutes.attendeesMissing) {
+            return .redirect("/reservations/\(id)?\(Self.answers)")
         } catch let error as DomainError where Self.stateErrors.contains(where: error.matches) {
             // The reservation's page shows its current state.
         }

@@ -41,7 +41,7 @@ struct ReservationPages: PageGroup {
         }
         if shown.status == .paid, event.status != .cancelled { return try await purchase(shown, event, catalog, call) }
         guard shown.status == .held else { return outcome(of: shown, event, catalog) }
-        if reservation.needsConfirmation { return .redirect("/reservations/\(id)/confirm") }
+        if let page = GuestConfirmationPages.redirect(for: reservation, call) { return page }
         return try await held(reservation, event, catalog, call.form)
     }
 
