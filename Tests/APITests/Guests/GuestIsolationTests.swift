@@ -170,6 +170,20 @@ import Testing
         }
     }
 
+    @Test(arguments: ["guest", "attempt"])
+    func oneHiddenFieldOfTheOwnersFormDoesNotGiveTheirVisit(field: String) async throws {
+        try await GuestScene.run { scene in
+            let (owner, stranger) = (Browser(scene.client.client), Browser(scene.client.client))
+            var typed = ["name": "Vera Verity", "email": GuestScene.address, "amount": "40"]
+            let form = try await owner.open("/causes/\(scene.event)").form()
+            _ = try await owner.send(form, typed)
+            let gift = try await scene.payByCard(owner).address
+            typed[field] = form.fields[field]
+            _ = try await stranger.send(stranger.open("/causes/\(scene.event)").form(), typed)
+            #expect(try await stranger.open(gift).address == "/guest")
+        }
+    }
+
     @Test func aStrangerBlocksNothing() async throws {
         var policy = SecurityPolicy()
         policy.declinesPerUser = 2

@@ -8,8 +8,10 @@ internal import KVStore
 /// Decides when a page runs as a guest user. Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame,
 /// stays anonymous or the account's.
 package struct GuestAdmission: Sendable {
-    /// The hidden field of the partial `guest-fields`. Unlike the attempt id, no URL can set it, so nobody can make
-    /// another person's visit their own.
+    /// The hidden field of the partial `guest-fields`. Together with the attempt id it determines the visit.
+    ///
+    /// Neither is secret alone: a URL can set the attempt id, and ``PopularPages`` shares this field among visitors.
+    /// It shares no page whose URL has a query, so nobody can know both values of another person's form.
     static let nonceField = "guest"
 
     private let guests: GuestVisits
@@ -86,10 +88,11 @@ package struct GuestAdmission: Sendable {
             )
         }
         try rate.require(for: call)
-        let nonce = Array((call.form.text(Self.nonceField) ?? "").utf8)
+        let field = call.form.text(Self.nonceField) ?? ""
+        let nonce = field.utf8.count >= Form.nonceBytes ? Array("\(field) \(call.form.attempt)".utf8) : nil
         let held = sessions.guestPasses(in: call.request)
         let pass = try await RetryPolicy().run {
-            try await guests.begin(details, nonce: nonce.count >= Form.nonceBytes ? nonce : nil, held: held)
+            try await guests.begin(details, nonce: nonce, held: held)
         }
         var context = call.context
         context.caller = Caller(pass)
