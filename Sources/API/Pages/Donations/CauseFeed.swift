@@ -73,7 +73,8 @@ struct CauseFeed: Sendable {
                 at: Moment(posting.at.instant, now: platform.services.now)
             )
         }
-        return PageTemplates.render("gift-rows", GiftRows(gifts: rows))
+        let thanks = try await DonorThanks.row(of: event, platform)
+        return thanks + PageTemplates.render("gift-rows", GiftRows(gifts: rows))
     }
 
     /// Returns a feed that sends the current state and then all later changes.

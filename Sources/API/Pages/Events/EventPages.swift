@@ -45,6 +45,7 @@ struct EventPages: PageGroup {
         )
         view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
         view.admitsGuests = !call.isSignedIn && (view.hasPrices ? platform.acceptsCards : platform.guests.hasMail)
+        view.organizer = try await OrganizerByline(event, platform)
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
         return .page("event", view, title: event.details.name, about: about.isEmpty ? tr("An event on Gala") : about)
             .previewing(event, at: view.path, site: platform.site)

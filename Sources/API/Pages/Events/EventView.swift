@@ -28,6 +28,7 @@ struct EventView: Sendable {
     var presentation: EventPresentation?
     /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
     var admitsGuests = false
+    var organizer: OrganizerByline?
 
     struct Holding: Sendable {
         let text: String
