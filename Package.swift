@@ -14,7 +14,10 @@ let capabilities: [Target] = [
     .capability("Payments", uses: ["Accounts", "Events", "Ledger", "Notifications"]),
     .capability("Donations", uses: ["Accounts", "Configuration", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
-    .capability("Tickets", uses: ["Accounts", "Calendar", "Events", "Ledger", "Notifications", "Payments"]),
+    .capability(
+        "Tickets",
+        uses: ["Accounts", "Calendar", "Donations", "Events", "Ledger", "Notifications", "Payments"]
+    ),
     .capability(
         "Guests",
         uses: ["Accounts", "Donations", "Ledger", "Notifications", "Payments", "RecurringGifts", "Tickets"]

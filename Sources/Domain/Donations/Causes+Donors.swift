@@ -34,7 +34,7 @@ extension Causes {
         for (transfer, donation) in shown {
             // A donor whose erasure has begun has no record.
             guard let user = users.first(where: { $0.record.id == donation.donor })?.record else { continue }
-            names[transfer] = user.profile.name
+            names[transfer] = donation.guest?.name ?? user.profile.name
         }
         return names
     }

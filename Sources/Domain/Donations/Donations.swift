@@ -1,4 +1,5 @@
 internal import DomainAccounts
+package import DomainConfiguration
 public import DomainCore
 internal import DomainEvents
 internal import DomainLedger
@@ -19,6 +20,8 @@ public import KVStore
 public struct Donations: Sendable {
     package let services: Services
     package let payments: Payments?
+    /// Nil if the service was created without a cluster's settings.
+    package var settings: ClusterSettings?
 
     /// Creates the service.
     ///
@@ -27,6 +30,8 @@ public struct Donations: Sendable {
         self.services = services
         self.payments = payments
     }
+
+    package var cardFee: CardFee { settings.map(CardFee.init) ?? CardFee(basisPoints: 0, fixed: 0) }
 
     /// Donates from the donor's wallet, atomically for all causes.
     ///

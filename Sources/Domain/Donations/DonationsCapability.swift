@@ -1,4 +1,5 @@
 internal import DomainAccounts
+internal import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
 package import DomainPayments
@@ -7,7 +8,9 @@ package import KVStore
 /// Donations from wallets and by card, their receipts, and the totals and histories of causes.
 package enum DonationsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
-        registry.add(Donations(registry.services, payments: registry[Payments.self]))
+        var donations = Donations(registry.services, payments: registry[Payments.self])
+        donations.settings = registry[ClusterSettings.self]
+        registry.add(donations)
         registry.add(Causes(registry.services, organizers: registry[(any Organizers).self]))
         registry.add(MatchingPledges(registry.services, organizers: registry[(any Organizers).self]))
     }

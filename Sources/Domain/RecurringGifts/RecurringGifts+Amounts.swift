@@ -36,6 +36,8 @@ extension RecurringGifts {
             donations.payments?.check(wanted.total, amount: pointer, currency: pointer, &faults)
         }
         try faults.finish()
+        // The donor names the amount to charge, so a covered fee is part of it.
+        if wanted.options.coveredFee > 0 { wanted.options.coveredFee = donations.cardFee.part(of: wanted.total.amount) }
         try gift.revise(in: txn) { $0.gift = wanted }
     }
 }

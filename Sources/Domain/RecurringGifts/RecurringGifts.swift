@@ -122,6 +122,12 @@ public struct RecurringGifts: Sendable {
         return Stored(gift, version: latest.version)
     }
 
+    /// Returns whether the user had this recurring gift and has ended it.
+    package func hasEnded(_ id: RecurringGiftID, of user: UserID) async throws(TransactionError) -> Bool {
+        let key = RecurringGiftKeys.gift(id, of: user)
+        return try await services.database.snapshot().record(RecurringGift.self, at: key)?.record.status == .ended
+    }
+
     /// Returns a donor's recurring gifts, newest first, omitting declined and ended ones.
     public func list(
         of user: UserID,

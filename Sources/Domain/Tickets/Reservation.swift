@@ -1,4 +1,5 @@
 public import DomainCore
+package import DomainDonations
 internal import DomainPayments
 
 /// Places that a user holds temporarily and may then buy. Stored in the user's history.
@@ -37,6 +38,10 @@ public struct Reservation: Record, Hashable {
     public internal(set) var refunds: [Refund] = []
     /// One for each place, or none. The sale moves them into the tickets. Belongs to feature level 3.
     var attendees: [TicketAttendee] = []
+    /// The minor units that the buyer gives besides the total. See ``AddedGifts``.
+    package internal(set) var addedGift: Int64?
+    /// The donation that pays ``addedGift``, once it has begun.
+    package internal(set) var addedDonation: DonationID?
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -212,6 +217,8 @@ public struct Reservation: Record, Hashable {
         paymentEnds = try reader.instant(ifPresent: 15)
         isComplimentary = try reader.flag(ifPresent: 16) ?? false
         attendees = try reader.records(20)
+        addedGift = try reader.signed(ifPresent: 25)
+        addedDonation = try reader.id(ifPresent: 26)
         guest = try reader.record(ifPresent: 30)
     }
 
@@ -233,6 +240,8 @@ public struct Reservation: Record, Hashable {
         writer.instant(15, paymentEnds)
         writer.flag(16, isComplimentary ? true : nil)
         writer.records(20, attendees)
+        writer.signed(25, addedGift)
+        writer.id(26, addedDonation)
         writer.record(30, guest)
     }
 }

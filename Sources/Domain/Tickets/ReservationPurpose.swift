@@ -26,6 +26,7 @@ public struct ReservationPurpose: PaymentPurpose {
         let now = services.now
         return { txn in
             var reservation = try await Self.reservation(of: payment, in: txn).record
+            try reservation.scheduleAddedGift(paidBy: payment, at: now, in: txn)
             guard reservation.payment == payment.id, let sale = reservation.sale else { return .tooLate }
             let key = TicketKeys.reservation(reservation.id, of: reservation.holder)
             let isSoldStill = try await txn.ticketSales(of: reservation.event).status != .cancelled

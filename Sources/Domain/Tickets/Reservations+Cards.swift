@@ -52,13 +52,14 @@ extension Reservations {
         try faults.finish()
         let sale = TransferID(try await services.ids.mint(at: [Home(of: found.event)])[0])
         var offer = try await offer(of: found)
-        let order = CardOrder(
+        var order = CardOrder(
             payer: user,
             money: found.total,
             source: source,
             item: source.isCheckout ? try await itemName(of: found) : "Tickets",
             for: .init(.reservation, id)
         )
+        order.keepsCard = found.addedGift != nil
         return try await context.payments.take(order, once: key) { payment, txn in
             guard let held = try await txn.record(Reservation.self, at: reservationKey)?.record else {
                 throw DomainError.notFound

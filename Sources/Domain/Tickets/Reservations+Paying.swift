@@ -110,6 +110,7 @@ extension Reservations {
         try reservation.take(.pay)
         txn.put(reservation, at: TicketKeys.reservation(held.id, of: held.holder))
         try reservation.sell(tickets, services, in: txn)
+        try reservation.scheduleAddedGift(paidBy: nil, at: services.now, in: txn)
         return (reservation, tickets)
     }
 }

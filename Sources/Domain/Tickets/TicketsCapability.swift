@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+internal import DomainDonations
 package import DomainEvents
 package import DomainNotifications
 package import DomainPayments
@@ -19,6 +20,12 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
             notifications: registry[NotificationSettings.self]
         )
         registry.add(tickets, jobHandlers: tickets.handlers)
+        let gifts = AddedGifts(
+            registry.services,
+            donations: registry[Donations.self],
+            notifications: registry[NotificationSettings.self]
+        )
+        registry.add(gifts, jobHandlers: gifts.handlers)
     }
 
     package static func paymentPurpose(in registry: ServiceRegistry) -> any PaymentPurpose {
@@ -46,6 +53,7 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
         Notices.tickets, Notices.ticketTransferred, Notices.ticketsRefunded, Notices.ticketsCancelled,
         Notices.ticketEnded, Notices.ticketCancelled, Notices.placesOffered, Notices.ticketReceived, Notices.eventMoved,
         Notices.cancelledBeforePurchase, Notices.waitlistClosed, Notices.ticketPassedOn,
+        Notices.addedGiftFailed,
     ]
 
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {

@@ -35,6 +35,7 @@ enum RouteAccess: Sendable {
         .ticketGuests,
         .donors,
         .guests,
+        .giving,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
         .orders, .billing, .webPush,
     ]

@@ -26,11 +26,7 @@ struct DispatchField: Sendable {
 extension Form {
     /// Reads an amount that may be 0, such as a fee or a tip.
     mutating func fee(_ name: String, _ label: String, in currency: Currency) -> Int64? {
-        guard let text = text(name) else { return nil }
-        guard let amount = MoneyText.amount(text, in: currency) else {
-            refuse(name, label, "Please enter an amount, for example \(MoneyText.plain(Money(1_250, currency))).")
-            return nil
-        }
+        guard let amount = amount(name, label, in: currency, allowingZero: true) else { return nil }
         guard BillPrices.fees.contains(amount) else {
             refuse(name, label, "Please enter at most \(MoneyText.short(Money(BillPrices.fees.upperBound, currency))).")
             return nil

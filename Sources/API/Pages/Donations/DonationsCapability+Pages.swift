@@ -2,7 +2,9 @@ internal import APIKit
 internal import Domain
 
 extension DonationsCapability: PageProvider {
-    static let pageGroups: [any PageGroup.Type] = [CausePages.self, DonorPages.self, GiftPages.self]
+    static let pageGroups: [any PageGroup.Type] = [
+        CausePages.self, DonorPages.self, GiftPages.self, MatchingPages.self,
+    ]
     static let accountLinks: [AccountLink] = [.gifts]
 }
 

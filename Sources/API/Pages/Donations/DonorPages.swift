@@ -51,6 +51,14 @@ struct DonorPages: PageGroup {
         let series: (any Sendable)?
         let progress: CauseProgress?
         let email: String?
+        let aftermath: GiftAftermath
+        /// The organizer's own thanks, by paragraph.
+        let thanks: [String]
+        let tribute: String?
+        let fee: String?
+        /// What sponsors have added to this gift so far.
+        let matched: String?
+        let share: ShareLinks?
     }
 
     /// Shows a gift's status. A failure is shown only after the bank has reported it.
@@ -59,27 +67,34 @@ struct DonorPages: PageGroup {
         let ids = donation.legs.map(\.event)
         let events = try await platform.events.events(ids)
         let names = ids.compactMap { events[$0]?.record.details.name }
-        let total = MoneyText.short(donation.total)
+        let (total, to) = (MoneyText.short(donation.total), names.joined(separator: ", "))
         let isSettled = donation.status == .succeeded
         let payment = try await platform.payments.stored(isSettled ? nil : donation.payment, of: donation.donor)
-        let what = "\(total) for \(names.joined(separator: ", "))"
-        if let page = CheckoutView.page(of: payment, for: what, cancel: "Cancel this gift", call) { return page }
+        let what = tr("\(total) for \(to)")
+        if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this gift"), call) { return page }
         let decline = donation.status == .declined ? DeclineText(payment) : nil
         let bank = donation.status == .processing ? donation.nextAction : nil
+        let aftermath = GiftAftermath(donation)
         let headline =
             switch donation.status {
-            case .succeeded: "Thank you. Your \(total) has arrived."
+            case .succeeded where aftermath.isGone: tr("Your gift of \(total) has gone back to you")
+            case .succeeded: tr("Thank you. Your \(total) has arrived.")
             case .declined: DeclineText(payment).headline
-            case .processing: bank == nil ? "We are still confirming your payment" : "Your bank wants you to confirm"
+            case .processing:
+                bank == nil ? tr("We are still confirming your payment") : tr("Your bank wants you to confirm")
             }
         let series = try await GiftRepetition.provider?.series(of: donation, platform)
         let first = ids.first.flatMap { events[$0]?.record }
         let totals = try await isSettled && ids.count == 1 ? platform.causes.totals(of: ids).values.first : nil
         let email = try await isSettled ? users.accounts.user(donation.donor).record.profile.email : nil
+        let isKept = isSettled && !aftermath.isGone
+        let mayBeMatched = isKept && totals?.pledges.isEmpty != true
+        let matched = try await mayBeMatched ? platform.pledges.matched(of: donation) : 0
+        let text = { (amount: Int64) in amount > 0 ? MoneyText.short(Money(amount, donation.currency)) : nil }
         let view = OutcomeView(
             headline: headline,
             total: total,
-            to: names.joined(separator: ", "),
+            to: to,
             at: Moment(made, now: platform.services.now),
             isConfirming: donation.status == .processing,
             decline: decline,
@@ -90,7 +105,13 @@ struct DonorPages: PageGroup {
             again: Self.again(donation, series),
             series: series?.view,
             progress: first.flatMap { event in totals.map { CauseProgress(event, $0) } },
-            email: email
+            email: isKept ? email : nil,
+            aftermath: aftermath,
+            thanks: isKept ? ids.flatMap { events[$0]?.record.details.thankYou?.paragraphs ?? [] } : [],
+            tribute: donation.options.tribute,
+            fee: isKept ? text(donation.options.coveredFee) : nil,
+            matched: text(matched),
+            share: isKept ? first.flatMap { ShareLinks($0, site: call.site(or: platform.site)) } : nil
         )
         let isWaiting = donation.status == .processing && bank == nil
         return .page("gift", view, title: headline, refreshSeconds: isWaiting ? 3 : nil)
@@ -106,7 +127,15 @@ struct DonorPages: PageGroup {
         case .automatic: return nil
         }
         let cause = donation.legs.first.map { "\($0.event)" } ?? ""
-        return "/causes/\(cause)?amount=\(URLText.encoded(MoneyText.plain(donation.total)))\(interval)#give"
+        let options = donation.options
+        let amount = MoneyText.plain(Money(donation.total.amount - options.coveredFee, donation.currency))
+        let ticks = [
+            ("anonymous", donation.isAnonymous), ("fee", options.coveredFee > 0), ("public", options.showsName),
+            ("contact", options.allowsContact), ("pledge", options.fulfillsPledge),
+        ]
+        let ticked = ticks.filter(\.1).map { "&\($0.0)=on" }.joined()
+        let tribute = options.tribute.map { "&tribute=" + URLText.encoded($0) } ?? ""
+        return "/causes/\(cause)?amount=\(URLText.encoded(amount))\(interval)\(ticked)\(tribute)#give"
     }
 
     /// Finds a gift by its form's attempt id, which is all that a donor returning from the bank has.
@@ -121,18 +150,18 @@ struct DonorPages: PageGroup {
         case .concluded(.refused):
             return ResultView(
                 .red,
-                "Your gift was not taken",
-                "You paid nothing.",
-                [.init("/#causes", "Back to the causes")]
+                tr("Your gift was not taken"),
+                tr("You paid nothing."),
+                [.init("/#causes", tr("Back to the causes"))]
             ).page()
         case .absent, .begun, .refunding: break
         }
         if let id { return .redirect("/me/gifts/\(id)") }
         return ResultView(
             .waiting,
-            "We are still looking for your gift",
-            "Nobody can tell yet whether it has arrived. Please do not give again before you see it here.",
-            [.init(call.request.uri.path, "Look again"), .init("/me/gifts", "All my gifts", isQuiet: true)]
+            tr("We are still looking for your gift"),
+            tr("Nobody can tell yet whether it has arrived. Please do not give again before you see it here."),
+            [.init(call.request.uri.path, tr("Look again")), .init("/me/gifts", tr("All my gifts"), isQuiet: true)]
         ).page(status: .accepted)
     }
 
@@ -152,6 +181,8 @@ struct DonorPages: PageGroup {
         let rows: [Row]
         let total: String
         let refunded: String?
+        let disputed: String?
+        let tribute: String?
         /// The URL of the PDF version.
         let document: String
     }
@@ -160,12 +191,11 @@ struct DonorPages: PageGroup {
         let (donation, made) = try await donation(call)
         guard donation.status == .succeeded else { return .redirect("/me/gifts/\(donation.id)") }
         let issued = try await platform.services.database.snapshot().receipts(of: [donation])[0]
-        let day = TimeText.parts(made).date
         let view = ReceiptView(
             id: "\(donation.id)",
-            date: "\(day.day) \(TimeText.parts(made).month) \(day.year)",
+            date: TimeText.parts(made).fullDate,
             donor: issued.donor ?? "",
-            paidWith: donation.payment == nil ? "Wallet" : "Card",
+            paidWith: donation.payment == nil ? tr("Wallet") : tr("Card"),
             rows: zip(donation.legs, issued.shares).map { leg, share in
                 ReceiptView.Row(
                     name: share.cause,
@@ -175,9 +205,11 @@ struct DonorPages: PageGroup {
             },
             total: MoneyText.exact(donation.total),
             refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
+            disputed: donation.disputed > 0 ? MoneyText.exact(Money(donation.disputed, donation.currency)) : nil,
+            tribute: donation.options.tribute,
             document: "/me/gifts/\(donation.id)/receipt.pdf"
         )
-        return .page("receipt", view, title: "Receipt for your gift")
+        return .page("receipt", view, title: tr("Receipt for your gift"))
     }
 
     // MARK: History
@@ -191,7 +223,7 @@ struct DonorPages: PageGroup {
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let page = try await platform.donations.history(of: call.user(), call.page(limit: Self.pageSize))
         let view = ListView(gifts: try await GiftRow.rows(page, platform), next: call.next(page))
-        return .page("gifts", view, title: "Your gifts")
+        return .page("gifts", view, title: tr("Your gifts"))
     }
 }
 
@@ -206,6 +238,7 @@ struct GiftRow: Sendable {
     let isDeclined: Bool
     let receipt: String?
     let refunded: String?
+    let disputed: String?
 
     static func rows(_ page: Page<Stored<Donation>>, _ platform: Platform) async throws -> [GiftRow] {
         let events = try await platform.events.events(page.items.flatMap { $0.record.legs.map(\.event) })
@@ -218,12 +251,13 @@ struct GiftRow: Sendable {
                     .joined(separator: ", "),
                 at: Moment(donation.made ?? stored.version.instant, now: now),
                 amount: MoneyText.exact(donation.total),
-                paidWith: (donation.payment == nil ? "wallet" : "card")
-                    + (donation.recurringGift == nil ? "" : ", recurring"),
+                paidWith: (donation.payment == nil ? tr("wallet") : tr("card"))
+                    + (donation.recurringGift == nil ? "" : ", " + tr("recurring")),
                 isConfirming: donation.status == .processing,
                 isDeclined: donation.status == .declined,
                 receipt: donation.status == .succeeded ? "/me/gifts/\(donation.id)/receipt" : nil,
-                refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil
+                refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
+                disputed: donation.disputed > 0 ? MoneyText.exact(Money(donation.disputed, donation.currency)) : nil
             )
         }
     }

@@ -5,7 +5,10 @@ internal import Domain
 /// The parsed donation form.
 struct GiftForm: Sendable {
     /// The fields that are preserved across sign-in and that links can prefill.
-    static let names = ["amount", "own", "to-*", "interval", "source", "anonymous", "message", "attempt"]
+    static let names = [
+        "amount", "own", "to-*", "interval", "source", "anonymous", "message", "fee", "public", "contact", "tribute",
+        "pledge", "attempt",
+    ]
 
     /// The API route that scopes the idempotency key. Recurring gifts use it too, so a donor who reuses a submitted
     /// form with another interval must confirm first, as with another amount.
@@ -21,34 +24,61 @@ struct GiftForm: Sendable {
     let isAnonymous: Bool
     let message: String?
     let currency: Currency
+    let options: GiftOptions
+    /// The fee that the donor covers, if they do.
+    let fee: CardFee?
 
-    static func read(_ form: inout Form, for event: Event) -> Self {
+    static func read(_ form: inout Form, for event: Event, fee: CardFee) -> Self {
         let currency = event.currency
         let choice = form.text("amount")
         let isOwn = form.text("own") != nil || choice == nil || choice == "own"
-        let amount = form.amount(isOwn ? "own" : "amount", "Amount", in: currency)
+        let amount = form.amount(isOwn ? "own" : "amount", tr("Amount"), in: currency)
         if amount == nil, !form.faults.contains(where: { $0.name == "own" || $0.name == "amount" }) {
-            form.refuse("own", "Amount", "Please choose how much you want to give.")
+            form.refuse("own", tr("Amount"), tr("Please choose how much you want to give."))
         }
         var allocations = [Gift.Allocation(event: event.id, amount: amount ?? 1)]
-        for name in form.names(like: "to-*") {
+        for name in form.names(like: "to-*").prefix(Gift.allocationsLimit) {
             guard let other = EventID(String(name.dropFirst(3))), form.text(name) != nil else { continue }
-            if let share = form.amount(name, "Another cause", in: currency) {
+            if let share = form.amount(name, tr("Another cause"), in: currency) {
                 allocations.append(Gift.Allocation(event: other, amount: share))
             }
         }
+        let isFromCard = form.text("source") == "card"
         return Self(
             allocations: allocations,
             interval: readInterval(&form),
-            isFromCard: form.text("source") == "card",
+            isFromCard: isFromCard,
             isAnonymous: form.isTicked("anonymous"),
             message: form.optional(
                 "message",
-                "Message",
+                tr("Message"),
                 .text(1...Gift.messageLimit, lines: true, bytes: 1...4 * Gift.messageLimit)
             ),
-            currency: currency
+            currency: currency,
+            options: readOptions(&form),
+            fee: isFromCard && form.isTicked("fee") ? fee : nil
         )
+    }
+
+    private static func readOptions(_ form: inout Form) -> GiftOptions {
+        var options = GiftOptions()
+        options.tribute = form.optional("tribute", tr("In honour of"), .text(1...GiftOptions.nameLimit))
+        options.showsName = form.isTicked("public")
+        options.allowsContact = form.isTicked("contact")
+        options.fulfillsPledge = form.isTicked("pledge")
+        if form.isTicked("anonymous"), options.showsName || options.allowsContact {
+            let detail = tr("With a hidden name, nobody can show it or write to you. Please untick one or the other.")
+            form.refuse("anonymous", tr("Hide my name"), detail)
+        }
+        return options
+    }
+
+    /// Returns the text of the pay button: with what the form would charge, or without an amount if it is invalid.
+    static func label(of filled: Form, for event: Event, fee: CardFee) -> String {
+        var form = filled
+        let gift = read(&form, for: event, fee: fee)
+        let isValid = !form.faults.contains { $0.name == "own" || $0.name == "amount" || $0.name.hasPrefix("to-") }
+        return isValid ? tr("Give \(gift.words)") : tr("Give")
     }
 
     private static func readInterval(_ form: inout Form) -> GiftRepetition? {
@@ -56,18 +86,30 @@ struct GiftForm: Sendable {
         let interval = GiftRepetition.all.first { $0.name == name }
         if interval == nil {
             let names = GiftRepetition.all.map(\.name).joined(separator: ", ")
-            form.refuse("interval", "How often", "Must be one of \(once), \(names).")
+            form.refuse("interval", tr("How often"), tr("Must be one of \(once), \(names)."))
         }
         return interval
     }
 
-    var total: Money { Money(allocations.reduce(0) { $0 + $1.amount }, currency) }
+    /// The amount to charge, including a covered fee.
+    var total: Money {
+        let sum = allocations.reduce(0) { $0 + $1.amount }
+        return Money(sum + (fee?.addition(to: sum) ?? 0), currency)
+    }
 
     /// For example `$40` or `$40 every month`.
     var words: String { MoneyText.short(total) + (interval.map { " " + $0.words } ?? "") }
 
     func gift(from donor: UserID) -> Gift {
-        Gift(donor: donor, allocations: allocations, currency: currency, isAnonymous: isAnonymous, message: message)
+        var gift = Gift(
+            donor: donor,
+            allocations: allocations,
+            currency: currency,
+            isAnonymous: isAnonymous,
+            message: message
+        )
+        gift.options = options
+        return fee?.covered(by: gift) ?? gift
     }
 
     /// Returns the body of the equivalent API request.
@@ -90,6 +132,12 @@ struct GiftForm: Sendable {
             .init(name: "message", value: message.map { .string($0) } ?? .null),
         ]
         if let interval { members.append(.init(name: "interval", value: .string(interval.name))) }
+        if let tribute = options.tribute { members.append(.init(name: "inHonorOf", value: .string(tribute))) }
+        let flags = [
+            ("showName", options.showsName), ("allowContact", options.allowsContact),
+            ("fulfillsPledge", options.fulfillsPledge), ("coverFee", fee != nil),
+        ]
+        for (name, isSet) in flags where isSet { members.append(.init(name: name, value: .bool(true))) }
         return .object(members)
     }
 }

@@ -24,6 +24,9 @@ struct GiftPages: OrganizerPageGroup {
         let when: String
         let amount: String
         let message: String?
+        /// The donor's options, and what has gone back.
+        let notes: [String]
+        let isRefundable: Bool
         /// Organizers read a receipt once its donor is erased.
         let hasReceipt: Bool
     }
@@ -46,13 +49,18 @@ struct GiftPages: OrganizerPageGroup {
         let guests = try await platform.services.database.snapshot().guestNames(of: page.items, for: viewer)
         let clock = EventTimeFormatter(event, platform.services.now)
         let erased = try await platform.services.database.snapshot().erased(among: Array(names.keys))
+        let donations = try await platform.causes.donations(of: page.items)
         let rows = page.items.map { gift in
-            Row(
+            let donation = donations[gift.transfer]
+            let leg = donation?.legs.first { $0.transfer == gift.transfer }
+            return Row(
                 id: gift.transfer.description,
                 who: gift.donor(for: viewer).flatMap { guests[gift.transfer] ?? names[$0] } ?? "Anonymous",
                 when: clock.text(gift.at.instant),
                 amount: MoneyText.exact(gift.entry.money),
                 message: gift.message(for: viewer),
+                notes: donation.map { Self.notes($0, leg) } ?? [],
+                isRefundable: leg.map { $0.net > 0 && $0.disputed == 0 } ?? true,
                 hasReceipt: gift.donor(for: viewer).map(erased.contains) ?? false
             )
         }
@@ -63,6 +71,19 @@ struct GiftPages: OrganizerPageGroup {
             more: call.next(page)
         )
         return .page("event-gifts", view, title: "Gifts to " + event.details.name)
+    }
+
+    private static func notes(_ donation: Donation, _ leg: Donation.Leg?) -> [String] {
+        let note = { (words: String, amount: Int64?) in
+            amount.flatMap { $0 > 0 ? "\(words) \(MoneyText.exact(Money($0, donation.currency)))" : nil }
+        }
+        let notes: [String?] = [
+            donation.options.tribute.map { "In honour of \($0)" },
+            donation.options.fulfillsPledge ? "Pays a matching pledge" : nil,
+            donation.options.coveredFee > 0 ? "Covers the card fee" : nil,
+            note("Refunded:", leg?.refunded), note("Taken back by the bank:", leg?.disputed),
+        ]
+        return notes.compactMap(\.self)
     }
 
     // MARK: Refunds

@@ -18,10 +18,13 @@ struct GiftRepetition: Sendable {
 
     /// The value of the form field: `monthly`.
     let name: String
-    /// The text that donors read: `every month`.
-    let words: String
+    /// The catalogue key of ``words``.
+    let wordsKey: String
     /// Starts the series. The location of the recorded response must be that of the first donation.
     let start: @Sendable (Gift, CardSource?, RequestKey, Platform) async throws -> IdempotentResult
+
+    /// The text that donors read: `every month`.
+    var words: String { tr(key: wordsKey) }
 }
 
 /// The part of a donation's page that describes its series.

@@ -94,16 +94,6 @@ struct Form: Sendable {
         return nil
     }
 
-    /// Reads an amount such as `12.50`, `12,50` or `$1,250`, and returns it in minor units.
-    mutating func amount(_ name: String, _ label: String, in currency: Currency) -> Int64? {
-        guard let text = text(name) else { return nil }
-        guard let amount = MoneyText.amount(text, in: currency), (1...Money.greatestAmount).contains(amount) else {
-            refuse(name, label, tr("Please enter an amount, for example \(MoneyText.plain(Money(1_250, currency)))."))
-            return nil
-        }
-        return amount
-    }
-
     /// Records a validation error for a field. `detail` is a full sentence.
     mutating func refuse(_ name: String, _ label: String, _ detail: String) {
         faults.append(FieldError(name: name, label: label, detail: detail))

@@ -1,6 +1,6 @@
 internal import Domain
 
-/// Formats and parses amounts of money.
+/// Formats amounts of money.
 enum MoneyText {
     private static let signs = [
         "AUD": "A$", "BRL": "R$", "CAD": "CA$", "CNY": "CN¥", "EUR": "€", "GBP": "£", "ILS": "₪", "INR": "₹",
@@ -65,33 +65,5 @@ enum MoneyText {
     private static func zeroPadded(_ number: Int64, _ digits: Int) -> String {
         let text = String(number)
         return String(repeating: "0", count: max(0, digits - text.count)) + text
-    }
-
-    /// Parses user input into minor units. Returns nil if it is not an amount or is more precise than the currency.
-    ///
-    /// The last dot or comma is the decimal separator (`1.250,00`), unless exactly three digits follow it (`1,250`).
-    /// After a lone `0` it is always the decimal separator.
-    static func amount(_ typed: String, in currency: Currency) -> Int64? {
-        var text = typed.replacing(currency.code, with: "").replacing(currency.code.lowercased(), with: "")
-        if let sign = signs[currency.code] { text = text.replacing(sign, with: "") }
-        text = text.replacing("$", with: "").filter { !$0.isWhitespace && $0 != "'" && $0 != "’" }
-        guard !text.isEmpty, text.utf8.count <= 24,
-            text.utf8.allSatisfy({ (48...57).contains($0) || $0 == 44 || $0 == 46 })
-        else { return nil }
-        var (whole, fraction) = (Substring(text), Substring())
-        if let mark = text.lastIndex(where: { $0 == "." || $0 == "," }) {
-            let (before, behind) = (text[..<mark], text[text.index(after: mark)...])
-            // In a currency with three fraction digits, a dot is the decimal separator.
-            let isThousands = behind.count == 3 && before != "0" && (currency.exponent < 3 || text[mark] == ",")
-            if !isThousands { (whole, fraction) = (before, behind) }
-        }
-        let groups = whole.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
-        guard
-            groups.count == 1 || groups.dropFirst().allSatisfy({ $0.count == 3 }) && (1...3).contains(groups[0].count),
-            fraction.dropFirst(currency.exponent).allSatisfy({ $0 == "0" })
-        else { return nil }
-        let minor = fraction.prefix(currency.exponent)
-        let padded = minor + String(repeating: "0", count: currency.exponent - minor.count)
-        return Int64((groups.joined().isEmpty ? "0" : groups.joined()) + padded)
     }
 }

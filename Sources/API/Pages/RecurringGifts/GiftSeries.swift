@@ -5,25 +5,28 @@ struct GiftSeries: Sendable {
     let text: String
     /// The date shown after ``text``.
     let due: Moment?
+    /// The page on which the donor manages the recurring gift.
+    let address: String
 
     /// Returns nil if the donation is not part of a recurring gift, or if that has been ended.
     ///
     /// - Parameter gift: Nil while the donation is processing, or if the donor has ended the recurring gift.
     init?(_ donation: Donation, _ gift: RecurringGift?, now: Instant) {
-        guard donation.recurringGift != nil else { return nil }
+        guard let id = donation.recurringGift else { return nil }
+        address = RecurringPages.address(of: id, for: donation.donor)
         guard let gift else {
             guard donation.status == .processing else { return nil }
-            (text, due) = ("It belongs to a recurring gift", nil)
+            (text, due) = (tr("It belongs to a recurring gift"), nil)
             return
         }
         due = gift.next.map { Moment($0, now: now) }
         text =
             switch gift.status {
-            case .active where donation.status == .declined && gift.isTriedAgain: "We try again on"
-            case .active: "You give \(gift.interval.words), next on"
-            case .paused: "Your recurring gift is paused"
-            case .declined: "No recurring gift has begun"
-            case .processing, .ended: "It belongs to a recurring gift"
+            case .active where donation.status == .declined && gift.isTriedAgain: tr("We try again on")
+            case .active: tr("You give \(gift.interval.words), next on")
+            case .paused: tr("Your recurring gift is paused")
+            case .declined: tr("No recurring gift has begun")
+            case .processing, .ended: tr("It belongs to a recurring gift")
             }
     }
 }

@@ -36,6 +36,8 @@ struct RecurringChangePages: PageGroup {
         let shares: [Share]
         let isFromCard: Bool
         let hasCheckout: Bool
+        let coversFee: Bool
+        let back: String
     }
 
     private static func field(_ allocation: Gift.Allocation) -> String { "to-\(allocation.event)" }
@@ -43,7 +45,8 @@ struct RecurringChangePages: PageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let stored = try await gifts.gift(call.id("gift"), for: call.user())
         let (gift, currency) = (stored.record, stored.record.gift.currency)
-        guard gift.status == .active || gift.status == .paused else { return .redirect("/me/recurring") }
+        let back = RecurringPages.address(of: gift.id, for: gift.gift.donor)
+        guard gift.status == .active || gift.status == .paused else { return .redirect(back) }
         let events = try await platform.events.events(gift.gift.allocations.map(\.event))
         let shares = gift.gift.allocations.map { allocation in
             let name = Self.field(allocation)
@@ -53,7 +56,7 @@ struct RecurringChangePages: PageGroup {
                 call.form.text(name) ?? (error == nil ? MoneyText.plain(Money(allocation.amount, currency)) : "")
             return View.Share(
                 label: gift.gift.allocations.count == 1
-                    ? "Amount in \(currency.code)" : "\(cause), in \(currency.code)",
+                    ? tr("Amount in \(currency.code)") : tr("\(cause), in \(currency.code)"),
                 field: FormField(name: name, value: value, error: error)
             )
         }
@@ -64,9 +67,11 @@ struct RecurringChangePages: PageGroup {
             version: "\(stored.version.rawValue)",
             shares: shares,
             isFromCard: gift.isFromCard,
-            hasCheckout: platform.payments.acceptsCheckout
+            hasCheckout: platform.payments.acceptsCheckout,
+            coversFee: gift.gift.options.coveredFee > 0,
+            back: back
         )
-        return .page("change-gift", view, title: "Change a recurring gift")
+        return .page("change-gift", view, title: tr("Change a recurring gift"))
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
@@ -76,8 +81,8 @@ struct RecurringChangePages: PageGroup {
                 ? changeCard(of: gift, call) : changeAmounts(of: gift, call)
         } catch TransactionError.unknown, TransactionError.noLeader {
             let lead =
-                "One of our servers is being replaced. Please look again in a moment, to be sure that it is done."
-            return ConfirmingView("We are changing your recurring gift", lead, call).reply
+                tr("One of our servers is being replaced. Please look again in a moment, to be sure that it is done.")
+            return ConfirmingView(tr("We are changing your recurring gift"), lead, call).reply
         }
     }
 
@@ -93,24 +98,24 @@ struct RecurringChangePages: PageGroup {
         } catch let error as DomainError where error == .stale {
             // Not an error after a double click or a lost response.
             guard try await gifts.gift(gift.id, for: user).record.gift.allocations == allocations else {
-                let form = call.form.withNotice("This gift has changed meanwhile. Please look at it once more")
+                let form = call.form.withNotice(tr("This gift has changed meanwhile. Please look at it once more"))
                 throw FormRejection(form: form, status: 412)
             }
         }
-        return .redirect("/me/recurring?changed")
+        return .redirect(RecurringPages.address(of: gift.id, for: user) + "?changed")
     }
 
     private static func read(_ form: inout Form, _ gift: RecurringGift, _ platform: Platform) -> [Gift.Allocation] {
         let currency = gift.gift.currency
         let allocations = gift.gift.allocations.map { old in
             if form.text(field(old)) == nil {
-                form.refuse(field(old), "Amount", "Please enter how much you want to give.")
+                form.refuse(field(old), tr("Amount"), tr("Please enter how much you want to give."))
             }
-            return Gift.Allocation(event: old.event, amount: form.amount(field(old), "Amount", in: currency) ?? 1)
+            return Gift.Allocation(event: old.event, amount: form.amount(field(old), tr("Amount"), in: currency) ?? 1)
         }
         let total = Money(allocations.reduce(0) { $0 + $1.amount }, currency)
         if form.faults.isEmpty, gift.isFromCard, let fault = platform.cardFault(in: total) {
-            form.refuse(field(allocations[0]), "Amount", fault)
+            form.refuse(field(allocations[0]), tr("Amount"), fault)
         }
         return allocations
     }
@@ -134,7 +139,7 @@ struct RecurringChangePages: PageGroup {
                 )
             }
         } catch {
-            throw FormRejection(card: error, call.form, outcome: "Nothing was changed") ?? error
+            throw FormRejection(card: error, call.form, outcome: tr("Nothing was changed")) ?? error
         }
         return .redirect(path + "?" + CheckoutView.forward)
     }
@@ -143,24 +148,33 @@ struct RecurringChangePages: PageGroup {
         let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
         let again = "/me/recurring/\(gift.id)/change"
         guard let change = gift.cardChange else { return .redirect(again) }
-        let list = ResultView.Link("/me/recurring", "Your recurring gifts", isQuiet: change.status != .succeeded)
-        let old = gift.isFromCard ? "your old card" : "your wallet"
+        let back = RecurringPages.address(of: gift.id, for: gift.gift.donor)
+        let list = ResultView.Link(back, tr("Your recurring gifts"), isQuiet: change.status != .succeeded)
         switch change.status {
         case .succeeded:
             let next =
-                gift.status == .paused ? "The gift is paused until you continue it." : "It pays from the next gift on."
-            return ResultView(.lit, "Your new card is saved", "You paid nothing now. " + next, [list]).page()
+                gift.status == .paused
+                ? tr("The gift is paused until you continue it.") : tr("It pays from the next gift on.")
+            return ResultView(.lit, tr("Your new card is saved"), tr("You paid nothing now.") + " " + next, [list])
+                .page()
         case .expired:
-            let links = [.init(again, "Try again"), list]
-            return ResultView(.off, "The card was not changed", "The gift still uses \(old).", links).page()
+            let links = [.init(again, tr("Try again")), list]
+            return ResultView(
+                .off,
+                tr("The card was not changed"),
+                gift.isFromCard ? tr("The gift still uses your old card.") : tr("The gift still uses your wallet."),
+                links
+            ).page()
         case .processing:
             let isForwarded = call.query[CheckoutView.forward] != nil
             return ResultView(
                 .waiting,
-                isForwarded ? "On to the card page" : "We have not received a new card",
-                "Until you have entered one on the page of our payment provider, the gift uses \(old).",
+                isForwarded ? tr("On to the card page") : tr("We have not received a new card"),
+                gift.isFromCard
+                    ? tr("Until you have entered one on the page of our payment provider, the gift uses your old card.")
+                    : tr("Until you have entered one on the page of our payment provider, the gift uses your wallet."),
                 [list]
-            ).leading(to: change.url ?? again, "Continue to the card page").page()
+            ).leading(to: change.url ?? again, tr("Continue to the card page")).page()
                 .forwarding(to: isForwarded ? change.url : nil)
         }
     }

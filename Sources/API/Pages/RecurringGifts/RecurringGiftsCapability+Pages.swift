@@ -13,7 +13,7 @@ extension AccountLink {
 
 extension RecurringGiftsCapability: GiftRepetitionProvider {
     static let repetitions = GiftInterval.allCases.map { interval in
-        GiftRepetition(name: interval.name, words: interval.words) { gift, card, key, platform in
+        GiftRepetition(name: interval.name, wordsKey: interval.wordsKey) { gift, card, key, platform in
             let card = card.map { RecurringGiftDraft.Card($0) }
             let draft = RecurringGiftDraft(gift, interval, from: card)
             return try await platform.recurringGifts.make(draft, once: key, answer: answer)
@@ -52,11 +52,13 @@ extension RecurringGiftsCapability: GiftRepetitionProvider {
 
 extension GiftInterval {
     /// The display text, such as `every month`.
-    var words: String {
+    var words: String { tr(key: wordsKey) }
+
+    fileprivate var wordsKey: String {
         switch self {
-        case .weekly: "every week"
-        case .monthly: "every month"
-        case .yearly: "every year"
+        case .weekly: trKey("every week")
+        case .monthly: trKey("every month")
+        case .yearly: trKey("every year")
         default: name
         }
     }

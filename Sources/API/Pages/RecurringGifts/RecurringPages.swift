@@ -28,9 +28,13 @@ struct RecurringPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, for: .users, show: showAll, send: change),
+            PageRoute(Self.path + "/{gift}", for: .users, show: showOne, send: change),
             PageRoute(Self.path + "/{gift}/end", for: .users, show: showEnding, send: end),
         ]
     }
+
+    /// Returns the page on which a donor manages a recurring gift. A guest may open only that gift, and no list.
+    static func address(of id: RecurringGiftID, for donor: UserID) -> String { donor.isGuest ? "\(path)/\(id)" : path }
 
     // MARK: List
 
@@ -41,6 +45,7 @@ struct RecurringPages: PageGroup {
         /// Whether the donor has just ended a recurring gift.
         let hasEnded: Bool
         let hasChanged: Bool
+        var isList = true
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
@@ -54,7 +59,28 @@ struct RecurringPages: PageGroup {
             hasEnded: call.request.isRead && call.query["ended"] != nil,
             hasChanged: call.request.isRead && call.query["changed"] != nil
         )
-        return .page("recurring", view, title: "Your recurring gifts")
+        return .page("recurring", view, title: tr("Your recurring gifts"))
+    }
+
+    @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
+        let stored: Stored<RecurringGift>
+        do {
+            stored = try await gifts.gift(call.id("gift"), for: call.user())
+        } catch let error as DomainError where error == .notFound {
+            guard try await gifts.hasEnded(call.id("gift"), of: call.user()) else { throw error }
+            let links = [ResultView.Link("/#causes", tr("See the causes"))]
+            return ResultView(.off, tr("Your recurring gift has ended"), tr("No further gift begins."), links).page()
+        }
+        let last = try await gifts.lastDonations(of: [stored.record])
+        let events = try await platform.events.events(stored.record.gift.allocations.map(\.event))
+        let view = ListView(
+            gifts: last.map { RecurringRow(stored, last: $0, events, now: platform.services.now) },
+            next: nil,
+            hasEnded: false,
+            hasChanged: call.request.isRead && call.query["changed"] != nil,
+            isList: false
+        )
+        return .page("recurring", view, title: tr("Your recurring gifts"))
     }
 
     // MARK: Pausing
@@ -62,7 +88,9 @@ struct RecurringPages: PageGroup {
     /// Pauses or resumes a recurring gift. The form carries the version that the donor saw, so a late submission cannot
     /// undo a newer change.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        guard let id = call.form.text("gift").flatMap({ RecurringGiftID($0) }),
+        // A guest is admitted for the gift in the path, so the form cannot name another one.
+        let named = call.part("gift").isEmpty ? call.form.text("gift") : call.part("gift")
+        guard let id = named.flatMap({ RecurringGiftID($0) }),
             let version = call.form.text("version").flatMap({ UInt64($0) }),
             let step = call.form.text("step").flatMap({ Step(rawValue: $0) })
         else { throw Self.refusal(of: .stale, call) }
@@ -72,9 +100,9 @@ struct RecurringPages: PageGroup {
         } catch let error as DomainError {
             throw Self.refusal(of: error, call)
         } catch TransactionError.unknown, TransactionError.noLeader {
-            return Self.confirming("We are changing your recurring gift", call)
+            return Self.confirming(tr("We are changing your recurring gift"), call)
         }
-        return .redirect(Self.path)
+        return .redirect(Self.address(of: id, for: user))
     }
 
     private func apply(
@@ -96,9 +124,9 @@ struct RecurringPages: PageGroup {
     private static func refusal(of error: DomainError, _ call: PageCall) -> FormRejection {
         let words =
             switch error.code {
-            case DomainError.stale.code: "This gift has changed meanwhile. Please look at it once more"
-            case DomainError.notFound.code: "This gift has ended already"
-            case ProblemKind.eventClosed.code: "A cause of this gift takes no more gifts. You can only end it"
+            case DomainError.stale.code: tr("This gift has changed meanwhile. Please look at it once more")
+            case DomainError.notFound.code: tr("This gift has ended already")
+            case ProblemKind.eventClosed.code: tr("A cause of this gift takes no more gifts. You can only end it")
             default: error.detail
             }
         return FormRejection(form: call.form.withNotice(words), status: Problem(error).status.code)
@@ -108,7 +136,7 @@ struct RecurringPages: PageGroup {
     private static func confirming(_ headline: String, _ call: PageCall) -> PageReply {
         ConfirmingView(
             headline,
-            "One of our servers is being replaced. Please look again in a moment, to be sure that it is done.",
+            tr("One of our servers is being replaced. Please look again in a moment, to be sure that it is done."),
             call
         ).reply
     }
@@ -121,20 +149,23 @@ struct RecurringPages: PageGroup {
         let often: String
         /// Whether the latest gift is still processing and so may yet be paid.
         let isConfirming: Bool
+        let back: String
     }
 
     @Sendable private func showEnding(_ call: PageCall) async throws -> PageReply {
         let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
         // The first gift was declined, so the recurring gift is no longer listed.
-        if gift.status == .declined { return .redirect(Self.path) }
+        let back = Self.address(of: gift.id, for: gift.gift.donor)
+        if gift.status == .declined { return .redirect(back) }
         let last = try await gifts.lastDonations(of: [gift])
         let view = EndView(
             names: gift.names(try await platform.events.events(gift.gift.allocations.map(\.event))),
             amount: MoneyText.short(gift.gift.total),
             often: gift.interval.words,
-            isConfirming: last.contains { $0.record.status == .processing }
+            isConfirming: last.contains { $0.record.status == .processing },
+            back: back
         )
-        return .page("end-gift", view, title: "End a recurring gift")
+        return .page("end-gift", view, title: tr("End a recurring gift"))
     }
 
     @Sendable private func end(_ call: PageCall) async throws -> PageReply {
@@ -142,8 +173,8 @@ struct RecurringPages: PageGroup {
         do {
             try await call.repeating { try await gifts.end(id, by: user) }
         } catch TransactionError.unknown, TransactionError.noLeader {
-            return Self.confirming("We are ending your recurring gift", call)
+            return Self.confirming(tr("We are ending your recurring gift"), call)
         }
-        return .redirect(Self.path + "?ended")
+        return .redirect(Self.address(of: id, for: user) + "?ended")
     }
 }

@@ -47,14 +47,14 @@ struct RecurringRow: Sendable {
         names = gift.names(events)
         amount = MoneyText.exact(gift.gift.total)
         often = gift.interval.words
-        paidWith = gift.isFromCard ? "card" : "wallet"
+        paidWith = gift.isFromCard ? tr("from your card") : tr("from your wallet")
         (state, tone) =
             switch gift.status {
-            case .processing: ("Pending", "wait")
-            case .active: gift.isTriedAgain ? ("Not paid yet", "warn") : ("Active", "good")
-            case .paused: ("Paused", "")
-            case .declined: ("Declined", "bad")
-            case .ended: ("Ended", "")
+            case .processing: (tr("Pending"), "wait")
+            case .active: gift.isTriedAgain ? (tr("Not paid yet"), "warn") : (tr("Active"), "good")
+            case .paused: (tr("Paused"), "")
+            case .declined: (tr("Declined"), "bad")
+            case .ended: (tr("Ended"), "")
             }
         about = gift.nextStepText
         due = gift.next.map { Moment($0, now: now) }
@@ -71,9 +71,10 @@ extension RecurringRow.Latest {
         at = Moment(donation.made ?? stored.version.instant, now: now)
         outcome =
             switch donation.status {
-            case .processing: "pending"
-            case .succeeded: "arrived"
-            case .declined: "not completed, you paid nothing"
+            case .processing: tr("pending")
+            case .succeeded where donation.net <= 0: tr("gone back to you")
+            case .succeeded: tr("arrived")
+            case .declined: tr("not completed, you paid nothing")
             }
     }
 }
@@ -87,39 +88,41 @@ extension RecurringGift {
     /// The next step, or the reason there is none. The template appends the due date, if any.
     fileprivate var nextStepText: String {
         switch (status, pauseReason) {
-        case (.processing, _): "The first gift has not been paid yet."
+        case (.processing, _): tr("The first gift has not been paid yet.")
         case (.active, _):
             if isTriedAgain {
                 isFromCard
-                    ? "Your card did not pay, and no money was taken. We try again on"
-                    : "Your wallet did not have enough, and no money was taken. We try again on"
+                    ? tr("Your card did not pay, and no money was taken. We try again on")
+                    : tr("Your wallet did not have enough, and no money was taken. We try again on")
             } else {
-                "Next on"
+                tr("Next on")
             }
         case (.paused, .eventClosed?):
             gift.allocations.count == 1
-                ? "The cause takes no more gifts." : "One of the causes takes no more gifts, so none of them gets any."
+                ? tr("The cause takes no more gifts.")
+                : tr("One of the causes takes no more gifts, so none of them gets any.")
         case (.paused, _) where stopCause == .cardUnusable:
-            "Your bank does not allow this card to be charged again. Change the card, then continue."
-        case (.paused, _) where stopCause == .cardReplaced: "Your new card is saved. No gift begins until you continue."
+            tr("Your bank does not allow this card to be charged again. Change the card, then continue.")
+        case (.paused, _) where stopCause == .cardReplaced:
+            tr("Your new card is saved. No gift begins until you continue.")
         case (.paused, .notPaid?) where stopCause == .disputed:
-            "Your bank took one of the gifts back. No further gift begins until you continue."
+            tr("Your bank took one of the gifts back. No further gift begins until you continue.")
         case (.paused, .notPaid?):
             isFromCard
-                ? "Your card did not pay several times. Continue if it works again, or change the card first."
-                : "Your wallet did not have enough several times. Add money to it, then continue."
-        case (.paused, _): "You paused it. No further gift begins until you continue."
-        case (.declined, _): "The first gift was not paid, and no recurring gift has begun."
-        case (.ended, _): "You ended it."
+                ? tr("Your card did not pay several times. Continue if it works again, or change the card first.")
+                : tr("Your wallet did not have enough several times. Add money to it, then continue.")
+        case (.paused, _): tr("You paused it. No further gift begins until you continue.")
+        case (.declined, _): tr("The first gift was not paid, and no recurring gift has begun.")
+        case (.ended, _): tr("You ended it.")
         }
     }
 
     /// The available action. A gift paused by a closed cause cannot be resumed, because causes never reopen.
     fileprivate var button: RecurringRow.Button? {
         switch status {
-        case .active: RecurringRow.Button(step: RecurringPages.Step.pause.rawValue, text: "Pause")
+        case .active: RecurringRow.Button(step: RecurringPages.Step.pause.rawValue, text: tr("Pause"))
         case .paused where pauseReason != .eventClosed && stopCause != .cardUnusable:
-            RecurringRow.Button(step: RecurringPages.Step.resume.rawValue, text: "Continue")
+            RecurringRow.Button(step: RecurringPages.Step.resume.rawValue, text: tr("Continue"))
         default: nil
         }
     }

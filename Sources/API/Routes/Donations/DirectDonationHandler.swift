@@ -95,7 +95,7 @@ package final class DirectDonationHandler: Sendable {
     private func begin(_ request: DirectRequest, from donor: UserID) -> Donations.Begun? {
         guard let parsed = Self.read(request) else { return nil }
         return donations.begin(
-            parsed.request.gift(from: donor),
+            parsed.request.gift(from: donor, fee: donations.cardFee),
             once: RequestKey(
                 caller: donor,
                 route: Self.route,

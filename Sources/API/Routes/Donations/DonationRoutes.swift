@@ -43,7 +43,7 @@ struct DonationRoutes: RouteGroup {
                 problems: [.insufficientFunds, .eventClosed, .balanceLimit, .paymentDeclined, .tooManyUnsettled]
                     + ProblemKind.cardProblems
             ) { call in
-                let gift = call.body.gift(from: try call.user())
+                let gift = call.body.gift(from: try call.user(), fee: donations.cardFee)
                 switch call.body.source {
                 case .wallet:
                     return try await donations.give(gift, once: call.requiredKey, answer: DonationSchemas.answer)

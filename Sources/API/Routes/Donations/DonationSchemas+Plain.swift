@@ -9,7 +9,7 @@ extension DonationSchemas {
     /// donation.
     static func plainText(_ made: Donation) -> [UInt8]? {
         guard made.status == .succeeded, made.made == nil, made.payment == nil, made.recurringGift == nil,
-            made.nextAction == nil, made.message?.isPlainInJSON ?? true,
+            made.nextAction == nil, made.options.isEmpty, made.message?.isPlainInJSON ?? true,
             made.legs.allSatisfy({ $0.amount > 0 && $0.refunded == 0 })
         else { return nil }
         let currency = made.currency.code

@@ -36,6 +36,22 @@ package enum DonationSchemas {
             .integer("refunded", .orAbsent, "The amount refunded, including pending refunds.") {
                 $0.record.refunded > 0 ? $0.record.refunded : nil
             },
+            .integer("disputed", .orAbsent, "The amount that the donor's bank has charged back.") {
+                $0.record.disputed > 0 ? $0.record.disputed : nil
+            },
+            .member("options", options, .orAbsent, "Absent if the donor chose none.") {
+                $0.record.options.isEmpty ? nil : $0.record.options
+            },
+        ]
+    )
+
+    static let options = ResponseSchema<GiftOptions>(
+        "DonationOptions",
+        [
+            .text("inHonorOf", .orAbsent) { $0.tribute }, .flag("showName") { $0.showsName },
+            .flag("allowContact") { $0.allowsContact },
+            .integer("coveredFee", "The part of the amount that covers the card fee.") { $0.coveredFee },
+            .flag("fulfillsPledge") { $0.fulfillsPledge },
         ]
     )
 
@@ -141,6 +157,9 @@ package enum DonationSchemas {
         "Totals",
         [
             .member("raised", .money) { $0.raised }, .integer("count", "The number of donations.") { $0.count },
+            .member("matched", .money, .orAbsent, "What sponsors add. Absent if the event has never had a pledge.") {
+                $0.pledges.isEmpty ? nil : Money($0.matched, $0.raised.currency)
+            },
             .member("at", .timestamp, "The snapshot timestamp, for use in `?at=`.") { $0.at },
             .member("offline", .money, "Gifts received outside the platform. Not part of `raised`.") { $0.offline },
         ]
@@ -163,6 +182,8 @@ package struct GiftRequest: Sendable {
     package let source: GiftSource
     let isAnonymous: Bool
     package let message: String?
+    var options = GiftOptions()
+    var coversFee = false
 
     @Sendable package static func read(_ body: inout Body) -> Self {
         let currency = body.required("currency", .currency, "Must be the currency of every receiving event.")
@@ -172,7 +193,7 @@ package struct GiftRequest: Sendable {
             .giftSource,
             "The donor's wallet, a card token, or the gateway's card page."
         )
-        return Self(
+        var request = Self(
             allocations: allocations,
             currency: currency,
             source: source,
@@ -183,10 +204,36 @@ package struct GiftRequest: Sendable {
                 "A message to the organizers."
             )
         )
+        request.options.tribute = body.optional("inHonorOf", .text(1...GiftOptions.nameLimit), "A person to honor.")
+        request.options.showsName = body.optional("showName", .flag, or: false, "True to show the name publicly.")
+        request.options.allowsContact = body.optional("allowContact", .flag, or: false, "True if organizers may write.")
+        request.options.fulfillsPledge = body.optional(
+            "fulfillsPledge",
+            .flag,
+            or: false,
+            "True if a sponsor pays a matching pledge. The donation is not matched."
+        )
+        request.coversFee = body.optional("coverFee", .flag, or: false, "True to add the card fee to the allocations.")
+        body.check(
+            !request.coversFee || source != .wallet,
+            at: "coverFee",
+            code: "either-or",
+            "must be false for a wallet"
+        )
+        return request
     }
 
-    package func gift(from donor: UserID) -> Gift {
-        Gift(donor: donor, allocations: allocations, currency: currency, isAnonymous: isAnonymous, message: message)
+    /// - Parameter fee: Evaluated only if the donor covers it.
+    package func gift(from donor: UserID, fee: @autoclosure () -> CardFee) -> Gift {
+        var gift = Gift(
+            donor: donor,
+            allocations: allocations,
+            currency: currency,
+            isAnonymous: isAnonymous,
+            message: message
+        )
+        gift.options = options
+        return coversFee ? fee().covered(by: gift) : gift
     }
 }
 

@@ -16,10 +16,12 @@ struct RecurringGiftRoutes: RouteGroup {
     private static let path = "/v1/recurring-gifts"
 
     private let gifts: RecurringGifts
+    private let donations: Donations
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         gifts = platform.recurringGifts
+        donations = platform.donations
     }
 
     var routes: [Route] { ofAll + ofOne }
@@ -43,7 +45,7 @@ struct RecurringGiftRoutes: RouteGroup {
                 ] + ProblemKind.cardProblems
             ) { call in
                 try await gifts.make(
-                    call.body.draft(for: call.user()),
+                    call.body.draft(for: call.user(), fee: donations.cardFee),
                     once: call.requiredKey,
                     answer: RecurringGiftSchemas.answer
                 )

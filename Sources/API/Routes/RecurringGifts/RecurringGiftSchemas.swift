@@ -22,6 +22,9 @@ package enum RecurringGiftSchemas {
             .member("allocations", .list(of: allocation), "Each event's share.") { $0.gift.allocations },
             .member("source", source, "The payment source.") { $0.isFromCard },
             .flag("anonymous") { $0.gift.isAnonymous }, .text("message", .orAbsent) { $0.gift.message },
+            .member("options", DonationSchemas.options, .orAbsent, "The options of each donation, if any.") {
+                $0.gift.options.isEmpty ? nil : $0.gift.options
+            },
             .id("donationId", "The last donation.") { $0.lastDonation }, .time("createdAt") { $0.made },
             .member(
                 "nextAction",
@@ -64,13 +67,13 @@ package enum RecurringGiftSchemas {
             Self(gift: GiftRequest.read(&body), interval: body.required("interval", .choice(GiftInterval.self)))
         }
 
-        func draft(for donor: UserID) -> RecurringGiftDraft {
+        func draft(for donor: UserID, fee: CardFee) -> RecurringGiftDraft {
             let card: RecurringGiftDraft.Card? =
                 switch gift.source {
                 case .wallet: nil
                 case .card(let source): .init(source)
                 }
-            return RecurringGiftDraft(gift.gift(from: donor), interval, from: card)
+            return RecurringGiftDraft(gift.gift(from: donor, fee: fee), interval, from: card)
         }
     }
 

@@ -17,6 +17,8 @@ package enum ReservationSchemas {
             .money("refunded", .orAbsent, "The refunded part of the total.") {
                 $0.reservation.refunds.isEmpty ? nil : $0.reservation.refunded
             },
+            .integer("gift", .orAbsent, "The donation that the buyer adds to the total.") { $0.reservation.addedGift },
+            .id("giftDonationId", .orAbsent, "That donation, once it has begun.") { $0.reservation.addedDonation },
             .id("userId", "The holder.") { $0.reservation.holder }, .time("createdAt") { $0.reservation.made },
             .member("complimentary", .flag, .orAbsent, "Present if an organizer gave the places away.") {
                 $0.reservation.isComplimentary ? true : nil

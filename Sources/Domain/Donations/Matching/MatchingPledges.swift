@@ -36,7 +36,7 @@ package struct MatchingPledges: Sendable {
             let pledge = MatchingPledge(id, sponsor: sponsor, limit: Money(limit, cause.currency), made: now)
             try Self.append(pledge, to: &pledges, of: cause)
             txn.put(pledges, at: MatchingKeys.pledges(of: event))
-            try await txn.recordAction(of: user, for: cause.organizationID)
+            try await record(ActivityAction("pledge-added", "added a matching pledge"), pledge, cause, by: user, txn)
             return answer(pledge)
         }
     }
@@ -76,7 +76,8 @@ package struct MatchingPledges: Sendable {
             guard pledges.all[index].ended == nil else { return }
             pledges.all[index].ended = try await txn.now()
             txn.put(pledges, at: MatchingKeys.pledges(of: event))
-            try await txn.recordAction(of: user, for: cause.organizationID)
+            let action = ActivityAction("pledge-ended", "ended a matching pledge")
+            try await record(action, pledges.all[index], cause, by: user, txn)
         }
     }
 
@@ -90,6 +91,25 @@ package struct MatchingPledges: Sendable {
         let keys = donation.legs.map { MatchingKeys.gift($0.transfer, to: $0.event) }
         let found: [Stored<MatchedGift>] = try await services.database.snapshot().existingRecords(at: keys)
         return found.reduce(0) { $0 + $1.record.amount }
+    }
+
+    private func record(
+        _ action: ActivityAction,
+        _ pledge: MatchingPledge,
+        _ event: Event,
+        by user: UserID,
+        _ txn: Transaction
+    ) async throws {
+        try await txn.recordAction(of: user, for: event.organizationID)
+        try await services.recordActivity(
+            action,
+            by: user,
+            for: event.organizationID,
+            event: event.id,
+            subject: pledge.id.rawValue,
+            amount: pledge.limit,
+            in: txn
+        )
     }
 
     private func stored(_ event: EventID, in view: some RecordView) async throws -> CausePledges {

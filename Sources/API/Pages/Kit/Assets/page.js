@@ -11,24 +11,35 @@ addEventListener("pageshow", () => {
   for (const form of document.querySelectorAll("[data-sent]")) delete form.dataset.sent;
 });
 
-// Shows the total and interval on the pay button: <span data-total="$"> in a form with amounts.
+// Shows the total and interval on the pay button: <span data-total="URL" data-label="Give $40">Give</span>.
+// The server words the label, so the button and the charge come from one parser. Until it has, no amount is shown.
 for (const form of document.querySelectorAll("form:has([data-total])")) {
-  const total = form.querySelector("[data-total]"), own = form.elements.own;
-  const number = text => Number(text.replace(/[^0-9.,]/g, "").replace(/[.,](?=\d{3}(\D|$))/g, "").replace(",", ".")) || 0;
+  const total = form.querySelector("[data-total]"), own = form.elements.own, plain = total.textContent;
+  const fields = () => new URLSearchParams([["lang", document.documentElement.lang], ...Array.from(new FormData(form))
+    .filter(([name, value]) => value && /^(amount|own|to-.*|interval|source|fee)$/.test(name))]).toString();
+  const labels = new Map();
+  // A browser may have restored earlier input, for which the rendered label is wrong.
+  const isUnchanged = input => /radio|checkbox/.test(input.type) ? input.checked === input.defaultChecked : input.value === input.defaultValue;
+  if (Array.from(form.querySelectorAll("input")).every(isUnchanged)) labels.set(fields(), total.dataset.label);
+  let timer;
   const update = () => {
-    let sum = number(own && own.value ? own.value : form.elements.amount.value);
-    for (const other of form.querySelectorAll("[name^=to-]")) sum += number(other.value);
-    const often = form.querySelector("[data-often]:checked");
-    total.textContent = sum > 0 ? total.dataset.total + sum.toLocaleString("en", { minimumFractionDigits: sum % 1 ? 2 : 0 })
-      + (often ? " " + often.dataset.often : "") : "";
+    const query = fields();
+    total.textContent = labels.get(query) ?? plain;
+    clearTimeout(timer);
+    if (labels.has(query)) return;
+    timer = setTimeout(async () => {
+      const response = await fetch(`${total.dataset.total}?${query}`).catch(() => null);
+      if (!response?.ok) return;
+      labels.set(query, await response.text());
+      if (query === fields()) update();
+    }, 150);
   };
-  if (own) {
-    own.addEventListener("input", () => { if (own.value) form.querySelector("[name=amount][value=own]").checked = true; });
-    form.addEventListener("change", event => {
-      if (event.target.name === "amount" && event.target.value !== "own") own.value = "";
-    });
-  }
+  own.addEventListener("input", () => { if (own.value) form.querySelector("[name=amount][value=own]").checked = true; });
+  form.addEventListener("change", event => {
+    if (event.target.name === "amount" && event.target.value !== "own") own.value = "";
+  });
   for (const name of ["input", "change"]) form.addEventListener(name, update);
+  addEventListener("pageshow", update);
   update();
 }
 

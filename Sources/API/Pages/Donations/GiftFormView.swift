@@ -1,0 +1,86 @@
+internal import APIKit
+internal import APIRoutes
+internal import Domain
+
+/// The donation form on a cause's page, for the template `gift-form`.
+struct GiftFormView: Sendable {
+    struct Preset: Sendable {
+        let value: String
+        let text: String
+        let isChosen: Bool
+    }
+
+    struct Other: Sendable {
+        let id: String
+        let name: String
+        let field: FormField
+    }
+
+    let presets: [Preset]
+    let intervals: [Preset]
+    let sign: String
+    let others: [Other]
+    /// Nil if the visitor has no wallet.
+    let wallet: String?
+    let hasCards: Bool
+    /// The fee for the preselected amount, as an example; nil if none can be covered.
+    let fee: FeeExample?
+    /// The URL that returns the button's text for the form's fields.
+    let totalAddress: String
+    /// The button's text for the form as it is rendered. Only the script shows it, because it follows the fields.
+    let label: String
+
+    struct FeeExample: Sendable {
+        let amount: String
+        let addition: String
+    }
+
+    /// Creates the view, and preselects the amount and the source in `form`.
+    init(_ event: Event, others: [Event], wallet: Money?, form: inout Form, _ platform: Platform) {
+        let currency = event.currency
+        let amounts = event.offeredAmounts.map(\.amount)
+        let values = amounts.map { MoneyText.plain(Money($0, currency)) }
+        let usual = amounts.count > 1 ? 1 : 0
+        if let typed = form.text("amount"), typed != "own", !values.contains(typed) {
+            form.suggest(typed, for: "own")
+            form.put("own", for: "amount")
+        }
+        form.suggest(form.text("own") == nil ? values[usual] : "own", for: "amount")
+        hasCards = platform.acceptsCards
+        form.suggest(hasCards && (wallet?.amount ?? 0) == 0 ? "card" : "wallet", for: "source")
+        let filled = form
+        presets = zip(amounts, values).map { amount, value in
+            Preset(
+                value: value,
+                text: MoneyText.short(Money(amount, currency)),
+                isChosen: filled.text("amount") == value
+            )
+        }
+        intervals = Self.intervals(chosen: form.text("interval"))
+        sign = MoneyText.sign(currency)
+        self.others = others.map { other in
+            let name = "to-\(other.id)"
+            let error = filled.faults.first { $0.name == name }?.detail
+            let field = FormField(name: name, value: filled.text(name) ?? "", error: error)
+            return Other(id: "\(other.id)", name: other.details.name, field: field)
+        }
+        self.wallet = wallet.map { MoneyText.exact($0) }
+        let cardFee = platform.cardFee
+        let example = FeeExample(
+            amount: presets[usual].text,
+            addition: MoneyText.short(Money(cardFee.addition(to: amounts[usual]), currency))
+        )
+        fee = hasCards && cardFee.isOffered ? example : nil
+        totalAddress = "/causes/\(event.id)/total"
+        label = GiftForm.label(of: form, for: event, fee: cardFee)
+    }
+
+    private static func intervals(chosen name: String?) -> [Preset] {
+        guard !GiftRepetition.all.isEmpty else { return [] }
+        let repeated = GiftRepetition.all.map {
+            Preset(value: $0.name, text: CountText.capital($0.words), isChosen: $0.name == name)
+        }
+        return [Preset(value: GiftForm.once, text: tr("Once"), isChosen: !repeated.contains(where: \.isChosen))]
+            + repeated
+    }
+}

@@ -1,0 +1,199 @@
+internal import APIKit
+internal import APIRoutes
+internal import Domain
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+internal import NIOCore
+
+/// Receives the donation form of a cause's page.
+///
+///     /causes/{id} ── wallet ──▶ one request of the API, `POST /v1/donations` ──▶ /me/gifts/{id}
+///                  ├─ card ────▶ the same request ──▶ the gateway's page, see ``CheckoutPages``
+///                  └─ card, with `gateway.cardPage` ──▶ /causes/{id}/card ──▶ the provider's page ──▶ back ──▶ the same request
+///
+/// Recurring gifts follow the same flow; the donor is shown the status of the first gift.
+struct GiftSubmission: Sendable {
+    let platform: Platform
+
+    /// The route of the pay button's text, and that of a provider's card page.
+    ///
+    /// - Parameter event: Returns the event in the path if the caller may see it.
+    func routes(event: @escaping @Sendable (PageCall) async throws -> Event) -> [PageRoute] {
+        [
+            PageRoute("/causes/{event}/total", keeping: GiftForm.names) { call in
+                let label = GiftForm.label(of: call.form, for: try await event(call), fee: platform.cardFee)
+                let headers: HTTPFields = [
+                    .contentType: "text/plain; charset=utf-8", .cacheControl: "no-store", .noSniff: "nosniff",
+                ]
+                return .other(
+                    Response(status: .ok, headers: headers, body: .init(byteBuffer: ByteBuffer(string: label)))
+                )
+            },
+            PageRoute(
+                "/causes/{event}/card",
+                for: .users,
+                keeping: GiftForm.names + ["card"],
+                show: showCard,
+                send: giveFromCard
+            ),
+        ]
+    }
+
+    @Sendable func give(_ call: PageCall) async throws -> PageReply {
+        let id: EventID = try call.id("event")
+        let event = try await platform.events.event(id).record
+        let gift = try call.read { GiftForm.read(&$0, for: event, fee: platform.cardFee) }
+        guard gift.isFromCard else { return try await submit(call, gift, from: nil) }
+        if let fault = platform.acceptsCards ? platform.cardFault(in: gift.total) : tr("Cards cannot be used here.") {
+            var form = call.form
+            form.refuse("source", tr("Card"), fault + " " + tr("Please change the gift, or pay from your wallet."))
+            throw FormRejection(form: form)
+        }
+        if platform.cardPage != nil { return .redirect("/causes/\(id)/card?" + call.form.query(GiftForm.names)) }
+        return try await submit(call, gift, from: .checkout(returnURL: returnURL(call)))
+    }
+
+    private func returnURL(_ call: PageCall) -> String {
+        call.site(or: platform.site) + "/me/gifts/by/" + URLText.encoded(call.form.attempt)
+    }
+
+    /// Makes a one-time gift, or starts a recurring one if the form has an interval.
+    ///
+    /// - Parameter card: Nil to pay from the wallet.
+    private func make(
+        _ form: GiftForm,
+        from card: CardSource?,
+        once key: RequestKey
+    ) async throws -> IdempotentResult {
+        let gift = form.gift(from: key.caller)
+        if let interval = form.interval { return try await interval.start(gift, card, key, platform) }
+        guard let card else {
+            return try await platform.donations.give(gift, once: key, answer: DonationSchemas.answer)
+        }
+        return try await platform.donations.give(gift, by: card, once: key, answer: DonationSchemas.answer)
+    }
+
+    /// Submits a gift and redirects to its status page.
+    private func submit(
+        _ call: PageCall,
+        _ gift: GiftForm,
+        from card: CardSource?
+    ) async throws -> PageReply {
+        let key = try call.key(for: GiftForm.route, gift.body(card: card?.name))
+        do {
+            let answer = try await call.runIdempotent { try await make(gift, from: card, once: key) }
+            let onward = card?.isCheckout == true ? "?" + CheckoutView.forward : "#go"
+            return .redirect("/me/gifts/\(try answer.made(DonationID.self))" + onward)
+        } catch let error as DomainError {
+            throw try await refusal(of: error, call, gift)
+        } catch let error as GatewayUnavailable {
+            throw FormRejection(card: error, call.form) ?? error
+        } catch TransactionError.unknown {
+            let lead =
+                gift.interval == nil
+                ? tr(
+                    "One of our servers is being replaced. You have nothing to do but to look again: you pay once, however often you look."
+                )
+                : tr(
+                    "One of our servers is being replaced. You have nothing to do but to look again: one recurring gift begins, however often you look."
+                )
+            return ConfirmingView(
+                tr("We are still confirming your gift"),
+                lead,
+                call
+            ).reply
+        }
+    }
+
+    /// Maps a rejected gift to a form error. Rethrows errors that have no specific message.
+    private func refusal(of error: DomainError, _ call: PageCall, _ gift: GiftForm) async throws -> FormRejection {
+        if let rejection = FormRejection(card: error, call.form) { return rejection }
+        var form = call.form.renewed()
+        switch error.code {
+        case ProblemKind.insufficientFunds.code:
+            form.refuse(
+                "source",
+                tr("Wallet"),
+                tr("Your wallet does not have \(MoneyText.short(gift.total)). Add money to it, or pay by card.")
+            )
+        case ProblemKind.keyReused.code:
+            // A donor who goes back and edits the form may not know that it has already taken effect.
+            let isClosed = try await call.closeEarlierCheckout(GiftForm.route, platform) { answer in
+                try await platform.donations.donation(answer.made(), for: call.user(), isPrivileged: false).record
+                    .payment
+            }
+            form = form.withNotice(
+                isClosed
+                    ? tr(
+                        "You had not paid your earlier choice, and it is cancelled. To give \(gift.words), send the form again"
+                    )
+                    : tr("You have given with this form already. To give \(gift.words) as well, send it again")
+            )
+        case ProblemKind.upgradeNotFinished.code where !gift.options.isEmpty || gift.fee != nil:
+            form = form.withNotice(
+                tr("These options are not available yet. Please give without them, or come back later")
+            )
+        case ProblemKind.upgradeNotFinished.code:
+            form.refuse(
+                "interval",
+                tr("How often"),
+                tr("Gifts cannot repeat yet. Please give once, or come back later.")
+            )
+        default: throw error
+        }
+        return FormRejection(form: form, status: Problem(error).status.code)
+    }
+
+    // MARK: Cards
+
+    private struct CardView {
+        let id: String
+        let name: String
+        let total: String
+        /// For example `every month`; nil for a one-time gift.
+        let often: String?
+        /// The URL of the provider's card entry page; nil once a card has been entered.
+        let provider: String?
+        let card: String?
+        let fields: [FormField]
+        let back: String
+    }
+
+    /// Shows the amount again, with either a link to the provider's page or the pay button.
+    @Sendable private func showCard(_ call: PageCall) async throws -> PageReply {
+        let id: EventID = try call.id("event")
+        let event = try await platform.events.event(id, visibleTo: try? call.actor()).record
+        let gift: GiftForm
+        let fields = call.form.query(GiftForm.names)
+        let back = "/causes/\(id)?\(fields)"
+        guard let provider = call.cardPage(of: platform, backTo: "/causes/\(id)/card?\(fields)") else {
+            throw Problem.notFound()
+        }
+        do { gift = try call.read { GiftForm.read(&$0, for: event, fee: platform.cardFee) } } catch {
+            return .redirect(back)
+        }
+        let card = call.form.text("card")
+        let view = CardView(
+            id: "\(id)",
+            name: event.details.name,
+            total: MoneyText.short(gift.total),
+            often: gift.interval?.words,
+            provider: card == nil || call.form.notice != nil ? provider : nil,
+            card: card,
+            fields: call.form.hidden,
+            back: back
+        )
+        return .page("card", view, title: tr("Pay by card"))
+    }
+
+    @Sendable private func giveFromCard(_ call: PageCall) async throws -> PageReply {
+        let id: EventID = try call.id("event")
+        let event = try await platform.events.event(id).record
+        let gift = try call.read { GiftForm.read(&$0, for: event, fee: platform.cardFee) }
+        guard let card = call.form.text("card") else {
+            return .redirect("/causes/\(id)/card?" + call.form.query(GiftForm.names))
+        }
+        return try await submit(call, gift, from: .token(card, returnURL: returnURL(call)))
+    }
+}

@@ -1,0 +1,23 @@
+internal import Domain
+
+/// What sponsors have matched and still match, for the template `matching`.
+struct MatchingView: Sendable {
+    /// Nil if nothing was matched.
+    let matched: String?
+    let offer: Offer?
+
+    struct Offer: Sendable {
+        let sponsor: String
+        let remaining: String
+    }
+
+    /// - Parameter isOpen: Whether the cause takes gifts. If not, no pledge is offered.
+    init(_ totals: Causes.Totals, isOpen: Bool = true) {
+        let currency = totals.raised.currency
+        matched = totals.matched > 0 ? MoneyText.short(Money(totals.matched, currency)) : nil
+        let available = isOpen ? totals.pledges.filter(\.isAvailable) : []
+        let remaining = MoneyText.short(Money(available.reduce(0) { $0 + $1.remaining }, currency))
+        let sponsors = available.map(\.sponsor).joined(separator: ", ")
+        offer = available.isEmpty ? nil : Offer(sponsor: sponsors, remaining: remaining)
+    }
+}

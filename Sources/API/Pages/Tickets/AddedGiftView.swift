@@ -1,0 +1,51 @@
+internal import APIRoutes
+internal import Domain
+
+/// The gift that a buyer adds to a purchase, for the template `added-gift`.
+struct AddedGiftView: Sendable {
+    /// The currency sign, while a gift can be added.
+    private(set) var sign: String?
+    /// The amount, once the places are paid.
+    private(set) var amount: String?
+    /// The donation's page, once it has begun.
+    private(set) var address: String?
+
+    /// Creates the field for held places, and fills in the gift that was chosen earlier.
+    init?(offeredWith held: Reservation, _ event: Event, form: inout Form, _ platform: Platform) {
+        guard held.total.amount > 0, event.acceptsDonations, platform.services.database.level >= .realMoney else {
+            return nil
+        }
+        sign = MoneyText.sign(held.currency)
+        form.suggest(held.addedGift.map { MoneyText.plain(Money($0, held.currency)) }, for: "gift")
+    }
+
+    /// Creates the note for paid places.
+    init?(madeWith paid: Reservation) {
+        guard let gift = paid.addedGift else { return nil }
+        amount = MoneyText.short(Money(gift, paid.currency))
+        address = paid.addedDonation.map { "/me/gifts/\($0)" }
+    }
+
+    /// Saves the form's gift before the places are paid for. Places that are no longer held stay as they are.
+    static func save(_ call: PageCall, _ id: ReservationID, _ platform: Platform) async throws {
+        let shown = try await platform.tickets.reservations.reservation(id, for: call.user())
+        let held = shown.reservation
+        guard shown.status == .held, call.form.text("gift") != nil || held.addedGift != nil else { return }
+        let isFromCard = call.form.text("source") == "card"
+        let balances = try await isFromCard ? [] : platform.wallets.balances(of: held.holder)
+        let balance = balances.first { $0.available.currency == held.currency }?.available.amount ?? 0
+        let amount = try call.read { form -> Int64? in
+            let label = tr("Add a gift")
+            guard let amount = form.amount("gift", label, in: held.currency, allowingZero: true), amount > 0 else {
+                return nil
+            }
+            if isFromCard, let fault = platform.cardFault(in: Money(amount, held.currency)) {
+                form.refuse("gift", label, fault)
+            } else if !isFromCard, balance < held.total.amount + amount {
+                form.refuse("gift", label, tr("Your wallet does not have enough for the tickets and this gift."))
+            }
+            return amount
+        }
+        try await call.repeating { try await platform.addedGifts.set(amount, for: id, by: call.user()) }
+    }
+}

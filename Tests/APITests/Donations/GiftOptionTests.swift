@@ -1,0 +1,124 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct GiftOptionTests {
+    @Test func optionsAreStoredAndOnlyAChosenNameIsPublic() async throws {
+        try await CheckoutScene.run { scene in
+            try await scene.donate(1_000, key: "plain")
+            let options = #", "coverFee": true, "inHonorOf": "Grandma", "showName": true, "allowContact": true"#
+            let made = try await scene.donate(4_000, options, key: "a")
+            #expect(made.json["amount"].int == 4_151 && made.json["options"]["coveredFee"].int == 151, "\(made.text)")
+            #expect(try await scene.donate(4_000, options, key: "a").bytes == made.bytes)
+            #expect(scene.charges.sorted() == [1_000, 4_151])
+            let path = "/v1/events/\(scene.event)/supporters"
+            let seen = try await scene.client.send(.get, path, as: scene.client.user("stranger"))
+            #expect(seen.json["items"].array?.map { $0["name"].string != nil } == [true, false])
+            #expect(!seen.text.contains("Grandma"))
+            #expect(try await scene.client.send(.get, path, as: scene.organizer).text.contains("Grandma"))
+        }
+    }
+
+    @Test func contradictoryOptionsAreRefused() async throws {
+        try await CheckoutScene.run { scene in
+            let card = CheckoutScene.card("tok_ok")
+            let cases = [
+                (card + #", "anonymous": true, "showName": true"#, "/showName"),
+                (card + #", "anonymous": true, "allowContact": true"#, "/allowContact"),
+                (#"{"type": "wallet"}, "coverFee": true"#, "/coverFee"),
+            ]
+            for (members, pointer) in cases {
+                let answer = try await scene.give(1_000, members, key: pointer)
+                #expect(answer.status == 422 && answer.text.contains(pointer), "\(answer.text)")
+            }
+            #expect(scene.charges == [])
+        }
+    }
+
+    @Test func aRecurringGiftKeepsItsOptions() async throws {
+        try await CheckoutScene.run { scene in
+            let source = CheckoutScene.card("tok_ok") + #", "coverFee": true, "inHonorOf": "Grandma""#
+            let made = try await scene.give(4_000, source, interval: "weekly")
+            #expect(try await scene.patch(made, #"{"amount": 2000}"#).json["options"]["coveredFee"].int == 88)
+            try await scene.pass(8 * 86_400, steps: 8)
+            try await scene.pass(60, steps: 3)
+            let last = try #require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
+            #expect(last["amount"].int == 2_000 && last["options"]["inHonorOf"].string == "Grandma")
+        }
+    }
+
+    @Test func theButtonSaysWhatTheFormWouldCharge() async throws {
+        try await GivingPageTests.browse { server, browser, cause in
+            let labels = [
+                ("own=0.500", "Give $0.50"), ("own=25,-", "Give $25"), ("own=12%2050", "Give"), ("own=12.345", "Give"),
+                ("amount=40&fee=on&source=card&interval=monthly", "Give $41.51 every month"),
+                ("amount=40&fee=on&source=wallet", "Give $40"),
+            ]
+            for (query, label) in labels { #expect(try await browser.open("\(cause)/total?\(query)").html == label) }
+            try await browser.signUp("ada")
+            try await GivingPageTests.fill(browser, "100")
+            let form = try await browser.open(cause).form()
+            for (typed, text) in [
+                ("12.345", "Do you mean $12,345?"), ("€50", "in USD"), ("12 50", "for example 12.50"),
+            ] {
+                let refused = try await browser.send(form, ["own": typed, "source": "wallet"])
+                #expect(refused.status == 422 && refused.text.contains(text), "\(refused.text)")
+            }
+            #expect(try await GivingPageTests.raised(server, cause) == 0)
+            let thanks = try await browser.send(
+                form,
+                ["own": "0.500", "source": "wallet", "tribute": "<b>Gran", "public": "on"]
+            )
+            #expect(thanks.text.contains("Your $0.50 has arrived") && thanks.html.contains("&lt;b&gt;Gran"))
+            #expect(try await browser.open(cause).text.split(separator: "Latest gifts").last?.contains("Ada") == true)
+        }
+    }
+
+    @Test(arguments: [SandboxCard.ok, .customerFails])
+    func aGiftAddedToTicketsIsASecondChargeOfTheSameCard(card: SandboxCard) async throws {
+        try await CheckoutScene.run { scene in
+            let held = try await scene.hold()
+            let added = try await scene.client.send(.put, held + "/gift", as: scene.payer, body: #"{"amount": 500}"#)
+            #expect(added.status == 204, "\(added.text)")
+            try scene.pay(
+                try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#),
+                with: card
+            )
+            try await scene.pass(600, steps: 10)
+            let reservation = try await scene.get(held)
+            let raised = try await scene.get("/v1/events/\(scene.event)/totals")["raised"]["amount"].int
+            let isTold = try await scene.client.send(.get, "/v1/users/me/notifications", as: scene.payer).text
+                .contains("added-gift-failed")
+            #expect(reservation["status"].string == "paid")
+            #expect(scene.charges.sorted() == (card == .ok ? [500, 1_200] : [1_200]))
+            #expect(raised == (card == .ok ? 500 : 0) && isTold == (card != .ok))
+            #expect((reservation["giftDonationId"].string != nil) == (card == .ok))
+            #expect(
+                try await scene.client.send(.delete, held + "/gift", as: scene.payer).status
+                    == (card == .ok ? 409 : 204)
+            )
+        }
+    }
+
+    @Test func aGiftIsAddedToTicketsOnThePayPage() async throws {
+        try await TicketTown.browse { town, browser in
+            try await town.guest(browser)
+            let page = try await browser.open("/events/\(town.event)")
+            let form = try await browser.send(page.form(), ["places1": "1"]).form()
+            let refused = try await browser.send(form, ["gift": "40", "source": "wallet"])
+            #expect(refused.status == 422 && refused.text.contains("not have enough for the tickets and this gift"))
+            for _ in 0..<2 {
+                let paid = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
+                #expect(paid.text.contains("You added a gift of $7.50"), "\(paid.text)")
+            }
+            try await town.server.platform.work.workers.drain()
+            #expect(try await GivingPageTests.raised(town.server, "/causes/\(town.event)") == 750)
+        }
+    }
+}

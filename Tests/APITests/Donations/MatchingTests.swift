@@ -1,0 +1,132 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+extension RouteAccess.Part {
+    static let giving = Self(
+        table: [
+            "POST /v1/events/:event/pledges": .users(foreign: 403), "GET /v1/events/:event/pledges": .knownOrNot,
+            "GET /v1/events/:event/pledges/:pledge": .knownOrNot,
+            "DELETE /v1/events/:event/pledges/:pledge": .users(foreign: 403),
+            "GET /v1/events/:event/supporters": .users(foreign: 200),
+            "PUT /v1/reservations/:reservation/gift": .users(foreign: 404),
+            "DELETE /v1/reservations/:reservation/gift": .users(foreign: 404),
+        ],
+        bodies: [
+            "POST /v1/events/:event/pledges": #"{"sponsor": "A", "limit": 1}"#,
+            "PUT /v1/reservations/:reservation/gift": #"{"amount": 500}"#,
+        ]
+    ) { user, client, ids in
+        let body = #"{"sponsor": "A", "limit": 1}"#
+        let made = try await client.send(.post, "/v1/events/\(ids["events"] ?? "")/pledges", as: user, body: body)
+        ids["pledges"] = made.json["id"].string
+    }
+}
+
+extension CheckoutScene {
+    /// Gives by card, and runs the jobs that follow.
+    @discardableResult
+    func donate(_ amount: Int, _ members: String = "", key: String) async throws -> Answer {
+        let answer = try await give(amount, Self.card("tok_ok") + members, key: key)
+        try await pass(4, steps: 2)
+        return answer
+    }
+
+    @discardableResult
+    fileprivate func pledge(_ limit: Int) async throws -> String {
+        let body = #"{"sponsor": "The bakery", "limit": \#(limit)}"#
+        let made = try await client.send(.post, "/v1/events/\(event)/pledges", as: organizer, body: body)
+        try await pass(2)
+        return try #require(made.headers[.location], "\(made.text)")
+    }
+
+    fileprivate func refund(_ amount: Int, of donation: Answer) async throws {
+        let transaction = try #require(donation.json["transactions"].array?.first?["id"].string)
+        let headers: HTTPFields = [.authorization: organizer.authorization, .idempotencyKey: "refund-\(amount)"]
+        let path = "/v1/transactions/\(transaction)/refunds"
+        let answer = try await client.send(.post, path, headers, body: #"{"amount": \#(amount)}"#)
+        #expect(answer.status < 300, "\(answer.text)")
+        try await pass(4, steps: 2)
+    }
+
+    fileprivate func matched() async throws -> Int? {
+        try await get("/v1/events/\(event)/totals")["matched"]["amount"].int.map { Int($0) }
+    }
+}
+
+@Suite struct MatchingTests {
+    @Test func giftsUseAPledgeUpToItsLimitAndRefundsGiveItBack() async throws {
+        try await CheckoutScene.run { scene in
+            try await scene.donate(700, key: "before")
+            #expect(try await scene.matched() == nil)
+            let pledge = try await scene.pledge(1_500)
+            let first = try await scene.donate(1_000, key: "a")
+            try await scene.give(900, CheckoutScene.card("tok_declined"), key: "declined")
+            try await scene.donate(800, #", "fulfillsPledge": true"#, key: "sponsor")
+            #expect(try await scene.matched() == 1_000)
+            let second = try await scene.donate(1_000, key: "b")
+            #expect(try await scene.matched() == 1_500)
+            // The second gift is matched with 500, which the 700 that remain of it still cover.
+            try await scene.refund(300, of: second)
+            #expect(try await scene.matched() == 1_500)
+            try await scene.refund(400, of: first)
+            #expect(try await scene.matched() == 1_100)
+            try await scene.donate(100, key: "c")
+            #expect(try await scene.get(pledge)["matched"].int == 1_200)
+            #expect(try await scene.get("/v1/events/\(scene.event)/totals")["raised"]["amount"].int == 2_900)
+
+            for _ in 0..<2 { #expect(try await scene.client.send(.delete, pledge, as: scene.organizer).status == 204) }
+            try await scene.pass(2)
+            try await scene.donate(100, key: "after")
+            #expect(try await scene.matched() == 1_200)
+            try await scene.refund(600, of: first)
+            #expect(try await scene.matched() == 600)
+        }
+    }
+
+    @Test func aGiftSpansTwoPledgesAndOnlyALostDisputeReleasesIt() async throws {
+        try await CheckoutScene.run { scene in
+            let (older, newer) = (try await scene.pledge(600), try await scene.pledge(5_000))
+            let gift = try await scene.donate(1_000, key: "a")
+            #expect(try await scene.get(older)["matched"].int == 600)
+            #expect(try await scene.get(newer)["matched"].int == 400)
+            let (payments, payer) = (scene.server.platform.payments, try #require(UserID(scene.payer.id)))
+            let intent = try #require(try await payments.history(of: payer, PageRequest()).items.first?.record.intent)
+            let dispute = try #require(scene.world.dispute(intent, amount: nil))
+            let disputes = scene.server.platform.registry[Disputes.self]
+            try await disputes.heard(ofDispute: dispute)
+            try await scene.pass(4, steps: 2)
+            #expect(try await scene.follow(gift)["disputed"].int == 1_000)
+            #expect(try await scene.matched() == 1_000)
+            scene.world.lose(dispute: dispute)
+            for _ in 0..<2 { try await disputes.heard(ofDispute: dispute) }
+            try await scene.pass(4, steps: 2)
+            #expect(try await scene.matched() == 0)
+        }
+    }
+
+    @Test func anOrganizerAddsAPledgeOnItsPageAndDonorsSeeIt() async throws {
+        try await GivingPageTests.browse { server, browser, _ in
+            try await browser.signUp("fay")
+            try await GivingPageTests.fill(browser, "100")
+            let made = try await browser.send(
+                browser.open("/organize/new").form(),
+                ["name": "A roof", "currency": "USD"]
+            )
+            let id = try #require(made.address.split { !$0.isNumber }.first, "\(made.text)")
+            let form = try await browser.open("/organize/\(id)/matching").form()
+            let asked = try await browser.send(form, ["sponsor": "The bakery", "limit": "1.000"])
+            #expect(asked.status == 422 && asked.text.contains("Do you mean $1 or $1,000?"), "\(asked.text)")
+            for _ in 0..<2 { _ = try await browser.send(form, ["sponsor": "The bakery", "limit": "1,000"]) }
+            #expect(try await server.platform.pledges.pledges(of: #require(EventID(String(id)))).count == 1)
+            let cause = try await browser.open("/causes/\(id)")
+            #expect(cause.text.contains("The next $1,000 are matched by The bakery"), "\(cause.text)")
+        }
+    }
+}
