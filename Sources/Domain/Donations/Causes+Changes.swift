@@ -33,7 +33,7 @@ extension Causes {
         var wait = wait
         while true {
             let prefixes =
-                [EventKeys.homes(id), MatchingKeys.pledges(of: id)]
+                [EventKeys.homes(id), PledgeKeys.pledges(of: id)]
                 + homes.all.map { LedgerKeys.entries(of: .cause(id), in: $0) }
             var isComplete = true
             let news = try await services.database.news(under: prefixes, after: cursor, wait: wait) { item -> Item? in

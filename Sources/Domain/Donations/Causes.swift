@@ -154,7 +154,7 @@ public struct Causes: Sendable {
         _ ids: [EventID],
         _ snapshot: Snapshot
     ) async throws(TransactionError) -> [(event: Event, homes: CauseHomes, pledges: [MatchingPledge])] {
-        let keys = ids.flatMap { [EventKeys.event($0), EventKeys.homes($0), MatchingKeys.pledges(of: $0)] }
+        let keys = ids.flatMap { [EventKeys.event($0), EventKeys.homes($0), PledgeKeys.pledges(of: $0)] }
         let found = try await snapshot.entries(at: keys)
         var causes: [(event: Event, homes: CauseHomes, pledges: [MatchingPledge])] = []
         for (index, id) in ids.enumerated() {

@@ -85,7 +85,7 @@ struct ReceivingCauses {
             for leg in donation.record.legs { unique.insert(leg.event) }
         }
         let ids = unique.sorted()
-        let keys = ids.flatMap { [EventKeys.event($0), MatchingKeys.pledges(of: $0)] }
+        let keys = ids.flatMap { [EventKeys.event($0), PledgeKeys.pledges(of: $0)] }
         let found = try await snapshot.entries(at: keys)
         for (index, id) in ids.enumerated() {
             guard let event = found[2 * index] else { continue }
@@ -106,13 +106,17 @@ struct ReceivingCauses {
         return DonationChange(donation: stored.record, givenAt: givenAt, isSettlement: isSettlement, parts: parts)
     }
 
-    /// Returns the matching jobs for a change: none unless a pledge was open when the donation was made.
+    /// Returns the matching jobs for a change: none for a cause without pledges.
     ///
     /// - Parameter revision: 0 for the settlement.
     func matchings(for change: DonationChange, revision: UInt64) -> [GiftMatching] {
         guard !pledges.isEmpty, !change.donation.options.fulfillsPledge else { return [] }
-        return change.parts.filter { pledges[$0.leg.event]?.all.contains { $0.covers(change.givenAt) } == true }
-            .map { GiftMatching($0.leg, of: change.donation, revision: revision) }
+        return change.parts.compactMap { part in
+            guard let known = pledges[part.leg.event] else { return nil }
+            // A release does not compare times, which come from different nodes' clocks.
+            guard revision > 0 || known.all.contains(where: { $0.covers(change.givenAt) }) else { return nil }
+            return GiftMatching(part.leg, of: change.donation, revision: revision)
+        }
     }
 }
 
@@ -124,9 +128,10 @@ struct DonationListeners: Sendable {
     }
 
     func report(_ changes: [DonationChange], matching: [GiftMatching], _ group: JobGroup) async throws -> JobChanges {
-        guard group.database.level >= .realMoney else { return { _ in } }
         var planned: [JobChanges] = []
-        for listener in all { planned.append(try await listener.donationsChanged(changes, group)) }
+        for listener in all where group.database.level >= .realMoney {
+            planned.append(try await listener.donationsChanged(changes, group))
+        }
         let writes = planned
         return { txn in
             for write in writes { try await write(txn) }

@@ -25,7 +25,7 @@ package enum DonationsCapability: NotificationProvider, PaymentPurposeProvider {
 
     package static let requestSubjects = [
         RequestSubjectRule(.donation, named: "donation", record: Donation.self, at: DonationKeys.donation),
-        RequestSubjectRule(deletable: .pledges, at: MatchingKeys.pledges(of:)),
+        RequestSubjectRule(deletable: .pledges, at: PledgeKeys.pledges(of:)),
     ]
 
     package static let templates = [Notices.donationReceipt]

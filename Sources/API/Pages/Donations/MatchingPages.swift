@@ -79,7 +79,7 @@ struct MatchingPages: OrganizerPageGroup {
         let key = try call.key(for: .addPledge.with(event.id), choosing: .array([.string(sponsor), .integer(limit)]))
         _ = try await call.runIdempotent {
             try await platform.pledges.add(sponsor: sponsor, limit: limit, to: event.id, by: call.user(), once: key) {
-                MatchingSchemas.answer($0, of: event.id)
+                PledgeSchemas.answer($0, of: event.id)
             }
         }
     }

@@ -1,5 +1,7 @@
+internal import APIKit
 internal import APIRoutes
 internal import Domain
+internal import KVStore
 
 /// The gift that a buyer adds to a purchase, for the template `added-gift`.
 struct AddedGiftView: Sendable {

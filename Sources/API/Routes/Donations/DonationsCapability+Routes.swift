@@ -2,5 +2,5 @@ internal import APIKit
 internal import Domain
 
 extension DonationsCapability: RouteProvider {
-    package static let routeGroups: [any RouteGroup.Type] = [DonationRoutes.self, MatchingRoutes.self, PDFRoutes.self]
+    package static let routeGroups: [any RouteGroup.Type] = [DonationRoutes.self, PledgeRoutes.self, PDFRoutes.self]
 }

@@ -48,7 +48,7 @@ struct GiftMatching: Job {
         let events = Set(jobs.map(\.event)).sorted()
         return { txn in
             for event in events {
-                let key = MatchingKeys.pledges(of: event)
+                let key = PledgeKeys.pledges(of: event)
                 guard let before = try await txn.record(CausePledges.self, at: key)?.record else { continue }
                 var pledges = before
                 for (job, donation) in zip(jobs, donations) where job.event == event {
@@ -61,7 +61,7 @@ struct GiftMatching: Job {
 
     private func apply(_ stored: Stored<Donation>, to pledges: inout CausePledges, in txn: Transaction) async throws {
         guard let leg = stored.record.legs.first(where: { $0.transfer == transfer }) else { return }
-        let key = MatchingKeys.gift(transfer, to: event)
+        let key = PledgeKeys.gift(transfer, to: event)
         if revision == 0 {
             let shares = pledges.take(leg.matchable, at: stored.record.made ?? stored.version.instant)
             guard !shares.isEmpty else { return }

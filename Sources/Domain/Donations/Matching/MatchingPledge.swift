@@ -158,7 +158,7 @@ extension Table {
     static let matchedGifts = Table(0x82)
 }
 
-enum MatchingKeys {
+enum PledgeKeys {
     static func pledges(of event: EventID) -> DomainKey { DomainKey(.pledges, in: Bucket(of: event)).appending(event) }
 
     static func gift(_ transfer: TransferID, to event: EventID) -> DomainKey {

@@ -35,7 +35,7 @@ package struct MatchingPledges: Sendable {
             let now = try await txn.now()
             let pledge = MatchingPledge(id, sponsor: sponsor, limit: Money(limit, cause.currency), made: now)
             try Self.append(pledge, to: &pledges, of: cause)
-            txn.put(pledges, at: MatchingKeys.pledges(of: event))
+            txn.put(pledges, at: PledgeKeys.pledges(of: event))
             try await record(ActivityAction("pledge-added", "added a matching pledge"), pledge, cause, by: user, txn)
             return answer(pledge)
         }
@@ -75,7 +75,7 @@ package struct MatchingPledges: Sendable {
             guard let index = pledges.all.firstIndex(where: { $0.id == id }) else { throw DomainError.notFound }
             guard pledges.all[index].ended == nil else { return }
             pledges.all[index].ended = try await txn.now()
-            txn.put(pledges, at: MatchingKeys.pledges(of: event))
+            txn.put(pledges, at: PledgeKeys.pledges(of: event))
             let action = ActivityAction("pledge-ended", "ended a matching pledge")
             try await record(action, pledges.all[index], cause, by: user, txn)
         }
@@ -88,7 +88,7 @@ package struct MatchingPledges: Sendable {
 
     /// Returns the minor units that pledges have added to a donation so far.
     package func matched(of donation: Donation) async throws -> Int64 {
-        let keys = donation.legs.map { MatchingKeys.gift($0.transfer, to: $0.event) }
+        let keys = donation.legs.map { PledgeKeys.gift($0.transfer, to: $0.event) }
         let found: [Stored<MatchedGift>] = try await services.database.snapshot().existingRecords(at: keys)
         return found.reduce(0) { $0 + $1.record.amount }
     }
@@ -113,7 +113,7 @@ package struct MatchingPledges: Sendable {
     }
 
     private func stored(_ event: EventID, in view: some RecordView) async throws -> CausePledges {
-        try await view.record(CausePledges.self, at: MatchingKeys.pledges(of: event))?.record ?? CausePledges()
+        try await view.record(CausePledges.self, at: PledgeKeys.pledges(of: event))?.record ?? CausePledges()
     }
 
     private func organized(_ id: EventID, by user: UserID, in view: some RecordView) async throws -> Event {

@@ -19,7 +19,7 @@ struct MatchingRule: VerificationRule {
         var key = item.key
         let event = EventID(try key.number())
         if item.table == .pledges {
-            try item.require(MatchingKeys.pledges(of: event))
+            try item.require(PledgeKeys.pledges(of: event))
             for pledge in try item.record(CausePledges.self).all {
                 used[pledge.id] = pledge.matched
                 guard pledge.matched < 0 || pledge.remaining < 0 else { continue }

@@ -5,7 +5,7 @@ internal import Simulation
 
 /// Sponsors match the gifts that other clients make, refund and dispute. The first event has one pledge that never runs
 /// out, so it must match exactly what its gifts are still worth. The others get small pledges that come and go.
-struct MatchingScenario: Scenario {
+struct PledgeScenario: Scenario {
     init(seed: UInt64) {}
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {

@@ -1,9 +1,10 @@
 package import APIKit
 package import Domain
 internal import HTTPTypes
+internal import KVStore
 
 /// Matching pledges, and the donors whom a cause may name.
-struct MatchingRoutes: RouteGroup {
+struct PledgeRoutes: RouteGroup {
     static let title = "Matching pledges"
     static let about = """
         A sponsor's pledge doubles donations up to a limit. It moves no money: the sponsor pays it by a donation with \
@@ -31,8 +32,8 @@ struct MatchingRoutes: RouteGroup {
                 details: "It matches donations made from now on. Several pledges are used oldest first.",
                 for: .users(foreign: 403),
                 key: .optional,
-                body: MatchingSchemas.Draft.read,
-                reply: .recorded(MatchingSchemas.pledge, statuses: [201]),
+                body: PledgeSchemas.Draft.read,
+                reply: .recorded(PledgeSchemas.pledge, statuses: [201]),
                 problems: [.eventClosed, .tooManyPledges]
             ) { call in
                 let event: EventID = try call.id("event")
@@ -42,13 +43,13 @@ struct MatchingRoutes: RouteGroup {
                     to: event,
                     by: call.user(),
                     once: call.key
-                ) { MatchingSchemas.answer($0, of: event) }
+                ) { PledgeSchemas.answer($0, of: event) }
             },
             Route(
                 .get("/v1/events/{event}/pledges"),
                 "Lists all matching pledges of an event, oldest first.",
                 for: .optional,
-                reply: .value(MatchingSchemas.pledges)
+                reply: .value(PledgeSchemas.pledges)
             ) { call in
                 let event: EventID = try call.id("event")
                 try await events.event(event, visibleTo: try? call.actor())
@@ -58,7 +59,7 @@ struct MatchingRoutes: RouteGroup {
                 .get("/v1/events/{event}/pledges/{pledge}"),
                 "Returns a matching pledge.",
                 for: .optional,
-                reply: .value(MatchingSchemas.pledge)
+                reply: .value(PledgeSchemas.pledge)
             ) { call in
                 let (event, id): (EventID, PledgeID) = (try call.id("event"), try call.id("pledge"))
                 try await events.event(event, visibleTo: try? call.actor())
@@ -81,7 +82,7 @@ struct MatchingRoutes: RouteGroup {
                 .get("/v1/events/{event}/supporters"),
                 "Lists an event's donations with the donors' options, newest first.",
                 for: .users(foreign: 200),
-                reply: .page(MatchingSchemas.supporter)
+                reply: .page(PledgeSchemas.supporter)
             ) { call in
                 let event: EventID = try call.id("event")
                 try await events.event(event, visibleTo: call.actor())
@@ -90,14 +91,14 @@ struct MatchingRoutes: RouteGroup {
                 let names = try await causes.publicNames(of: page.items, donations)
                 return page.map { posting in
                     let options = viewer == .organizer ? donations[posting.transfer]?.options : nil
-                    return MatchingSchemas.Supporter(posting: posting, name: names[posting.transfer], options: options)
+                    return PledgeSchemas.Supporter(posting: posting, name: names[posting.transfer], options: options)
                 }
             },
         ]
     }
 }
 
-package enum MatchingSchemas {
+package enum PledgeSchemas {
     struct Draft: Sendable {
         let sponsor: String
         let limit: Int64

@@ -60,7 +60,7 @@ extension CheckoutScene {
     }
 }
 
-@Suite struct MatchingTests {
+@Suite struct PledgeTests {
     @Test func giftsUseAPledgeUpToItsLimitAndRefundsGiveItBack() async throws {
         try await CheckoutScene.run { scene in
             try await scene.donate(700, key: "before")
