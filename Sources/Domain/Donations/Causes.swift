@@ -65,8 +65,7 @@ public struct Causes: Sendable {
         // Payouts still count as raised; refunds do not, and neither does the settlement of a debt.
         let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
         let spent = causes.map { event, _, _ in uses.map { EventFunds.spent($0, from: .gifts, of: event.id) } }
-        let offline = causes.map { event, _, _ in [EventKeys.offlineAmount(event.id), EventKeys.offlineCount(event.id)]
-        }
+        let offline = causes.map { [EventKeys.offlineAmount($0.event.id), EventKeys.offlineCount($0.event.id)] }
         let counters: [DomainKey] = causes.indices.flatMap { index in
             [keys[index].balances, spent[index], keys[index].gifts, offline[index]].joined()
         }

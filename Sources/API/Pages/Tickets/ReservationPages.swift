@@ -57,6 +57,7 @@ struct ReservationPages: PageGroup {
         let headline =
             count == 0 ? tr("Your reservation") : tr(count, "You have \(places) place", "You have \(places) places")
         var view = try await PurchaseView(headline, tickets, event, catalog, call, platform)
+        view.addedGift = AddedGiftView(madeWith: shown.reservation)
         let (refunded, total) = (shown.reservation.refunded, shown.reservation.total)
         if refunded.amount > 0 {
             view.refunded = tr("\(MoneyText.exact(refunded)) of \(MoneyText.exact(total)) was refunded.")
@@ -79,6 +80,7 @@ struct ReservationPages: PageGroup {
         view.attendees = try await AttendeesView(reservation, catalog, form, platform)
         var form = form
         form.suggest(view.missing == nil && !view.isGuest ? "wallet" : "card", for: "source")
+        view.addedGift = AddedGiftView(offeredWith: reservation, event, form: &form, platform)
         return .page(
             "hold",
             view,
@@ -173,6 +175,7 @@ struct ReservationPages: PageGroup {
     @Sendable private func pay(_ call: PageCall) async throws -> PageReply {
         let id: ReservationID = try call.id("reservation")
         try await AttendeesView.save(call, id, platform)
+        try await AddedGiftView.save(call, id, platform)
         if call.form.text("source") == "card" { return try await beginCardPayment(call, id) }
         let source = JSONInput.object([.init(name: "type", value: .string("wallet"))])
         let body = JSONInput.object([.init(name: "source", value: source)])
@@ -252,6 +255,7 @@ struct HoldView: Sendable {
     var attendees: AttendeesView?
     /// A guest has no wallet.
     let isGuest: Bool
+    var addedGift: AddedGiftView?
 
     struct Line: Sendable {
         let text: String

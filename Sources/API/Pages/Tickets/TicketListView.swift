@@ -101,6 +101,7 @@ struct PurchaseView: Sendable {
     let headline: String
     let lead: String
     var refunded: String?
+    var addedGift: AddedGiftView?
     let links: [ResultView.Link]
     let list: TicketListView
 

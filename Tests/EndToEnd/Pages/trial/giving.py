@@ -185,7 +185,7 @@ def help_themselves(scene, username, script, has_pointer):
         walk.go("link", "Selma")
         walk.go("link", "Statements")
         with page.expect_response(lambda response: ".pdf" in response.url) as opened:
-            walk.use("link", str(datetime.datetime.now(datetime.timezone.utc).year))
+            walk.use("link", str(datetime.datetime.now(datetime.UTC).year))
         statement = visitor.context.request.get(opened.value.url)
         expect(statement.body().startswith(b"%PDF"), "the statement is not a PDF")
         counts["statement"] = walk.take_count()
