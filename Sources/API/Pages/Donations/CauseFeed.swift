@@ -8,7 +8,7 @@ struct CauseFeed: Sendable {
     private static let giftsShown = 8
 
     private let platform: Platform
-    private let news: SharedChangeReader<EventID, Posting>
+    private let news: SharedChangeReader<EventID, EventID>
     private let parts: SingleFlight<PartsKey, Parts>
 
     private struct PartsKey: Hashable, Sendable {
@@ -22,13 +22,14 @@ struct CauseFeed: Sendable {
         let total: String
         let count: String
         let cord: String
+        let matching: String
         let gifts: String
     }
 
     init(_ platform: Platform) {
         self.platform = platform
         news = SharedChangeReader { event, cursor, wait in
-            try await platform.causes.news(of: event, after: cursor, wait: wait)
+            try await platform.causes.changes(of: event, after: cursor, wait: wait)
         }
         parts = SingleFlight { key in
             try await PageLanguage.$current.withValue(key.language) { try await Self.parts(key.snapshot, platform) }
@@ -45,6 +46,7 @@ struct CauseFeed: Sendable {
             total: PageTemplates.render("cause-total", progress),
             count: count(totals),
             cord: PageTemplates.render("cord", progress),
+            matching: PageTemplates.render("matching", MatchingView(totals, isOpen: event.acceptsDonations)),
             gifts: try await gifts(of: key.event, platform)
         )
     }
@@ -58,6 +60,7 @@ struct CauseFeed: Sendable {
 
     private struct GiftRows {
         struct Row {
+            let donor: String?
             let amount: String
             let at: Moment
         }
@@ -67,8 +70,10 @@ struct CauseFeed: Sendable {
 
     private static func gifts(of event: EventID, _ platform: Platform) async throws -> String {
         let found = try await platform.causes.history(of: event, PageRequest(limit: giftsShown)).page
+        let names = try await platform.causes.publicNames(of: found.items)
         let rows = found.items.map { posting in
             GiftRows.Row(
+                donor: names[posting.transfer],
                 amount: MoneyText.short(posting.entry.money),
                 at: Moment(posting.at.instant, now: platform.services.now)
             )
@@ -89,7 +94,9 @@ struct CauseFeed: Sendable {
             let key = PartsKey(snapshot: EventSnapshotKey(event: event, moment: moment), language: language)
             let parts = try await self.parts.value(of: key)
             try await platform.events.requireVisible(parts.event, to: actor)
-            var all = [("total", parts.total), ("count", parts.count), ("cord", parts.cord)]
+            var all = [
+                ("total", parts.total), ("count", parts.count), ("cord", parts.cord), ("matching", parts.matching),
+            ]
             if actor != nil || showsGifts { all.append(("gifts", parts.gifts)) }
             for (name, markup) in all { try client.send(markup, as: .text, id: "\(moment.rawValue)", event: name) }
         }

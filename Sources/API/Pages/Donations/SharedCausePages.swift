@@ -120,6 +120,7 @@ struct SharedCausePages: PageGroup {
     private struct Screen: Sendable {
         let name: String
         let progress: CauseProgress
+        let matching: MatchingView
         let count: String
         let gifts: String
         /// Nil if the cause takes no gifts.
@@ -138,6 +139,7 @@ struct SharedCausePages: PageGroup {
         let view = Screen(
             name: event.details.name,
             progress: CauseProgress(event, totals),
+            matching: MatchingView(totals, isOpen: event.acceptsDonations),
             count: CauseFeed.count(totals),
             gifts: try await gifts,
             code: event.status == .open ? QRCode(url).svg(label: "QR") : nil,
