@@ -29,6 +29,13 @@ let capabilities: [Target] = [
             "Tickets",
         ]
     ),
+    .capability(
+        "Charities",
+        uses: [
+            "Accounts", "Calendar", "Donations", "Donors", "Events", "Ledger", "Notifications", "Payments",
+            "RecurringGifts", "Tickets",
+        ]
+    ),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),
     .capability("Meetings", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Events", "Notifications"]),
     .capability("Support", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Notifications"]),

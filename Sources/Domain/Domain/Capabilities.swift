@@ -2,6 +2,7 @@
 @_exported public import DomainAnalytics
 @_exported public import DomainAttachments
 @_exported public import DomainCalendar
+@_exported public import DomainCharities
 @_exported public import DomainConfiguration
 @_exported public import DomainCore
 @_exported public import DomainDispatch
@@ -35,6 +36,7 @@ package enum Capabilities {
         TicketsCapability.self,
         GuestsCapability.self,
         DonorsCapability.self,
+        CharitiesCapability.self,
         AttachmentsCapability.self,
         MeetingsCapability.self,
         SupportCapability.self,

@@ -196,6 +196,7 @@ public struct Events: Sendable {
             try txn.insert(EventListing(id), at: EventKeys.listing(id))
             try await EventIndex.update(from: nil, to: event, in: txn)
             try open(event, in: txn)
+            try await log(.eventCreated, of: event, by: draft.owner, in: txn)
             return answer(event)
         }
     }
@@ -237,6 +238,7 @@ public struct Events: Sendable {
                 for observer in observers { try await observer.eventMoved(event, at: services.now, in: txn) }
             }
             try await notifyWebhooks(.eventUpdated, event, in: txn)
+            if event.details != stored.record.details { try await log(.eventChanged, of: event, by: user, in: txn) }
             return event
         }
         return Stored(committed.value, version: committed.timestamp)
@@ -302,6 +304,7 @@ public struct Events: Sendable {
             }
             try await notifyObservers(of: event, previousStatus: stored.record.status, in: txn)
             try await notifyWebhooks(status == .cancelled ? .eventCancelled : .eventUpdated, event, in: txn)
+            try await log(status == .cancelled ? .eventCancelled : .eventClosed, of: event, by: actor.user, in: txn)
             return answer(event)
         }
     }

@@ -21,7 +21,7 @@ extension Table {
 
 /// The keys of notifications and deliveries, which are stored with the receiving user or organization.
 package enum NotificationKeys {
-    static func inbox(of user: UserID) -> DomainKey {
+    package static func inbox(of user: UserID) -> DomainKey {
         DomainKey(.notifications, in: Bucket(of: user)).appending(user)
     }
 

@@ -16,6 +16,23 @@ extension Transaction {
         let job = OwnersFanOut(organization, OwnerMessage(notice, about: topic, facts))
         try await schedule(job, inLine: organization.rawValue, at: Home(of: organization), due: now)
     }
+
+    /// Notifies some members of an organization after the commit, at one write each.
+    ///
+    /// - Parameter revision: A new id, which tells this message from others to the same users.
+    package func notify(
+        _ members: [UserID],
+        _ notice: Notice,
+        about topic: NoticeSubject,
+        facts: [NoticeArgument],
+        revision: UInt64,
+        at now: Instant
+    ) throws(TransactionError) {
+        let message = OwnerMessage(notice, about: topic, facts)
+        for user in members {
+            try schedule(OwnerNotification(user, message, revision: revision), at: Home(of: user), due: now)
+        }
+    }
 }
 
 /// The content of a notification to owners.

@@ -50,8 +50,11 @@ struct TicketsBought: Job {
                 run
             )
             let hasSubscriber = try await run.snapshot.hasWebhook(event.organizationID, for: .reservationPaid)
+            let sale = OrganizerNews.Sum(sale: reservation.total, of: event.id)
+            let news = try await OrganizerNews.report([(event.organizationID, sale)], run.group)
             return { txn in
                 try await notice(txn)
+                try await news(txn)
                 guard hasSubscriber else { return }
                 let payload = ReservationPayload(reservation)
                 try await txn.notifyWebhooks(.reservationPaid, payload, of: event.organizationID, at: run.now)

@@ -36,6 +36,7 @@ enum RouteAccess: Sendable {
         .donors,
         .guests,
         .giving,
+        .charities,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
         .orders, .billing, .webPush,
     ]

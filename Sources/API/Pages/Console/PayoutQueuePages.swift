@@ -7,10 +7,12 @@ internal import KVStore
 /// The console's equivalent of `galactl payout`.
 struct PayoutQueuePages: PageGroup {
     private let payouts: Payouts
+    private let platform: Platform
     private let sessions: Sessions
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
+        self.platform = platform
         payouts = platform.payouts
         sessions = services.api.sessions
     }
@@ -87,10 +89,12 @@ struct PayoutQueuePages: PageGroup {
         let admin = try call.user()
         let review = try await payouts.review(payouts.payout(call.id("payout"), for: admin, isPrivileged: true))
         let (payout, row) = (review.payout, Row(review))
+        let recipient = try await recipient(of: payout, call.actor())
         let facts: [(String, String?)] = [
             ("Event", payout.associate == nil ? row.event : nil),
             ("From", payout.associate != nil ? row.event : payout.purse == .sales ? "Tickets" : "Gifts"),
-            ("To the bank account", payout.bankAccount), ("Requested by", row.requester), ("Requested at", row.when),
+            ("Organization", recipient?.organization), ("To the bank account", payout.bankAccount),
+            ("Saved bank account", recipient?.account), ("Requested by", row.requester), ("Requested at", row.when),
             ("Decided by", payout.decider.map { "User \($0)" }), ("Reason", payout.reason),
             ("Bank reference", payout.bankReference),
         ]
@@ -103,6 +107,21 @@ struct PayoutQueuePages: PageGroup {
             needsOverride: review.needsOverride
         )
         return .page("console-payout", view, title: "Payout of \(row.amount)")
+    }
+
+    /// Describes the organization that is paid, and how the account compares with the one that its owners have saved.
+    private func recipient(of payout: Payout, _ admin: Actor) async throws -> (organization: String, account: String)? {
+        guard payout.associate == nil, let id = try await platform.events.event(payout.event).record.namedOrganization
+        else { return nil }
+        let snapshot = try await platform.services.database.snapshot()
+        guard let identity = try await snapshot.identity(of: id) else { return nil }
+        let approval = try await snapshot.isApproved(id) ? "approved" : "not approved"
+        let saved = try await platform.profiles.bankAccount(of: id, admin)
+        let account = saved.map { saved in
+            (saved.matches(payout.bankAccount) ? "The same" : "Another one: \(saved.account)")
+                + ", saved \(saved.savedAt.consoleText)"
+        }
+        return ("\(identity.lines.joined(separator: ", ")) (\(approval))", account ?? "None")
     }
 
     @Sendable private func decide(_ call: PageCall) async throws -> PageReply {

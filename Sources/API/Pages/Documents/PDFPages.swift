@@ -10,7 +10,8 @@ struct PDFPages: PageGroup {
     private let dependencies: RouteDependencies
 
     init?(_ services: PageServices) {
-        guard let found = PDFRoutes(services.api)?.routes else { return nil }
+        guard let papers = PDFRoutes(services.api), let statements = StatementRoutes(services.api) else { return nil }
+        let found = (papers.routes + statements.routes).filter { $0.operation.method == .get }
         pdfRoutes = Dictionary(uniqueKeysWithValues: found.map { ($0.operation.path, $0) })
         dependencies = RouteDependencies(bodies: services.bodies, timestamps: nil)
     }
@@ -19,6 +20,8 @@ struct PDFPages: PageGroup {
         [
             pdfRoute("/me/gifts/{donation}/receipt.pdf", .donationReceipt),
             pdfRoute("/receipts/{transaction}/receipt.pdf", .transactionReceipt),
+            pdfRoute("/me/statements/{organization}/statement.pdf", .donorStatement),
+            pdfRoute("/organizations/{organization}/statements/{contact}/statement.pdf", .contactStatement),
             pdfRoute("/tickets/{ticket}/ticket.pdf", .printedTicket),
         ]
     }

@@ -47,6 +47,7 @@ struct OrganizerPages: PageGroup {
 
     private struct All: Sendable {
         let organizations: [Links]
+        let yours: YourOrganizations
         let events: [Row]
         let isEmpty: Bool
         let isFirst: Bool
@@ -79,6 +80,7 @@ struct OrganizerPages: PageGroup {
         }
         let view = All(
             organizations: organizations.map { Links(name: $0.name, links: OrganizerLink.all(for: $0.id)) },
+            yours: try await YourOrganizations(of: actor.user, platform),
             events: rows,
             isEmpty: rows.isEmpty,
             isFirst: call.query["cursor"] == nil,
@@ -123,11 +125,7 @@ struct OrganizerPages: PageGroup {
         var form = call.form
         form.suggest("USD", for: "currency")
         let managed = try await managed(by: call.actor())
-        if call.request.isRead, let first = managed.first {
-            let identity = try await platform.services.database.snapshot().identity(of: first.id)
-            form.suggest(first.id.description, for: "organization")
-            form.suggest(identity?.profile.timeZone, for: "timeZone")
-        }
+        try await form.suggestOrganizer(among: managed, named: call.query["organization"], platform)
         let chosen = form.text("organization")
         let choices = managed.map { organization in
             Choice(

@@ -95,7 +95,10 @@ struct MoneyPages: OrganizerPageGroup {
             payouts: payouts.map { PayoutRow($0, clock) },
             refunds: refunds.map { RefundRow($0, clock) }
         )
-        return .page("event-money", view, title: "Money of " + event.details.name)
+        var form = call.form
+        let saved = try? await platform.profiles.bankAccount(of: event.organizationID, call.actor())
+        form.suggest(saved?.account, for: "bankAccount")
+        return .page("event-money", view, title: "Money of " + event.details.name, form: form)
     }
 
     @Sendable private func request(_ call: PageCall) async throws -> PageReply {

@@ -13,7 +13,7 @@ struct OrganizationRoutes: RouteGroup {
     static let problems = [lastOwner, tooManyMembers]
 
     static let lastOwner = ProblemKind("last-owner", 409, "An organization needs an owner.")
-    private static let tooManyMembers = ProblemKind("too-many-members", 409, "The organization has too many members.")
+    static let tooManyMembers = ProblemKind("too-many-members", 409, "The organization has too many members.")
 
     private let organizations: Organizations
 
@@ -35,16 +35,19 @@ struct OrganizationRoutes: RouteGroup {
                 try await organizations.memberships(of: call.user(), call.page)
             },
             Route(
-                .post("/v1/organizations"),
+                .createOrganization,
                 "Creates an organization. The caller becomes its owner.",
                 for: .users,
                 key: .optional,
                 body: OrganizationSchemas.name,
                 reply: .recorded(OrganizationSchemas.organization, hasVersion: true)
             ) { call in
-                try await organizations.create(name: call.body, call.actor(), once: call.key) { made in
-                    OrganizationSchemas.organization.recorded(made, location: "/v1/organizations/\(made.id)")
-                }
+                try await organizations.create(
+                    name: call.body,
+                    call.actor(),
+                    once: call.key,
+                    answer: TeamRoutes.created
+                )
             },
             Route(
                 .get("/v1/organizations/{id}"),

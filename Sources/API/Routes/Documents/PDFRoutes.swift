@@ -15,7 +15,7 @@ package struct PDFRoutes: RouteGroup {
     package static let problems = [noFonts, tooManyGifts]
 
     static let noFonts = ProblemKind("no-fonts", 503, "This node has no fonts for rendering PDFs.")
-    private static let tooManyGifts = ProblemKind("too-many-gifts", 409, "Too many donations for one document.")
+    static let tooManyGifts = ProblemKind("too-many-gifts", 409, "Too many donations for one document.")
     private static let year = QueryParameter<IntegerRule>("year", .integer(1970...9_998), "Defaults to this year.")
     static let size = QueryParameter(
         "size",
@@ -72,7 +72,10 @@ package struct PDFRoutes: RouteGroup {
             Route(
                 .get("/v1/users/me/donations/statement"),
                 "Returns a statement of the caller's settled donations in a year.",
-                details: "Years are in UTC. Later refunds are subtracted.",
+                details: """
+                    Years are in UTC. Later refunds are subtracted. `GET /v1/users/me/statements` lists statements \
+                    that follow each organization's time zone and tax year.
+                    """,
                 for: .users,
                 query: [Self.year, Self.size],
                 reply: .paper,
@@ -105,7 +108,10 @@ package struct PDFRoutes: RouteGroup {
 
     private func print(_ facts: DocumentContents.Receipt, _ call: Call<Void>) async throws -> PDFFile {
         let size = try call.parameter(Self.size) ?? PaperSize(defaultFor: facts.donation.currency)
-        let document = receipt(facts).document(in: DocumentLanguage(facts.language), size)
+        let document = GiftReceipt(facts, platform: platformName, site: site).document(
+            in: DocumentLanguage(facts.language),
+            size
+        )
         return try await print(document, as: "receipt-\(facts.donation.id)", call.context)
     }
 
@@ -135,21 +141,6 @@ package struct PDFRoutes: RouteGroup {
     }
 
     // MARK: Document content
-
-    private func receipt(_ facts: DocumentContents.Receipt) -> GiftReceipt {
-        let donation = facts.donation
-        return GiftReceipt(
-            platform: platformName,
-            site: site,
-            number: donation.id.description,
-            donor: facts.donor,
-            givenAt: Int64(facts.made.milliseconds),
-            source: donation.payment == nil ? .wallet : .card,
-            total: Amount(donation.total),
-            returned: Amount(Money(facts.returned, donation.currency)),
-            shares: facts.shares.map { GiftReceipt.Share($0, donation.currency) }
-        )
-    }
 
     private func statement(_ facts: DocumentContents.Year) -> GiftStatement {
         let entries = facts.gifts.flatMap { gift in
@@ -191,6 +182,25 @@ extension DocumentLanguage {
         case .spanish: self = .spanish
         case .french: self = .french
         }
+    }
+}
+
+extension GiftReceipt {
+    init(_ facts: DocumentContents.Receipt, platform: String, site: String) {
+        let donation = facts.donation
+        self.init(
+            platform: platform,
+            site: site,
+            number: donation.id.description,
+            donor: facts.donor,
+            givenAt: Int64(facts.made.milliseconds),
+            source: donation.payment == nil ? .wallet : .card,
+            total: Amount(donation.total),
+            returned: Amount(Money(facts.returned, donation.currency)),
+            shares: facts.shares.map { GiftReceipt.Share($0, donation.currency) }
+        )
+        issuer = facts.issuer.map(DocumentIssuer.init)
+        timeZone = facts.issuer?.profile.timeZone
     }
 }
 

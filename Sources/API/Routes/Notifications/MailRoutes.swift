@@ -11,7 +11,7 @@ struct MailRoutes: RouteGroup {
         """
     static let problems = [noMailServer]
 
-    private static let noMailServer = ProblemKind("no-mail-server", 409, "No mail server is configured.")
+    static let noMailServer = ProblemKind("no-mail-server", 409, "No mail server is configured.")
 
     private let notifications: Notifications
     private let monitor: MailMonitor

@@ -1,4 +1,4 @@
-internal import DomainAccounts
+package import DomainAccounts
 public import DomainCore
 public import DomainDonations
 public import DomainEvents
@@ -6,7 +6,7 @@ internal import DomainLedger
 public import DomainNotifications
 internal import DomainPayments
 public import DomainTickets
-internal import KVStore
+package import KVStore
 
 /// Collects the content of printable receipts and tickets from the capabilities that own it.
 ///
@@ -47,6 +47,9 @@ public struct DocumentContents: Sendable {
         public let returned: Int64
         /// The amount for each cause.
         public let shares: [Share]
+        /// The organization that received all of it, with its current address. Nil for personal causes, and for a
+        /// donation that is split among organizations.
+        package let issuer: OrganizationIdentity?
     }
 
     /// Returns the content of a donation's receipt. Names are those at its settlement; refunds are current.
@@ -72,13 +75,22 @@ public struct DocumentContents: Sendable {
             disputed = try await snapshot.record(Payment.self, at: key)?.record.disputed ?? 0
         }
         let issued = try await snapshot.receipts(of: [donation])[0]
+        let events = try await snapshot.all(Event.self, at: donation.legs.map { EventKeys.event($0.event) })
+        var issuer: OrganizationIdentity?
+        if let id = events.first?.namedOrganization, events.allSatisfy({ $0.namedOrganization == id }),
+            let current = try await snapshot.identity(of: id)
+        {
+            let name = issued.shares.first?.organization ?? current.name
+            issuer = OrganizationIdentity(id: id, name: name, profile: current.profile)
+        }
         return Receipt(
             donation: donation,
             made: donation.made ?? stored.version.instant,
             donor: issued.donor,
             language: try await snapshot.reader(erased == nil ? donation.donor : user).language,
             returned: min(donation.total.amount, donation.refunded + disputed),
-            shares: Receipt.Share.all(of: donation, issued)
+            shares: Receipt.Share.all(of: donation, issued),
+            issuer: issuer
         )
     }
 
@@ -196,7 +208,7 @@ extension Snapshot {
     }
 
     /// Returns the name and language of a document's recipient.
-    func reader(_ user: UserID) async throws -> (name: String?, language: Language) {
+    package func reader(_ user: UserID) async throws -> (name: String?, language: Language) {
         let preferences = try await record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))
         let found = try await record(User.self, at: .user(user))
         return (found?.record.profile.name, preferences?.record.language ?? .english)

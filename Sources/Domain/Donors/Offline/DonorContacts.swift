@@ -95,7 +95,7 @@ package struct DonorContacts: Sendable {
 }
 
 extension RecordView {
-    func contact(_ id: DonorContactID, of organization: OrganizationID) async throws -> Stored<DonorContact> {
+    package func contact(_ id: DonorContactID, of organization: OrganizationID) async throws -> Stored<DonorContact> {
         guard let found = try await record(DonorContact.self, at: DonorKeys.contact(id, of: organization)) else {
             throw DomainError.notFound
         }

@@ -93,6 +93,7 @@ public struct Payouts: Sendable {
         try txn.insert(payout, at: PayoutKeys.payout(id, of: order.event))
         try txn.insert(PayoutIndexEntry(payout), at: PayoutKeys.event(of: id))
         try txn.insert(PayoutIndexEntry(payout), at: PayoutKeys.listing(id))
+        try await recordActivity(.payoutRequested, of: payout, event, by: order.requester, in: txn)
         try await notifyOwners(of: payout, event, in: txn)
         return payout
     }
@@ -173,6 +174,9 @@ public struct Payouts: Sendable {
                 (payout.overriddenThrough, payout.overrider) = (flagged.rawValue, decision.user)
             }
             decision.record(in: &payout)
+            if decision.step == .cancel {
+                try await recordActivity(.payoutCancelled, of: payout, event.record, by: decision.user, in: txn)
+            }
             try await write(payout, of: event.record, entries: entries, in: txn)
             return payout
         }.value

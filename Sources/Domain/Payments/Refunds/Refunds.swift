@@ -48,6 +48,7 @@ public struct Refunds: Sendable {
         let runResult = try await once.run(.init(.refund, id)) { txn in
             let refund = try await begin(order, id, withdrawal, claim: claim, in: txn)
             if key.caller != order.payer { try await txn.recordAction(of: key.caller, on: order.shares.map(\.event)) }
+            try await recordActivity(of: order, id, by: key.caller, in: txn)
             guard refund.status == .succeeded else { return .begun }
             return .concluded(.answered(try await answer(refund, txn)))
         } explaining: { reason, _ in

@@ -1,6 +1,6 @@
 /// Checks international bank account numbers (ISO 13616) as people type them.
-enum IBAN {
-    enum Reading: Hashable {
+package enum IBAN {
+    package enum Reading: Hashable {
         /// A valid IBAN, in capitals and groups of four.
         case valid(String)
         /// The text is meant as an IBAN but is none. The sentence describes the error.
@@ -17,7 +17,7 @@ enum IBAN {
         "SI": 19, "SK": 24, "SM": 27, "VA": 22,
     ]
 
-    static func read(_ typed: String) -> Reading {
+    package static func read(_ typed: String) -> Reading {
         var text = typed.uppercased().filter { !$0.isWhitespace && !"-.:".contains($0) }
         if text.hasPrefix("IBAN") { text.removeFirst(4) }
         let bytes = Array(text.utf8)

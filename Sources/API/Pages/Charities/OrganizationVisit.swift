@@ -1,0 +1,88 @@
+internal import APIKit
+internal import APIRoutes
+internal import Domain
+internal import KVStore
+
+/// A member's visit to the pages of the organization in the path.
+struct OrganizationVisit: Sendable {
+    let id: OrganizationID
+    let actor: Actor
+    let role: OrganizationRole
+    /// Nil for the caller's personal organization.
+    let identity: OrganizationIdentity?
+
+    /// - Throws: 404 if the organization does not exist, 403 if the caller's role is lower than `least`.
+    init(_ call: PageCall, as least: OrganizationRole, _ platform: Platform) async throws {
+        id = try call.id("organization")
+        actor = try call.actor()
+        let snapshot = try await platform.services.database.snapshot()
+        role = try await platform.services.require(least, in: id, actor, snapshot)
+        identity = try await snapshot.identity(of: id)
+    }
+
+    var name: String { identity?.name ?? "Your personal events" }
+
+    var home: String { "/organizations/\(id)" }
+
+    enum Tab: String, CaseIterable {
+        case overview = ""
+        case profile = "/profile"
+        case team = "/team"
+        case statements = "/statements"
+        case activity = "/activity"
+        case notifications = "/notifications"
+
+        fileprivate var text: String {
+            rawValue.isEmpty ? "Overview" : rawValue.dropFirst().prefix(1).uppercased() + rawValue.dropFirst(2)
+        }
+    }
+
+    /// The view of the partial `organization-head`, whose field is `head`.
+    struct Head: Sendable {
+        let name: String
+        let home: String
+        let items: [OrganizerNav.Item]
+    }
+
+    func head(_ current: Tab) -> Head {
+        let tabs = Tab.allCases.filter { tab in
+            switch tab {
+            case .overview: true
+            case .profile: role == .owner && identity != nil
+            case .team: identity != nil
+            case .statements, .activity, .notifications: role >= .manager
+            }
+        }
+        let items = tabs.map { OrganizerNav.Item(address: home + $0.rawValue, text: $0.text, isCurrent: $0 == current) }
+        return Head(name: name, home: home, items: items)
+    }
+}
+
+/// The organizations that a user belongs to, for the partial `your-organizations`.
+struct YourOrganizations: Sendable {
+    struct Row: Sendable {
+        let address: String
+        let name: String
+        let role: String
+    }
+
+    let rows: [Row]
+    let personal: String
+
+    init(of user: UserID, _ platform: Platform) async throws {
+        let memberships = try await Organizations(platform.services).memberships(of: user, PageRequest()).items
+        let identities = try await platform.services.database.snapshot()
+            .identities(of: memberships.map(\.record.organization))
+        rows = memberships.map(\.record).compactMap { membership in
+            identities[membership.organization].map {
+                Row(address: "/organizations/\($0.id)", name: $0.name, role: membership.role.label)
+            }
+        }
+        personal = "/organizations/\(user)"
+    }
+}
+
+extension OrganizationRole {
+    /// The title at the start of a line.
+    var label: String { title.prefix(1).uppercased() + title.dropFirst() }
+}

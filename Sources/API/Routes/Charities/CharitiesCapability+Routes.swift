@@ -1,0 +1,15 @@
+internal import APIKit
+package import Domain
+
+extension CharitiesCapability: RouteProvider {
+    package static let routeGroups: [any RouteGroup.Type] = [
+        OrganizationProfileRoutes.self, TeamRoutes.self, StatementRoutes.self,
+    ]
+}
+
+extension Platform {
+    package var profiles: OrganizationProfiles { registry[OrganizationProfiles.self] }
+    package var teams: Teams { registry[Teams.self] }
+    package var organizerAlerts: OrganizerAlerts { registry[OrganizerAlerts.self] }
+    package var statements: YearlyStatements { registry[YearlyStatements.self] }
+}

@@ -1,0 +1,116 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonations
+internal import DomainEvents
+package import DomainNotifications
+internal import DomainPayments
+internal import DomainRecurringGifts
+internal import DomainTickets
+internal import KVStore
+
+extension CharitiesCapability {
+    package static func mailContent(for mail: MailContext) async throws -> MailContent? {
+        var content = MailContent()
+        let site = mail.settings.siteURL
+        switch mail.notice.rawValue {
+        case Notices.teamInvitation.rawValue:
+            guard let organization = mail.organization else { return nil }
+            let key = TeamInvitation.keys(of: organization).appending(mail.subject.id)
+            guard let invitation = try await mail.snapshot.record(TeamInvitation.self, at: key)?.record else {
+                return nil
+            }
+            let inviter = try await mail.snapshot.record(User.self, at: .user(invitation.inviter))?.record.profile.name
+            content.arguments = ["link": site + invitation.path, "inviter": inviter ?? mail.text("organization") ?? ""]
+            content.organization = organization
+        case Notices.yearlyStatement.rawValue:
+            content.organization = mail.organization
+            content.documents = [MailDocument(kind: MailDocument.statement, id: mail.subject.id)]
+            if mail.user?.isGuest == false { content.paragraphs = [site + "/me/statements"] }
+        case Notices.newGifts.rawValue, Notices.newSales.rawValue:
+            let home = "\(site)/organizations/\(mail.subject.id)"
+            content.paragraphs = [home, frequencyLine(in: mail.language) + "\n\(home)/notifications"]
+        case Notices.bankAccountChanged.rawValue:
+            content.paragraphs = ["\(site)/organizations/\(mail.subject.id)/activity"]
+        default: break
+        }
+        return content
+    }
+
+    private static func frequencyLine(in language: Language) -> String {
+        switch language {
+        case .english: "To get these mails once a day, or not at all:"
+        case .german: "Um diese Mails einmal am Tag oder gar nicht zu bekommen:"
+        case .spanish: "Para recibir estos correos una vez al día, o no recibirlos:"
+        case .french: "Pour recevoir ces courriels une fois par jour, ou plus du tout :"
+        }
+    }
+}
+
+/// Names the organization in the mails to its donors and guests, and attaches the receipt to a gift's mail.
+extension CharitiesCapability: MailDecorator {
+    package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
+        guard let user = mail.user else { return }
+        if mail.notice.name == "donation-receipt" {
+            content.documents.append(MailDocument(kind: MailDocument.receipt, id: mail.subject.id))
+            if !user.isGuest {
+                let link = "\(mail.settings.siteURL)/me/gifts/\(mail.subject.id)"
+                content.paragraphs.append(giftLine(in: mail.language) + "\n" + link)
+            }
+        }
+        guard content.organization == nil else { return }
+        let ids = try await eventIDs(of: mail.subject, user, mail.snapshot)
+        let events = try await mail.snapshot.statementEvents(ids)
+        let organizations = ids.map { events[$0]?.namedOrganization }
+        // A gift that is split among organizations comes from the platform.
+        if Set(organizations).count == 1 { content.organization = organizations[0] }
+    }
+
+    private static func eventIDs(
+        of subject: NoticeSubject,
+        _ user: UserID,
+        _ snapshot: Snapshot
+    ) async throws -> [EventID] {
+        switch subject.type {
+        case "donation":
+            let key = DonationKeys.donation(DonationID(subject.id), of: user)
+            return try await snapshot.record(Donation.self, at: key)?.record.legs.map(\.event) ?? []
+        case "recurring-gift":
+            let key = RecurringGiftKeys.gift(RecurringGiftID(subject.id), of: user)
+            return try await snapshot.record(RecurringGift.self, at: key)?.record.gift.allocations.map(\.event) ?? []
+        case "refund":
+            let key = RefundKeys.refund(RefundID(subject.id), of: user)
+            return try await snapshot.record(Refund.self, at: key)?.record.shares.compactMap(\.event) ?? []
+        case "reservation":
+            let key = TicketKeys.reservation(ReservationID(subject.id), of: user)
+            return try await snapshot.record(Reservation.self, at: key).map { [$0.record.event] } ?? []
+        default: return []
+        }
+    }
+
+    private static func giftLine(in language: Language) -> String {
+        switch language {
+        case .english: "Your gift and its receipt:"
+        case .german: "Ihre Spende und ihr Beleg:"
+        case .spanish: "Su donación y su recibo:"
+        case .french: "Votre don et son reçu :"
+        }
+    }
+}
+
+extension MailDocument {
+    /// The id is the donation's.
+    package static let receipt = "receipt"
+    /// The id is the user's, or the contact's if the mail has no user. See ``MailContext/statement()``.
+    package static let statement = "statement"
+}
+
+extension MailContext {
+    fileprivate var organization: OrganizationID? { text("organizationId").flatMap { OrganizationID($0) } }
+
+    /// Returns the statement that a `yearly-statement` mail carries.
+    package func statement() async throws -> YearlyStatement? {
+        guard let organization, let year = text("year").flatMap({ Int($0) }) else { return nil }
+        let recipient = StatementRecipient(subject.id, isContact: user == nil)
+        return try await snapshot.statement(of: recipient, from: organization, year: year)
+    }
+}

@@ -1,0 +1,54 @@
+internal import DomainAccounts
+package import DomainCore
+package import DomainDonations
+internal import DomainEvents
+package import DomainNotifications
+internal import KVStore
+
+/// What an organization needs beside its events: a profile, a team, an activity log, news of its income, and yearly
+/// statements for its donors.
+package enum CharitiesCapability: NotificationProvider {
+    package static func register(in registry: inout ServiceRegistry) {
+        let services = registry.services
+        let notifier = Notifier(settings: registry[NotificationSettings.self])
+        registry.add(OrganizationProfiles(services))
+        registry.add(
+            Teams(services, secrets: registry[(any SecretMaker).self]),
+            jobHandlers: [TeamInvitationJob.handler(notifier)]
+        )
+        registry.add(OrganizerAlerts(services), jobHandlers: [OrganizerDigest.collector(), OrganizerDigest.sender()])
+        registry.add(
+            YearlyStatements(services, hasMail: notifier.settings.hasMail),
+            jobHandlers: [StatementMailingStep.handler(notifier)]
+        )
+    }
+
+    package static func verificationRules() -> [any VerificationRule] { [CharityRule()] }
+
+    package static let requestSubjects = [
+        RequestSubjectRule(deletable: .organizationChange) { (id: OrganizationID) in DomainKey.organization(id) }
+    ]
+
+    package static let templates = [
+        Notices.teamInvitation, Notices.newGifts, Notices.newSales, Notices.yearlyStatement,
+        Notices.bankAccountChanged,
+    ]
+}
+
+extension RequestSubject.Kind {
+    /// A change to an organization's team or mailings. A personal organization has no record.
+    static let organizationChange = RequestSubject.Kind(137, isPreexisting: true)
+}
+
+extension CharitiesCapability: DonationListener {
+    package static func donationsChanged(_ changes: [DonationChange], _ group: JobGroup) async throws -> JobChanges {
+        var items: [(organization: OrganizationID, sum: OrganizerNews.Sum)] = []
+        for change in changes where change.isSettlement {
+            for part in change.parts {
+                let money = Money(part.amount, part.event.currency)
+                items.append((part.event.organizationID, OrganizerNews.Sum(gift: money, to: part.event.id)))
+            }
+        }
+        return try await OrganizerNews.report(items, group)
+    }
+}

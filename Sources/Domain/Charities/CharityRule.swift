@@ -1,0 +1,62 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Checks that profiles, slugs, logos, invitations and mailings agree with each other and with their organizations.
+struct CharityRule: VerificationRule {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+        var key = item.key
+        switch item.table {
+        case .organizationProfiles:
+            let (id, part) = (OrganizationID(try key.number()), try key.byte())
+            try item.require(OrganizationProfile.key(id, part: part))
+            return [organization(id)] + (part == 1 ? parts(of: try item.record(), id) : [])
+        case .organizationSlugs:
+            let (slug, id) = (try key.text(), try item.record(OrganizationSlug.self).organization)
+            try item.require(OrganizationSlug.key(slug))
+            return [
+                Expectation("organization", OrganizationProfile.key(id), "the profile with slug \(slug)") {
+                    (profile: OrganizationProfile) in profile.slug == slug || profile.formerSlugs.contains(slug)
+                }
+            ]
+        case .teamInvitations:
+            let invitation = try item.record(TeamInvitation.self)
+            try item.require(invitation.key)
+            return [organization(invitation.organization)]
+        case .statementMailings:
+            let id = OrganizationID(try key.number())
+            guard try key.byte() == 1 else {
+                try item.require(item.record(StatementMailing.self).key)
+                return []
+            }
+            let year = Int(clamping: try key.number())
+            return [
+                Expectation("organization", StatementMailing.key(id, year: year), "the running mailing of \(id)") {
+                    (mailing: StatementMailing) in !mailing.isFinished
+                }
+            ]
+        case .activity: _ = try item.record(ActivityEntry.self)
+        case .organizerAlerts: _ = try item.record(AlertChoice.self)
+        case .organizerNews: _ = try item.record(PendingDigest.self)
+        default: break
+        }
+        return []
+    }
+
+    private func organization(_ id: OrganizationID) -> Expectation {
+        Expectation("organization", .organization(id), "organization \(id)") { (_: Organization) in true }
+    }
+
+    private func parts(of profile: OrganizationProfile, _ id: OrganizationID) -> [Expectation] {
+        let slugs = (profile.formerSlugs + [profile.slug].compactMap(\.self)).map { slug in
+            Expectation("organization", OrganizationSlug.key(slug), "slug \(slug)") { (found: OrganizationSlug) in
+                found.organization == id
+            }
+        }
+        let logo = Expectation("organization", OrganizationLogo.key(id)) { entry in
+            (entry == nil) == (profile.logo == nil) ? nil : "the logo of \(id) does not match its profile"
+        }
+        return slugs + [logo]
+    }
+}

@@ -1,0 +1,188 @@
+package import DomainAccounts
+package import DomainCore
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// The profile, logo and bank account of organizations. Only owners change them, and a personal organization has none.
+package struct OrganizationProfiles: Sendable {
+    private let services: Services
+
+    /// A profile with its long texts. All of it is public.
+    package struct Details: Sendable {
+        package let identity: OrganizationIdentity
+        package let texts: OrganizationTexts
+    }
+
+    /// Older slugs are released, so that one organization cannot collect names.
+    private static let formerSlugLimit = 5
+
+    init(_ services: Services) { self.services = services }
+
+    // MARK: Profile
+
+    /// - Throws: `not-found`.
+    package func details(of id: OrganizationID) async throws -> Details {
+        let snapshot = try await services.database.snapshot()
+        guard let identity = try await snapshot.identity(of: id) else { throw DomainError.notFound }
+        let texts = try await snapshot.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
+        return Details(identity: identity, texts: texts ?? OrganizationTexts())
+    }
+
+    /// Returns the organization with this id, slug or former slug, or nil if there is none.
+    package func find(_ name: String) async throws -> OrganizationIdentity? {
+        let snapshot = try await services.database.snapshot()
+        if let id = OrganizationID(name) { return try await snapshot.identity(of: id) }
+        guard let slug = OrganizationSlug.text(name),
+            let found = try await snapshot.record(OrganizationSlug.self, at: OrganizationSlug.key(slug))
+        else { return nil }
+        return try await snapshot.identity(of: found.record.organization)
+    }
+
+    /// Replaces the profile. Saving it unchanged has no effect.
+    ///
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `upgrade-not-finished`, or a store error.
+    package func save(_ draft: OrganizationProfileDraft, of id: OrganizationID, _ actor: Actor) async throws -> Details
+    {
+        let draft = try draft.validated()
+        return try await services.database.transact { txn in
+            try await services.requireOwner(of: id, actor, txn)
+            let name = try await txn.record(Organization.self, at: .organization(id))?.record.name ?? ""
+            let old = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))?.record
+            let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
+            var (profile, texts) = (old ?? OrganizationProfile(), oldTexts ?? OrganizationTexts())
+            profile.legalName = draft.legalName
+            profile.address = draft.address
+            profile.registrationNumber = draft.registrationNumber
+            profile.contactEmail = draft.contactEmail
+            profile.timeZone = draft.timeZone
+            profile.taxYearStart = draft.taxYearStart
+            (profile.hasPrivacyNotice, profile.hasTerms) = (draft.privacyNotice != nil, draft.terms != nil)
+            (texts.privacyNotice, texts.terms) = (draft.privacyNotice, draft.terms)
+            if let slug = draft.slug {
+                guard try await take(slug, for: id, &profile, txn) else { throw DomainError.slugOfOtherOrganization }
+            } else if profile.slug == nil, let stem = OrganizationSlug.text(String(name.prefix(50))) {
+                for slug in [stem] + (2...9).map({ "\(stem)-\($0)" }) where slug.count <= OrganizationSlug.maxLength {
+                    if try await take(slug, for: id, &profile, txn) { break }
+                }
+            }
+            if profile != old || texts != oldTexts {
+                store(profile, of: id, txn)
+                txn.put(texts, at: OrganizationTexts.key(id))
+                try await services.recordActivity(.profileChanged, by: actor.user, for: id, in: txn)
+            }
+            return Details(identity: OrganizationIdentity(id: id, name: name, profile: profile), texts: texts)
+        }.value
+    }
+
+    /// Returns false if another organization has the slug.
+    private func take(
+        _ slug: String,
+        for id: OrganizationID,
+        _ profile: inout OrganizationProfile,
+        _ txn: Transaction
+    ) async throws -> Bool {
+        if slug == profile.slug { return true }
+        let holder = try await txn.record(OrganizationSlug.self, at: OrganizationSlug.key(slug))?.record.organization
+        guard holder == nil || holder == id else { return false }
+        txn.put(OrganizationSlug(id), at: OrganizationSlug.key(slug))
+        profile.formerSlugs = profile.formerSlugs.filter { $0 != slug } + [profile.slug].compactMap(\.self)
+        profile.slug = slug
+        if profile.formerSlugs.count > Self.formerSlugLimit {
+            txn.delete(OrganizationSlug.key(profile.formerSlugs.removeFirst()))
+        }
+        return true
+    }
+
+    private func store(_ profile: OrganizationProfile, of id: OrganizationID, _ txn: Transaction) {
+        txn.put(profile, at: OrganizationProfile.key(id))
+        txn.put(OrganizerNews.Subscription(), at: OrganizerNews.Subscription.key(id))
+    }
+
+    // MARK: Logo
+
+    /// Throws unless the caller may change the organization. Converting a picture is expensive, so check this first.
+    package func requireOwner(of id: OrganizationID, _ actor: Actor) async throws {
+        if id == .personal(actor.user) { throw DomainError.notFound }
+        try await services.require(.owner, in: id, actor, services.database.snapshot())
+    }
+
+    /// Returns a PNG file. It is public.
+    ///
+    /// - Throws: `not-found`.
+    package func logo(of id: OrganizationID) async throws -> [UInt8] {
+        let found = try await services.database.snapshot().record(OrganizationLogo.self, at: OrganizationLogo.key(id))
+        guard let found else { throw DomainError.notFound }
+        return found.record.png
+    }
+
+    /// Replaces or removes the logo.
+    ///
+    /// - Parameter png: A picture that the platform has encoded itself, because it is served as it is.
+    package func setLogo(_ png: [UInt8]?, of id: OrganizationID, _ actor: Actor) async throws {
+        _ = try await services.database.transact { txn in
+            try await services.requireOwner(of: id, actor, txn)
+            guard try await txn.record(OrganizationLogo.self, at: OrganizationLogo.key(id))?.record.png != png else {
+                return
+            }
+            let found = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))
+            var profile = found?.record ?? OrganizationProfile()
+            if let png {
+                profile.logo = try await txn.startTimestamp().rawValue
+                txn.put(OrganizationLogo(png: png), at: OrganizationLogo.key(id))
+            } else {
+                profile.logo = nil
+                txn.delete(OrganizationLogo.key(id))
+            }
+            store(profile, of: id, txn)
+            try await services.recordActivity(.logoChanged, by: actor.user, for: id, in: txn)
+        }
+    }
+
+    // MARK: Bank account
+
+    /// Returns the saved account, if there is one. Requires a manager.
+    package func bankAccount(of id: OrganizationID, _ actor: Actor) async throws -> SavedBankAccount? {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.manager, in: id, actor, snapshot)
+        return try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record
+    }
+
+    /// Saves or removes the account. All owners are notified of a new one, since it redirects the organization's money.
+    package func setBankAccount(_ account: String?, of id: OrganizationID, _ actor: Actor) async throws {
+        var faults = ValidationErrorCollector()
+        if let account { faults.check("/bankAccount", account, characters: 1...100) }
+        try faults.finish()
+        _ = try await services.database.transact { txn in
+            try await services.requireOwner(of: id, actor, txn)
+            let key = SavedBankAccount.key(id)
+            guard try await txn.record(SavedBankAccount.self, at: key)?.record.account != account else { return }
+            try await services.recordActivity(.bankAccountChanged, by: actor.user, for: id, in: txn)
+            guard let account else { return txn.delete(key) }
+            txn.put(SavedBankAccount(account, savedAt: try await txn.now()), at: key)
+            let name = try await txn.record(Organization.self, at: .organization(id))?.record.name ?? ""
+            let ending = String(account.filter { !$0.isWhitespace }.suffix(4))
+            try await txn.notifyOwners(
+                of: id,
+                Notices.bankAccountChanged,
+                about: NoticeSubject("organization", id.rawValue),
+                facts: [NoticeArgument("organization", .text(name)), NoticeArgument("account", .text(ending))],
+                at: services.now
+            )
+        }
+    }
+}
+
+extension ActivityAction {
+    fileprivate static let profileChanged = ActivityAction("profile-changed", "changed the profile")
+    fileprivate static let logoChanged = ActivityAction("logo-changed", "changed the logo")
+    fileprivate static let bankAccountChanged = ActivityAction("bank-account-changed", "changed the bank account")
+}
+
+extension DomainError {
+    package static let slugOfOtherOrganization = DomainError.invalid(
+        "/slug",
+        "taken",
+        "must not be in use by another organization"
+    )
+}

@@ -1,0 +1,62 @@
+package import DomainAccounts
+internal import DomainCalendar
+internal import DomainCore
+
+/// The parts of a profile that its owners type.
+package struct OrganizationProfileDraft: Hashable, Sendable {
+    /// Nil keeps the current slug, or derives the first one from the name.
+    package var slug: String?
+    package var legalName: String?
+    package var address: String?
+    package var registrationNumber: String?
+    package var contactEmail: String?
+    package var timeZone: String?
+    package var taxYearStart = TaxYearStart.january
+    /// Plain text, or one `https` URL.
+    package var privacyNotice: String?
+    /// Plain text, or one `https` URL.
+    package var terms: String?
+
+    package static let textCharacters = 1...20_000
+    private static let addressLines = 6
+
+    package init() {}
+
+    /// Returns the draft in its stored form.
+    ///
+    /// - Throws: `invalid`.
+    @inline(never) package func validated() throws -> Self {
+        var (draft, faults) = (self, ValidationErrorCollector())
+        func check(_ pointer: String, _ text: String?, _ characters: ClosedRange<Int>, lines: Bool = false) {
+            if let text { faults.check(pointer, text, characters: characters, lines: lines) }
+        }
+        let lines = address?.split(whereSeparator: \.isNewline).map { line in
+            line.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        }
+        let filled = (lines ?? []).filter { !$0.isEmpty }
+        draft.address = filled.isEmpty ? nil : filled.joined(separator: "\n")
+        check("/legalName", legalName, 1...200)
+        check("/address", draft.address, 1...400, lines: true)
+        check("/registrationNumber", registrationNumber, 1...100)
+        check("/privacyNotice", privacyNotice, Self.textCharacters, lines: true)
+        check("/terms", terms, Self.textCharacters, lines: true)
+        if filled.count > Self.addressLines {
+            faults.add("/address", "too-long", "must have at most \(Self.addressLines) lines")
+        }
+        if let rule = contactEmail.flatMap(Profile.violatedRule(ofNewAddress:)) {
+            faults.add("/contactEmail", "invalid", rule)
+        }
+        if let timeZone {
+            draft.timeZone = NamedTimeZone(timeZone)?.name
+            if draft.timeZone == nil {
+                faults.add("/timeZone", "unknown-time-zone", "must be a time zone, such as Europe/London")
+            }
+        }
+        if let slug {
+            draft.slug = OrganizationSlug.text(slug)
+            if draft.slug == nil { faults.add("/slug", "invalid", OrganizationSlug.rule) }
+        }
+        try faults.finish()
+        return draft
+    }
+}

@@ -1,0 +1,45 @@
+package import DomainAccounts
+package import DomainCore
+internal import KVStore
+
+extension Services {
+    /// Requires a role in an organization, and returns the caller's. An admin counts as an owner.
+    ///
+    /// - Throws: `not-found`, also for another user's personal organization; `forbidden`.
+    @discardableResult
+    package func require(
+        _ role: OrganizationRole,
+        in organization: OrganizationID,
+        _ actor: Actor,
+        _ view: some RecordView
+    ) async throws -> OrganizationRole {
+        if organization == .personal(actor.user) { return .owner }
+        guard try await view.get(DomainKey.organization(organization).bytes) != nil else { throw DomainError.notFound }
+        if actor.isAdmin { return .owner }
+        guard let held = try await Organizations(self).role(of: actor.user, in: organization, view), held >= role else {
+            throw DomainError.forbidden
+        }
+        return held
+    }
+
+    /// Requires the owner of an organization that is not a personal one, for a change that needs level 3.
+    func requireOwner(of organization: OrganizationID, _ actor: Actor, _ txn: Transaction) async throws {
+        if organization == .personal(actor.user) { throw DomainError.notFound }
+        try await require(.owner, in: organization, actor, txn)
+        try requireCurrentLevel()
+        try await txn.recordAction(of: actor.user, for: organization)
+    }
+
+    @inline(never) func requireCurrentLevel() throws {
+        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+    }
+}
+
+extension RecordView {
+    /// Returns the managers and owners of an organization.
+    func managers(of organization: OrganizationID) async throws(TransactionError) -> [UserID] {
+        let members = try await allRecords(Membership.self, under: .members(organization)).map(\.record)
+        // A personal organization has no membership records.
+        return members.isEmpty ? [UserID(organization.rawValue)] : members.filter { $0.role >= .manager }.map(\.user)
+    }
+}

@@ -1,0 +1,106 @@
+package import DomainCore
+
+extension Table {
+    /// organization │ 0 │ newest year first → ``StatementMailing``; organization │ 1 │ year │ donor → its recipients
+    static let statementMailings = Table(0x5B)
+}
+
+/// The progress of mailing one year's statements.
+///
+///     each event's gifts ──▶ offline gifts ──▶ one row per donor ──▶ mails ──▶ finished
+///
+/// The rows remove duplicates without holding all donors in memory. The commit that schedules a donor's mail deletes
+/// their row, so each gets one statement whatever fails.
+package struct StatementMailing: Record, Hashable {
+    package let organization: OrganizationID
+    package let year: Int
+    package let startedAt: Instant
+    /// The number of statements handed to the mail queue.
+    package internal(set) var sent = 0
+    var phase = Phase.onlineGifts
+    /// The number of completed steps.
+    var step: UInt64 = 0
+    /// The event whose gifts are being read, and its cursor in the organization's events.
+    var event: EventID?
+    var eventCursor: [UInt8]?
+    /// The cursor in the list that the phase reads.
+    var cursor: [UInt8]?
+    package var unknownFields = UnknownFields()
+
+    enum Phase: UInt64, Hashable, Sendable {
+        case onlineGifts = 1
+        case offlineGifts = 2
+        case sending = 3
+        case finished = 4
+    }
+
+    package var isFinished: Bool { phase == .finished }
+
+    init(_ organization: OrganizationID, year: Int, startedAt: Instant) {
+        self.organization = organization
+        self.year = year
+        self.startedAt = startedAt
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        year = Int(try reader.signed(2))
+        startedAt = try reader.instant(3)
+        sent = Int(try reader.signed(4))
+        phase = try reader.choice(5)
+        step = try reader.number(6)
+        event = try reader.id(ifPresent: 7)
+        eventCursor = try reader.bytes(ifPresent: 8)
+        cursor = try reader.bytes(ifPresent: 9)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.signed(2, Int64(year))
+        writer.instant(3, startedAt)
+        writer.signed(4, Int64(sent))
+        writer.choice(5, phase)
+        writer.number(6, step)
+        writer.id(7, event)
+        writer.bytes(8, eventCursor)
+        writer.bytes(9, cursor)
+    }
+
+    var key: DomainKey { Self.key(organization, year: year) }
+
+    /// The prefix of its ``StatementRecipient`` rows.
+    var recipients: DomainKey { Self.prefix(organization).appending(byte: 1).appending(UInt64(year)) }
+
+    static func keys(of organization: OrganizationID) -> DomainKey { prefix(organization).appending(byte: 0) }
+
+    static func key(_ organization: OrganizationID, year: Int) -> DomainKey {
+        keys(of: organization).appendingNewestFirst(UInt64(year))
+    }
+
+    private static func prefix(_ organization: OrganizationID) -> DomainKey {
+        DomainKey(.statementMailings, in: Bucket(of: organization)).appending(organization)
+    }
+}
+
+/// A donor who has not been sent their statement yet.
+struct StatementRecipient: Record, Hashable {
+    /// The id of a user, or of a contact of the organization.
+    let donor: UInt64
+    let isContact: Bool
+    var unknownFields = UnknownFields()
+
+    init(_ donor: UInt64, isContact: Bool) {
+        self.donor = donor
+        self.isContact = isContact
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        donor = try reader.number(1)
+        isContact = try reader.flag(2)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.number(1, donor)
+        writer.flag(2, isContact)
+    }
+}

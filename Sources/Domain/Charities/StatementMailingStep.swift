@@ -1,0 +1,182 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonors
+internal import DomainEvents
+internal import DomainLedger
+internal import DomainNotifications
+internal import KVStore
+
+/// Advances a ``StatementMailing`` by one page. Only this job writes a running mailing, so its snapshot is current.
+struct StatementMailingStep: Job {
+    static let kind = JobKind(140, "statement-mailing")
+    let organization: OrganizationID
+    let year: Int
+    let step: UInt64
+    var subject: UInt64 { organization.rawValue }
+    var revision: UInt64 { step << 16 | UInt64(year) }
+    var unknownFields = UnknownFields()
+
+    private static let pageSize = 200
+    /// Each mail renders a PDF, and shares its lane with receipts. This many are queued a second.
+    private static let mailsPerStep = 10
+
+    init(_ mailing: StatementMailing) {
+        organization = mailing.organization
+        year = mailing.year
+        step = mailing.step
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        year = Int(try reader.signed(2))
+        step = try reader.number(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.signed(2, Int64(year))
+        writer.number(3, step)
+    }
+
+    static func handler(_ notifier: Notifier) -> JobHandler {
+        JobHandler.commit(StatementMailingStep.self) { job, run in
+            let key = StatementMailing.key(job.organization, year: job.year)
+            guard var mailing = try await run.snapshot.record(StatementMailing.self, at: key)?.record,
+                mailing.step == job.step
+            else { return { _ in } }
+            let due = mailing.phase == .sending ? run.now.advanced(by: .seconds(1)) : run.now
+            let changes: JobChanges
+            switch mailing.phase {
+            case .onlineGifts: changes = try await collectDonors(&mailing, run)
+            case .offlineGifts: changes = try await collectContacts(&mailing, run)
+            case .sending: changes = try await send(&mailing, notifier, run)
+            case .finished: return { _ in }
+            }
+            mailing.step += 1
+            return { [mailing] txn in
+                try await changes(txn)
+                txn.put(mailing, at: key)
+                if !mailing.isFinished { try txn.schedule(StatementMailingStep(mailing), at: run.home, due: due) }
+            }
+        }
+    }
+
+    // MARK: Collecting
+
+    /// Includes anonymous donors: only they see their statement.
+    private static func collectDonors(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
+        let snapshot = run.snapshot
+        if mailing.event == nil {
+            let page = try await snapshot.events(
+                of: [mailing.organization],
+                PageRequest(limit: 1, after: mailing.eventCursor)
+            )
+            mailing.event = page.items.first?.record.id
+            mailing.eventCursor = page.places.first ?? page.next
+            if mailing.eventCursor == nil { mailing.phase = .offlineGifts }
+        }
+        guard let event = mailing.event else { return { _ in } }
+        let issuer = try await snapshot.identity(of: mailing.organization)
+        let earliest = YearlyStatement(mailing.organization, issuer, year: mailing.year, now: run.now).earliest
+        let homes = try await snapshot.homes(of: event).all
+        let page = try await snapshot.entries(
+            of: .cause(event),
+            in: homes,
+            PageRequest(limit: pageSize, after: mailing.cursor)
+        )
+        // A card payment is posted when it settles, so an entry may be much newer than its position.
+        let isPast = !page.items.isEmpty && page.items.allSatisfy { $0.at.instant < earliest }
+        mailing.cursor = isPast ? nil : page.next
+        if mailing.cursor == nil { mailing.event = nil }
+        let donors = page.items.filter { $0.entry.kind == .donation && $0.at.instant >= earliest }.compactMap {
+            posting -> UserID? in
+            if case .wallet(let donor) = posting.entry.counterpart { donor } else { posting.entry.giver }
+        }
+        var rows: [(key: DomainKey, donor: UserID)] = []
+        for donor in Set(donors).sorted() {
+            // An account's statement includes its gifts as a guest, so both share a row, and the account wins.
+            let guest = donor.isGuest ? donor : try await snapshot.guestUser(of: donor)
+            rows.append((mailing.recipients.appending(byte: 0).appending(guest ?? donor), donor))
+        }
+        return { [rows] txn in
+            for (key, donor) in rows {
+                if donor.isGuest, try await txn.get(key.bytes) != nil { continue }
+                txn.put(StatementRecipient(donor.rawValue, isContact: false), at: key)
+            }
+        }
+    }
+
+    private static func collectContacts(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
+        let request = PageRequest(limit: pageSize, after: mailing.cursor)
+        let page = try await run.snapshot.contacts(of: mailing.organization, request)
+        mailing.cursor = page.next
+        if page.next == nil { mailing.phase = .sending }
+        let prefix = mailing.recipients.appending(byte: 1)
+        let ids = page.items.filter { $0.details.email != nil && $0.giftCount > 0 }.map(\.id.rawValue)
+        return { txn in
+            for id in ids { txn.put(StatementRecipient(id, isContact: true), at: prefix.appending(id)) }
+        }
+    }
+
+    // MARK: Sending
+
+    private static func send(
+        _ mailing: inout StatementMailing,
+        _ notifier: Notifier,
+        _ run: JobRun
+    ) async throws -> JobChanges {
+        let request = PageRequest(limit: mailsPerStep, after: mailing.cursor)
+        let page = try await run.snapshot.entries(under: mailing.recipients, request)
+        mailing.cursor = page.next
+        if page.next == nil { mailing.phase = .finished }
+        var mails: [JobChanges] = []
+        for item in page.items {
+            let recipient = try Stored<StatementRecipient>(item.entry, at: item.key).record
+            if let mail = try await mail(to: recipient, mailing, notifier, run) { mails.append(mail) }
+        }
+        mailing.sent += mails.count
+        return { [mails] txn in
+            for mail in mails { try await mail(txn) }
+            for item in page.items { txn.delete(item.key) }
+        }
+    }
+
+    /// Returns nil for a donor who is gone, or who has no gift left in the year.
+    private static func mail(
+        to recipient: StatementRecipient,
+        _ mailing: StatementMailing,
+        _ notifier: Notifier,
+        _ run: JobRun
+    ) async throws -> JobChanges? {
+        let (snapshot, organization) = (run.snapshot, mailing.organization)
+        let statement: YearlyStatement
+        do {
+            statement = try await snapshot.statement(of: recipient, from: organization, year: mailing.year)
+        } catch is DomainError {
+            // A deleted contact, or a statement that is too long, must not stop the others.
+            return nil
+        }
+        let totals = statement.totals.filter { $0.amount > 0 }
+        guard let first = statement.lines.first, !totals.isEmpty else { return nil }
+        let facts =
+            [
+                NoticeArgument("organization", .text(statement.issuer?.name ?? first.cause)),
+                NoticeArgument("label", .text(statement.label)), NoticeArgument("year", .text(String(mailing.year))),
+                NoticeArgument(organization: organization),
+            ] + totals.map { NoticeArgument("total", .money($0)) }
+        let subject = NoticeSubject("statement", recipient.donor)
+        if recipient.isContact {
+            let contact = try await snapshot.contact(DonorContactID(recipient.donor), of: organization).record
+            guard let address = contact.details.email else { return nil }
+            var mail = AddressMail(to: address, notice: Notices.yearlyStatement, subject: subject, facts: facts)
+            mail.sender = organization
+            return try await notifier.notify([mail], run.group)
+        }
+        let user = UserID(recipient.donor)
+        guard try await snapshot.get(DomainKey.user(user).bytes) != nil else { return nil }
+        return try await notifier.notify(
+            .init(user: user, notice: Notices.yearlyStatement, subject: subject, facts: facts),
+            run
+        )
+    }
+}

@@ -1,0 +1,152 @@
+package import DomainAccounts
+package import DomainCore
+internal import DomainNotifications
+internal import KVStore
+
+extension Table {
+    /// organization │ invitation → ``TeamInvitation``
+    static let teamInvitations = Table(0x58)
+}
+
+package struct TeamInvitationID: Identifier {
+    package let rawValue: UInt64
+
+    package init(_ rawValue: UInt64) { self.rawValue = rawValue }
+}
+
+/// An offer to join an organization. It is deleted when it is accepted, withdrawn or expired.
+///
+/// Any account can accept it with the token, because people often sign up with another address than the one that their
+/// colleagues know.
+package struct TeamInvitation: Record, Hashable {
+    package let id: TeamInvitationID
+    package let organization: OrganizationID
+    package let email: String
+    package let role: OrganizationRole
+    package let inviter: UserID
+    package let expiresAt: Instant
+    /// Whether the inviter acted as an admin. Otherwise the invitation is valid only while they are an owner.
+    let isByAdmin: Bool
+    /// 16 random bytes.
+    private let secret: [UInt8]
+    package var unknownFields = UnknownFields()
+
+    static let lifetime = Duration.seconds(14 * 86_400)
+
+    init(
+        _ id: TeamInvitationID,
+        to organization: OrganizationID,
+        email: String,
+        role: OrganizationRole,
+        by actor: Actor,
+        secret: [UInt8],
+        at now: Instant
+    ) {
+        self.id = id
+        self.organization = organization
+        self.email = email
+        self.role = role
+        inviter = actor.user
+        isByAdmin = actor.isAdmin
+        self.secret = secret
+        expiresAt = now.advanced(by: Self.lifetime)
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        organization = try reader.id(2)
+        email = try reader.text(3)
+        role = try reader.choice(4)
+        inviter = try reader.id(5)
+        expiresAt = try reader.instant(6)
+        isByAdmin = try reader.flag(7)
+        secret = try reader.bytes(8)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.id(2, organization)
+        writer.text(3, email)
+        writer.choice(4, role)
+        writer.id(5, inviter)
+        writer.instant(6, expiresAt)
+        writer.flag(7, isByAdmin)
+        writer.bytes(8, secret)
+    }
+
+    /// `ORGANIZATION-INVITATION-SECRET`. The secret is hexadecimal, so that a link never ends in punctuation.
+    package var token: String {
+        "\(organization)-\(id)-" + secret.map { String($0 / 16, radix: 16) + String($0 % 16, radix: 16) }.joined()
+    }
+
+    /// The address of the page that accepts it. The token is in the query, because paths are logged.
+    package var path: String { "/invitation?code=\(token)" }
+
+    /// Compares in constant time.
+    func hasToken(_ text: String) -> Bool {
+        let own = token.utf8
+        return own.count == text.utf8.count && zip(own, text.utf8).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+    }
+
+    var key: DomainKey { Self.keys(of: organization).appending(id) }
+
+    static func keys(of organization: OrganizationID) -> DomainKey {
+        DomainKey(.teamInvitations, in: Bucket(of: organization)).appending(organization)
+    }
+
+    static func key(ofToken token: String) -> DomainKey? {
+        let parts = token.split(separator: "-").map(String.init)
+        guard parts.count == 3, let organization = OrganizationID(parts[0]), let id = TeamInvitationID(parts[1]) else {
+            return nil
+        }
+        return keys(of: organization).appending(id)
+    }
+}
+
+/// Mails an invitation, or deletes it when it expires.
+struct TeamInvitationJob: Job {
+    static let kind = JobKind(138, "team-invitation")
+    let organization: OrganizationID
+    let invitation: TeamInvitationID
+    let isExpiry: Bool
+    var subject: UInt64 { invitation.rawValue }
+    var unknownFields = UnknownFields()
+
+    init(_ invitation: TeamInvitation, isExpiry: Bool) {
+        organization = invitation.organization
+        self.invitation = invitation.id
+        self.isExpiry = isExpiry
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        invitation = try reader.id(2)
+        isExpiry = try reader.flag(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.id(2, invitation)
+        writer.flag(3, isExpiry)
+    }
+
+    static func handler(_ notifier: Notifier) -> JobHandler {
+        JobHandler.commit(TeamInvitationJob.self) { job, run in
+            let key = TeamInvitation.keys(of: job.organization).appending(job.invitation)
+            if job.isExpiry { return { $0.delete(key) } }
+            guard let invitation = try await run.snapshot.record(TeamInvitation.self, at: key)?.record,
+                let identity = try await run.snapshot.identity(of: job.organization)
+            else { return { _ in } }
+            let mail = AddressMail(
+                to: invitation.email,
+                notice: Notices.teamInvitation,
+                subject: NoticeSubject("invitation", invitation.id.rawValue),
+                facts: [
+                    NoticeArgument("organization", .text(identity.name)),
+                    NoticeArgument("role", .text(invitation.role.name)), NoticeArgument(organization: identity.id),
+                ]
+            )
+            return try await notifier.notify([mail], run.group)
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package import DomainAccounts
+package import DomainCore
+internal import KVStore
+
+/// An organization's team: its members by name, invitations, and the log of what they did.
+package struct Teams: Sendable {
+    private let services: Services
+    private let secrets: any SecretMaker
+
+    /// The maximum number of open invitations of an organization.
+    package static let invitationLimit = 50
+
+    init(_ services: Services, secrets: any SecretMaker) {
+        self.services = services
+        self.secrets = secrets
+    }
+
+    // MARK: Members
+
+    package struct Member: Sendable {
+        package let membership: Membership
+        /// Nil until the member has accepted: anybody can add a user id, and must not learn whose it is.
+        package let name: String?
+    }
+
+    /// Returns all members, by descending role. Requires a member.
+    package func members(of id: OrganizationID, _ actor: Actor) async throws -> [Member] {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.member, in: id, actor, snapshot)
+        let all = try await snapshot.allRecords(Membership.self, under: .members(id)).map(\.record)
+        let names = try await snapshot.userNames(all.filter { $0.addedBy == nil || $0.user == actor.user }.map(\.user))
+        return all.sorted { ($1.role, $0.since, $0.user) < ($0.role, $1.since, $1.user) }
+            .map { Member(membership: $0, name: names[$0.user]) }
+    }
+
+    // MARK: Invitations
+
+    /// Invites somebody by mail. It replaces an open invitation to the same address. Requires an owner.
+    ///
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-invitations`, ``TooManyAttempts``, or a store error.
+    package func invite(
+        _ email: String,
+        as role: OrganizationRole,
+        to id: OrganizationID,
+        _ actor: Actor,
+        once key: RequestKey?,
+        answer: (TeamInvitation) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        if let rule = Profile.violatedRule(ofNewAddress: email) { throw DomainError.invalid("/email", "invalid", rule) }
+        let (number, secret): (TeamInvitationID, _) = (try await services.ids.mint(), secrets.random(16))
+        return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+            try await services.requireOwner(of: id, actor, txn)
+            let open = try await txn.allRecords(TeamInvitation.self, under: TeamInvitation.keys(of: id)).map(\.record)
+            let replaced = open.filter { FoldedAddress($0.email) == FoldedAddress(email) }
+            guard open.count - replaced.count < Self.invitationLimit else { throw DomainError.tooManyInvitations }
+            let now = try await txn.now()
+            try await Allowance.invitations(by: actor.user).require(at: now, txn)
+            for old in replaced { remove(old, txn) }
+            let new = TeamInvitation(number, to: id, email: email, role: role, by: actor, secret: secret, at: now)
+            try txn.insert(new, at: new.key)
+            try txn.schedule(TeamInvitationJob(new, isExpiry: false), at: Home(of: id), due: services.now)
+            try txn.schedule(TeamInvitationJob(new, isExpiry: true), at: Home(of: id), due: new.expiresAt)
+            try await services.recordActivity(
+                .invited(role),
+                by: actor.user,
+                for: id,
+                subject: number.rawValue,
+                in: txn
+            )
+            return answer(new)
+        }
+    }
+
+    /// Returns the open invitations, oldest first. Requires an owner, because they hold their tokens.
+    package func invitations(
+        of id: OrganizationID,
+        _ page: PageRequest,
+        _ actor: Actor
+    ) async throws -> Page<
+        Stored<TeamInvitation>
+    > {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.owner, in: id, actor, snapshot)
+        return try await snapshot.records(under: TeamInvitation.keys(of: id), page)
+    }
+
+    /// Withdraws an invitation, if it is still open. Requires an owner.
+    package func withdraw(_ invitation: TeamInvitationID, of id: OrganizationID, _ actor: Actor) async throws {
+        _ = try await services.database.transact { txn in
+            try await services.requireOwner(of: id, actor, txn)
+            let key = TeamInvitation.keys(of: id).appending(invitation)
+            guard let found = try await txn.record(TeamInvitation.self, at: key)?.record else { return }
+            remove(found, txn)
+            try await services.recordActivity(
+                .withdrawn,
+                by: actor.user,
+                for: id,
+                subject: invitation.rawValue,
+                in: txn
+            )
+        }
+    }
+
+    /// Returns the invitation that a token accepts.
+    ///
+    /// - Throws: `invitation-ended`.
+    package func invitation(token: String) async throws -> TeamInvitation {
+        let snapshot = try await services.database.snapshot()
+        return try await valid(token, at: snapshot.timestamp.instant, snapshot)
+    }
+
+    /// Makes the caller a member, and ends the invitation.
+    ///
+    /// - Throws: `invitation-ended`, `too-many-members`, `forbidden` for an operator account or a guest, or a store error.
+    package func accept(
+        token: String,
+        _ actor: Actor,
+        once key: RequestKey?,
+        answer: (Membership) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        let id = token.split(separator: "-").first.flatMap { OrganizationID(String($0)) }
+        guard let id else { throw DomainError.invitationEnded }
+        return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+            let invitation = try await valid(token, at: txn.now(), txn)
+            guard !actor.user.isGuest, try await txn.get(DomainKey.user(actor.user).bytes) != nil else {
+                throw DomainError.forbidden
+            }
+            let member = try await Organizations(services)
+                .admit(actor.user, as: invitation.role, to: id, invitedBy: invitation.inviter, txn)
+            remove(invitation, txn)
+            let subject = invitation.id.rawValue
+            try await services.recordActivity(.joined(member.role), by: actor.user, for: id, subject: subject, in: txn)
+            return answer(member)
+        }
+    }
+
+    private func valid(_ token: String, at now: Instant, _ view: some RecordView) async throws -> TeamInvitation {
+        guard let key = TeamInvitation.key(ofToken: token),
+            let found = try await view.record(TeamInvitation.self, at: key)?.record,
+            found.hasToken(token), now < found.expiresAt
+        else { throw DomainError.invitationEnded }
+        if found.isByAdmin { return found }
+        // An owner who is removed must not get back in by an invitation that they kept.
+        let role = try await Organizations(services).role(of: found.inviter, in: found.organization, view)
+        guard role == .owner else { throw DomainError.invitationEnded }
+        return found
+    }
+
+    private func remove(_ invitation: TeamInvitation, _ txn: Transaction) {
+        txn.delete(invitation.key)
+        let timer = TeamInvitationJob(invitation, isExpiry: true)
+        txn.cancel(timer, at: Home(of: invitation.organization), due: invitation.expiresAt)
+    }
+
+    // MARK: Activity
+
+    /// Returns the activity log, newest first. Requires a manager.
+    package func activity(
+        of id: OrganizationID,
+        _ page: PageRequest,
+        _ actor: Actor
+    ) async throws -> Page<Stored<ActivityEntry>> {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.manager, in: id, actor, snapshot)
+        return try await snapshot.records(under: ActivityEntry.keys(of: id), page)
+    }
+}
+
+extension Snapshot {
+    /// Users without a record are omitted.
+    fileprivate func userNames(_ users: [UserID]) async throws -> [UserID: String] {
+        let keys = users.map { DomainKey.user($0) }
+        var names: [UserID: String] = [:]
+        for (key, entry) in zip(keys, try await entries(at: keys)) {
+            guard let entry else { continue }
+            let user = try Stored<User>(entry, at: key.bytes).record
+            names[user.id] = user.profile.name
+        }
+        return names
+    }
+}
+
+extension ActivityAction {
+    fileprivate static let withdrawn = ActivityAction("invitation-withdrawn", "withdrew an invitation")
+
+    fileprivate static func invited(_ role: OrganizationRole) -> ActivityAction {
+        ActivityAction("invitation-sent", "invited somebody as \(role.title)")
+    }
+
+    fileprivate static func joined(_ role: OrganizationRole) -> ActivityAction {
+        ActivityAction("invitation-accepted", "joined the team as \(role.title)")
+    }
+}
+
+extension DomainError {
+    fileprivate static let tooManyInvitations = DomainError(
+        .conflict,
+        "too-many-invitations",
+        "The limit is \(Teams.invitationLimit) open invitations. Withdraw one first."
+    )
+
+    fileprivate static let invitationEnded = DomainError(
+        .gone,
+        "invitation-ended",
+        "This invitation was used or withdrawn, or has expired. Ask for a new one."
+    )
+}

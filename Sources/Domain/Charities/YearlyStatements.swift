@@ -1,0 +1,77 @@
+package import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Mails an organization's yearly statements to all of its donors.
+package struct YearlyStatements: Sendable {
+    private let services: Services
+    private let hasMail: Bool
+
+    /// The statements of one year can be mailed again after this time, for example to include a late correction.
+    private static let pause = Duration.seconds(86_400)
+
+    init(_ services: Services, hasMail: Bool) {
+        self.services = services
+        self.hasMail = hasMail
+    }
+
+    /// Returns the latest mailing of each year, newest year first. Requires a manager.
+    package func mailings(
+        of id: OrganizationID,
+        _ page: PageRequest,
+        _ actor: Actor
+    ) async throws -> Page<Stored<StatementMailing>> {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.manager, in: id, actor, snapshot)
+        return try await snapshot.records(under: StatementMailing.keys(of: id), page)
+    }
+
+    /// Returns the tax year that is running.
+    package func currentYear(of profile: OrganizationProfile?) -> Int {
+        (profile?.taxYearStart ?? .january).year(
+            of: NamedTimeZone(storedOrUTC: profile?.timeZone).date(at: services.now)
+        )
+    }
+
+    /// Starts a mailing. Requires a manager of an approved organization.
+    ///
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-not-approved`, `no-mail-server`,
+    ///   `mailed-recently`, `upgrade-not-finished`, or a store error.
+    package func mail(
+        year: Int,
+        of id: OrganizationID,
+        _ actor: Actor,
+        once key: RequestKey?,
+        answer: (StatementMailing) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+            try await services.require(.manager, in: id, actor, txn)
+            let profile = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))?.record
+            try check(year, profile, isApproved: await txn.isApproved(id))
+            let mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
+            if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record,
+                !last.isFinished || mailing.startedAt < last.startedAt.advanced(by: Self.pause)
+            {
+                throw DomainError(.conflict, "mailed-recently", "The statements of a year can be mailed once a day.")
+            }
+            txn.put(mailing, at: mailing.key)
+            try txn.schedule(StatementMailingStep(mailing), at: Home(of: id), due: services.now)
+            try await txn.recordAction(of: actor.user, for: id)
+            let label = (profile?.taxYearStart ?? .january).label(of: year)
+            let action = ActivityAction("statements-mailed", "mailed the statements for \(label)")
+            try await services.recordActivity(action, by: actor.user, for: id, in: txn)
+            return answer(mailing)
+        }
+    }
+
+    @inline(never) private func check(_ year: Int, _ profile: OrganizationProfile?, isApproved: Bool) throws {
+        try services.requireCurrentLevel()
+        guard YearlyStatement.years.contains(year), year <= currentYear(of: profile) else {
+            throw DomainError.invalid("/year", "out-of-range", "must be a tax year that has begun")
+        }
+        guard isApproved else { throw DomainError.organizationNotApproved }
+        guard hasMail else { throw DomainError(.conflict, "no-mail-server", "This site has no mail server.") }
+    }
+}

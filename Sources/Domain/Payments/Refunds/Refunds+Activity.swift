@@ -1,0 +1,53 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+extension Refunds {
+    /// Logs a refund for each organization that funds it. Buyers who give their own tickets back are not logged.
+    func recordActivity(of order: RefundOrder, _ id: RefundID, by user: UserID, in txn: Transaction) async throws {
+        guard services.database.level >= .realMoney else { return }
+        for share in order.shares {
+            guard let event = try await txn.record(Event.self, at: EventKeys.event(share.event))?.record else {
+                continue
+            }
+            if user == order.payer, try await !organizers.mayOrganize(user, event, in: txn) { continue }
+            try await services.recordActivity(
+                share.purse == .gifts ? .giftRefunded : .ticketsRefunded,
+                by: user,
+                for: event.organizationID,
+                event: event.id,
+                subject: id.rawValue,
+                amount: Money(share.amount, order.currency),
+                in: txn
+            )
+        }
+    }
+}
+
+extension Payouts {
+    func recordActivity(
+        _ action: ActivityAction,
+        of payout: Payout,
+        _ event: Event,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws {
+        try await services.recordActivity(
+            action,
+            by: user,
+            for: event.organizationID,
+            event: event.id,
+            subject: payout.id.rawValue,
+            amount: payout.money,
+            in: txn
+        )
+    }
+}
+
+extension ActivityAction {
+    fileprivate static let giftRefunded = ActivityAction("gift-refunded", "refunded a gift")
+    fileprivate static let ticketsRefunded = ActivityAction("tickets-refunded", "refunded tickets")
+    static let payoutRequested = ActivityAction("payout-requested", "asked for a payout")
+    static let payoutCancelled = ActivityAction("payout-cancelled", "took back a payout")
+}

@@ -1,0 +1,131 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+@testable import DomainCore
+
+/// A server with mail, and the organization River Homes with its owner Amelie and its cause Roofs.
+struct CharityWorld {
+    static let profile = """
+        {"legalName": "River Homes Trust", "address": "1 Quay\\n  Bristol ", "registrationNumber": "Charity 112233", \
+        "contactEmail": " help@river.example ", "timeZone": "america/new york"}
+        """
+
+    let server: TestServer
+    let client: TestServer.Client
+    let owner: TestUser
+    private(set) var organization = ""
+    private(set) var event = ""
+    private let outside: SimulatedOutside
+
+    /// Runs a script, and then verifies the store.
+    static func run(_ script: @Sendable (CharityWorld) async throws -> Void) async throws {
+        var options = HTTPOptions(host: "127.0.0.1", port: 0)
+        options.userRequestsPerSecond = 1_000_000
+        let outside = SimulatedOutside(seed: 1)
+        let server = try await TestServer(options, hasMail: true, outside: outside)
+        try await server.test { client async throws in
+            let owner = try await client.user("amelie")
+            var world = CharityWorld(server: server, client: client, owner: owner, outside: outside)
+            world.organization = try await world.create("/v1/organizations", #"{"name": "River Homes"}"#)
+            let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(world.organization)"}"#
+            world.event = try await world.create("/v1/events", roofs)
+            try await script(world)
+            #expect(try await Verification(server.platform.services.database).run().breaches.map(\.detail) == [])
+        }
+    }
+
+    private init(server: TestServer, client: TestServer.Client, owner: TestUser, outside: SimulatedOutside) {
+        self.server = server
+        self.client = client
+        self.owner = owner
+        self.outside = outside
+    }
+
+    var uri: String { "/v1/organizations/\(organization)" }
+
+    // MARK: Requests, by the owner unless another user is given
+
+    func get(_ uri: String, as user: TestUser? = nil) async throws -> Answer {
+        try await client.send(.get, uri, as: user ?? owner)
+    }
+
+    @discardableResult func put(_ part: String, _ body: String, as user: TestUser? = nil) async throws -> Answer {
+        try await client.send(.put, uri + part, as: user ?? owner, body: body)
+    }
+
+    func post(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> Answer {
+        try await PersonalDataWorld.post(client, uri, body, as: user ?? owner)
+    }
+
+    @discardableResult func create(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> String {
+        let answer = try await post(uri, body, as: user)
+        return try #require(answer.json["id"].string, "\(uri): \(answer.text)")
+    }
+
+    @discardableResult func give(_ amount: Int, as donor: TestUser, anonymous: Bool = false) async throws -> String {
+        let topUp = #"{"amount": \#(amount), "currency": "USD", "source": "tok_ok"}"#
+        try await create("/v1/wallet/top-ups", topUp, as: donor)
+        let gift = """
+            {"allocations": [{"eventId": "\(event)", "amount": \(amount)}], "currency": "USD", \
+            "source": {"type": "wallet"}, "anonymous": \(anonymous)}
+            """
+        return try await create("/v1/donations", gift, as: donor)
+    }
+
+    func browser(_ user: TestUser) async throws -> Browser {
+        let browser = Browser(client.client)
+        _ = try await browser.send(
+            browser.open("/sign-in").form(),
+            ["username": user.username, "password": user.password]
+        )
+        return browser
+    }
+
+    // MARK: Time and mail
+
+    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs.
+    func runJobs(after duration: Duration = .zero) async throws {
+        server.backend.advance(by: duration)
+        try await server.platform.work.workers.drain()
+    }
+
+    func advance(to time: String) async throws {
+        let instant = try #require(Instant(rfc3339: time))
+        try await runJobs(after: instant.duration(since: server.backend.estimatedNow.instant))
+    }
+
+    /// Runs the jobs, and returns the mails of one template.
+    func mails(_ notice: String, to name: String) async throws -> [MailPart] {
+        try await runJobs()
+        return outside.mails.filter { $0.recipient == "\(name)@example.org" }.map { MailPart($0.message[...]) }
+            .filter { $0.value("Gala-Notice") == notice }
+    }
+
+    /// Runs the jobs, and returns the titles and texts of a user's notifications of one kind, newest first.
+    func notifications(_ kind: String, of user: TestUser) async throws -> [String] {
+        try await runJobs()
+        let items = try await get("/v1/notifications", as: user).json["items"].array ?? []
+        return items.filter { $0["kind"].string == kind }.map {
+            "\($0["title"].string ?? "")\n\($0["text"].string ?? "")"
+        }
+    }
+}
+
+extension MailPart {
+    /// The body of the first part, without soft line breaks.
+    var firstText: String {
+        guard let first = parts.first else { return String(decoding: body, as: UTF8.self).replacing("=\r\n", with: "") }
+        return MailPart(first).firstText
+    }
+
+    var attachedFiles: [MailPart] { parts.map(MailPart.init).filter { $0.value("Content-Disposition") != nil } }
+
+    /// Whether the body is a PDF file in base64.
+    var isPDF: Bool { type.name == "application/pdf" && body.starts(with: "JVBERi0".utf8) }
+}

@@ -1,0 +1,101 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@Suite struct OrganizationProfileTests {
+    @Test func aProfileIsStoredInItsCleanFormAndIsPublic() async throws {
+        try await CharityWorld.run { world in
+            #expect(try await world.put("/profile", CharityWorld.profile).status == 200)
+            let profile = try await world.client.send(.get, world.uri + "/profile", [.authorization: ""]).json
+            let members = ["path", "address", "contactEmail", "timeZone", "taxYearStart"].map { profile[$0].string }
+            #expect(
+                members == ["/o/river-homes", "1 Quay\nBristol", "help@river.example", "America/New_York", "01-01"]
+            )
+
+            try await world.put("/profile", CharityWorld.profile)
+            let log = try await world.get(world.uri + "/activity").json["items"].array ?? []
+            #expect(log.map { $0["action"].string } == ["profile-changed", "event-created"])
+
+            for (member, value) in [
+                ("timeZone", "Mars"), ("taxYearStart", "02-29"), ("slug", "2026"), ("contactEmail", "a"),
+            ] {
+                let refused = try await world.put("/profile", #"{"\#(member)": "\#(value)"}"#)
+                #expect(refused.json["errors"].array?.map { $0["pointer"].string } == ["/\(member)"])
+            }
+        }
+    }
+
+    @Test func aSlugBelongsToOneOrganizationAndOutlivesItsChange() async throws {
+        try await CharityWorld.run { world in
+            try await world.put("/profile", CharityWorld.profile)
+            try await world.put("/profile", #"{"slug": "St. Mary’s Café", "terms": "<b>Be kind</b>"}"#)
+            let other = try await world.create("/v1/organizations", #"{"name": "River Homes"}"#)
+            func save(_ body: String) async throws -> Answer {
+                try await world.client.send(.put, "/v1/organizations/\(other)/profile", as: world.owner, body: body)
+            }
+            #expect(try await save(#"{"slug": "river-homes"}"#).status == 422)
+            #expect(try await save("{}").json["slug"].string == "river-homes-2")
+
+            let visitor = Browser(world.client.client)
+            for name in ["river-homes", "St-Marys-Cafe", world.organization] {
+                let page = try await visitor.open("/o/\(name)")
+                #expect(page.address == "/o/st-marys-cafe" && page.text.contains("Roofs"))
+            }
+            #expect(try await visitor.open("/o/st-marys-cafe/terms").text.contains("<b>Be kind</b>"))
+            #expect(try await visitor.open("/o/st-marys-cafe/privacy").status == 404)
+            #expect(try await visitor.open("/o/\(world.owner.id)").status == 404)
+            #expect(try await visitor.open("/causes/\(world.event)").html.contains("href=\"/o/st-marys-cafe\""))
+        }
+    }
+
+    @Test func aReceiptMailNamesTheOrganizationAndCarriesThePDF() async throws {
+        try await CharityWorld.run { world in
+            try await world.put("/profile", CharityWorld.profile)
+            let donation = try await world.give(500, as: world.client.user("berta"))
+            let mail = try #require(try await world.mails("donation-receipt", to: "berta").first)
+            #expect(mail.value("From") == "River Homes via Gala <gala@localhost>")
+            #expect(mail.value("Reply-To") == "<help@river.example>")
+            for text in ["/me/gifts/\(donation)", "River Homes Trust\r\n1 Quay\r\nBristol\r\nCharity 112233"] {
+                #expect(mail.firstText.contains(text), "\(mail.firstText)")
+            }
+            #expect(mail.attachedFiles.map(\.isPDF) == [true])
+            #expect(mail.attachedFiles.first?.type.parameters["name"] == "receipt-\(donation).pdf")
+        }
+    }
+
+    @Test func onlyOwnersSaveTheBankAccountThatThePayoutFormProposes() async throws {
+        try await CharityWorld.run { world in
+            let manager = try await world.client.user("berta")
+            try await world.put("/members/\(manager.id)", #"{"role": "manager"}"#)
+            let account = #"{"bankAccount": "de89370400440532013000"}"#
+            #expect(try await world.put("/bank-account", account, as: manager).status == 403)
+            #expect(try await world.put("/bank-account", account.replacing("89", with: "88")).status == 422)
+            #expect(try await world.put("/bank-account", account).status == 200)
+            let form = try await world.browser(manager).open("/organize/\(world.event)/money").form()
+            #expect(form.fields["bankAccount"] == "DE89 3704 0044 0532 0130 00")
+            #expect(try await world.notifications("bank-account-changed", of: world.owner).count == 1)
+            #expect(try await !world.get(world.uri + "/profile").text.contains("3704"))
+        }
+    }
+
+    @Test func aTreasurerSetsUpAnOrganizationOnceAndItsEventsDefaultToIt() async throws {
+        try await CharityWorld.run { world in
+            let treasurer = try await world.client.user("berta")
+            let browser = try await world.browser(treasurer)
+            let form = try await browser.open("/organizations/new").form()
+            let wrong = try await browser.send(form, ["name": "Choir", "timeZone": "Mars"])
+            #expect(wrong.status == 422 && wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
+            let typed = ["name": "Choir", "timeZone": "europe/london", "taxYearMonth": "4", "taxYearDay": "6"]
+            let home = try await browser.send(form, typed)
+            #expect(try await browser.send(form, typed).address == home.address)
+            let id = try #require(home.address.split(separator: "/").last)
+            #expect(try await world.get("/v1/organizations/\(id)/profile").json["taxYearStart"].string == "04-06")
+            let fields = try await browser.open("/organize/new").form().fields
+            #expect(fields["organization"] == String(id) && fields["timeZone"] == "Europe/London")
+            for tab in ["profile", "team", "statements", "activity", "notifications"] {
+                #expect(try await browser.open("\(home.address)/\(tab)").status == 200, "\(tab)")
+                #expect(try await browser.open("/organizations/\(world.organization)/\(tab)").status == 403, "\(tab)")
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import HTTPTypes
+
+extension RouteAccess.Part {
+    static let charities = Self(
+        table: [
+            "GET /v1/organizations/:id/profile": .everybody,
+            "PUT /v1/organizations/:id/profile": .users(foreign: 403),
+            "GET /v1/organizations/:id/logo": .everybody,
+            "PUT /v1/organizations/:id/logo": .users(foreign: 403),
+            "DELETE /v1/organizations/:id/logo": .users(foreign: 403),
+            "GET /v1/organizations/:id/bank-account": .users(foreign: 403),
+            "PUT /v1/organizations/:id/bank-account": .users(foreign: 403),
+            "POST /v1/organizations/:id/invitations": .users(foreign: 403),
+            "GET /v1/organizations/:id/invitations": .users(foreign: 403),
+            "DELETE /v1/organizations/:id/invitations/:invitation": .users(foreign: 403),
+            "POST /v1/users/me/memberships": .himself,
+            "GET /v1/organizations/:id/activity": .users(foreign: 403),
+            "GET /v1/organizations/:id/notification-settings": .users(foreign: 403),
+            "PUT /v1/organizations/:id/notification-settings": .users(foreign: 403),
+            "GET /v1/users/me/statements": .himself,
+            "GET /v1/users/me/statements/:organization": .himself,
+            "GET /v1/organizations/:id/contacts/:contact/statement": .users(foreign: 403),
+            "POST /v1/organizations/:id/statement-mailings": .users(foreign: 403),
+            "GET /v1/organizations/:id/statement-mailings": .users(foreign: 403),
+        ],
+        bodies: [
+            "POST /v1/organizations/:id/invitations": #"{"email": "ada@example.org", "role": "owner"}"#,
+            "PUT /v1/organizations/:id/notification-settings": #"{"frequency": "daily"}"#,
+            "POST /v1/organizations/:id/statement-mailings": #"{"year": 2020}"#,
+        ],
+        create: { user, client, ids in
+            let uri = "/v1/organizations/\(ids["organizations"] ?? "")/invitations"
+            let body = #"{"email": "ada@example.org", "role": "member"}"#
+            ids["invitations"] = try await client.send(.post, uri, as: user, body: body).json["id"].string
+        }
+    )
+}

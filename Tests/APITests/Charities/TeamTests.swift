@@ -1,0 +1,118 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@Suite struct TeamTests {
+    private static func invite(_ role: String, _ world: CharityWorld, by user: TestUser? = nil) async throws -> String {
+        let body = #"{"email": "berta@example.org", "role": "\#(role)"}"#
+        return try #require(try await world.post(world.uri + "/invitations", body, as: user).json["token"].string)
+    }
+
+    private static func accept(_ token: String, as user: TestUser, _ world: CharityWorld) async throws -> Answer {
+        try await world.post("/v1/users/me/memberships", #"{"token": "\#(token)"}"#, as: user)
+    }
+
+    @Test func aMailedLinkAdmitsOneAccountAsDoorStaff() async throws {
+        try await CharityWorld.run { world in
+            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let token = try await Self.invite("member", world)
+            let mail = try #require(try await world.mails("team-invitation", to: "berta").first)
+            #expect(mail.firstText.contains("/invitation?code=3D\(token)") && mail.firstText.contains("as door staff"))
+
+            let browser = try await world.browser(berta)
+            let page = try await browser.open("/invitation?code=\(token)")
+            #expect(try await world.get(world.uri + "/members", as: berta).status == 403)
+            #expect(try await browser.send(page.form()).html.contains("/events/\(world.event)/door"))
+            #expect(try await browser.send(page.form()).status == 200)
+            #expect(try await Self.accept(token, as: carl, world).code == "invitation-ended")
+            for part in ["/activity", "/bank-account", "/invitations", "/statement-mailings"] {
+                #expect(try await world.get(world.uri + part, as: berta).status == 403, "\(part)")
+            }
+        }
+    }
+
+    @Test func anInvitationEndsWhenReplacedExpiredOrItsInviterIsRemoved() async throws {
+        try await CharityWorld.run { world in
+            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let replaced = try await Self.invite("owner", world)
+            let expired = try await Self.invite("manager", world)
+            for token in [replaced, String(expired.dropLast()), "\(expired.dropLast())g", "1-2-3", "x"] {
+                #expect(try await Self.accept(token, as: berta, world).status == 410, "\(token)")
+            }
+            try await world.runJobs(after: .seconds(14 * 86_400 + 1))
+            #expect(try await Self.accept(expired, as: berta, world).status == 410)
+            #expect(try await world.get(world.uri + "/invitations").json["items"].array?.isEmpty == true)
+
+            try await world.put("/members/\(carl.id)", #"{"role": "owner"}"#)
+            let kept = try await Self.invite("owner", world, by: carl)
+            #expect(
+                try await world.client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner).status == 204
+            )
+            #expect(try await Self.accept(kept, as: carl, world).status == 410)
+
+            let lower = try await Self.invite("member", world)
+            #expect(try await Self.accept(lower, as: world.owner, world).json["role"].string == "owner")
+        }
+    }
+
+    @Test func addingAnIDDoesNotRevealItsName() async throws {
+        try await CharityWorld.run { world in
+            let stranger = try await world.client.user("berta")
+            try await world.put("/members/\(stranger.id)", #"{"role": "member"}"#)
+            let browser = try await world.browser(world.owner)
+            for tab in ["team", "activity"] {
+                let text = try await browser.open("/organizations/\(world.organization)/\(tab)").text
+                #expect(text.contains("User \(stranger.id)") && !text.contains("berta"), "\(text)")
+            }
+        }
+    }
+
+    @Test func theLogShowsWhoRefundedAndAskedForAPayout() async throws {
+        try await CharityWorld.run { world in
+            let donation = try await world.give(900, as: world.client.user("berta"))
+            let part = #"{"allocations": [{"eventId": "\#(world.event)", "amount": 200}]}"#
+            try await world.create("/v1/donations/\(donation)/refunds", part)
+            try await world.create(
+                "/v1/events/\(world.event)/payouts",
+                #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
+            )
+            let log = (try await world.get(world.uri + "/activity").json["items"].array ?? []).prefix(2)
+            #expect(log.map { $0["action"].string } == ["payout-requested", "gift-refunded"])
+            #expect(log.map { $0["amount"]["amount"].int } == [300, 200])
+            #expect(log.allSatisfy { $0["userId"].string == world.owner.id && $0["eventId"].string == world.event })
+        }
+    }
+
+    @Test func aBusyNightIsSummedUpAtEachManagersPace() async throws {
+        try await CharityWorld.run { world in
+            let (donor, manager) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            try await world.put("/members/\(manager.id)", #"{"role": "manager"}"#)
+            try await world.give(1, as: donor)
+            #expect(try await world.notifications("new-gifts", of: world.owner) == [])
+
+            try await world.advance(to: "2025-07-01T20:00:00-04:00")
+            try await world.put("/profile", CharityWorld.profile)
+            try await world.put("/notification-settings", #"{"frequency": "daily"}"#, as: manager)
+            for amount in [100, 200, 300] {
+                try await world.give(amount, as: donor)
+                #expect(try await world.notifications("new-gifts", of: world.owner).count == 1)
+            }
+            try await world.advance(to: "2025-07-02T06:59:00-04:00")
+            let summaries = try await world.notifications("new-gifts", of: world.owner)
+            #expect(
+                summaries.count == 2 && summaries[0].hasPrefix("New gifts: 2")
+                    && summaries[0].hasSuffix("5.00 USD: Roofs")
+            )
+            #expect(try await world.notifications("new-gifts", of: manager) == [])
+
+            try await world.advance(to: "2025-07-02T07:00:01-04:00")
+            let daily = try await world.notifications("new-gifts", of: manager)
+            #expect(daily.count == 1 && daily[0].hasPrefix("New gifts: 3") && daily[0].hasSuffix("6.00 USD: Roofs"))
+
+            try await world.put("/notification-settings", #"{"frequency": "never"}"#)
+            try await world.give(400, as: donor)
+            for _ in 0..<2 { try await world.runJobs(after: .seconds(3_600)) }
+            #expect(try await world.notifications("new-gifts", of: world.owner).count == 2)
+        }
+    }
+}

@@ -1,0 +1,70 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@Suite struct YearlyStatementTests {
+    /// Returns `year: total` for each of a donor's statements.
+    private static func statements(of donor: TestUser, _ world: CharityWorld) async throws -> [String] {
+        let items = try await world.get("/v1/users/me/statements", as: donor).json["items"].array ?? []
+        return items.map { "\($0["year"].int ?? 0): \($0["totals"].array?.first?["amount"].int ?? 0)" }
+    }
+
+    @Test func aGiftBelongsToTheTaxYearOfItsLocalDate() async throws {
+        try await CharityWorld.run { world in
+            let donor = try await world.client.user("berta")
+            try await world.put("/profile", CharityWorld.profile)
+            try await world.advance(to: "2025-12-31T20:30:00-05:00")
+            let first = try await world.give(1_000, as: donor)
+            try await world.advance(to: "2026-01-01T00:00:01-05:00")
+            try await world.give(70, as: donor)
+            let part = #"{"allocations": [{"eventId": "\#(world.event)", "amount": 200}]}"#
+            try await world.create("/v1/donations/\(first)/refunds", part)
+            #expect(try await Self.statements(of: donor, world) == ["2026: 70", "2025: 800"])
+
+            try await world.put("/profile", #"{"timeZone": "Europe/London", "taxYearStart": "04-06"}"#)
+            #expect(try await Self.statements(of: donor, world) == ["2025: 870"])
+            let pdf = try await world.get("/v1/users/me/statements/\(world.organization)", as: donor)
+            #expect(pdf.text.hasPrefix("%PDF-") && pdf.text.contains("Your gifts in 2025/26"))
+        }
+    }
+
+    @Test func anApprovedOrganizationMailsEachDonorOnce() async throws {
+        try await CharityWorld.run { world in
+            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let (dora, emil) = (try await world.client.user("dora"), try await world.client.user("emil"))
+            for amount in [100, 250] { try await world.give(amount, as: berta) }
+            try await world.give(500, as: carl, anonymous: true)
+            try await world.create("/v1/donations/\(world.give(700, as: dora))/refunds", "{}")
+            let cheque = """
+                {"eventId": "\(world.event)", "amount": 1200, "date": "2025-03-01", "method": "cheque", \
+                "donor": {"name": "Grace", "email": "grace@example.org"}}
+                """
+            try await world.create(world.uri + "/offline-gifts", cheque)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            try await world.give(900, as: emil)
+
+            let (uri, year) = (world.uri + "/statement-mailings", #"{"year": 2025}"#)
+            #expect(try await world.post(uri, year).code == "organization-not-approved")
+            #expect(try await world.client.send(.post, world.uri + "/approve").status < 300)
+            #expect(try await world.post(uri, #"{"year": 2027}"#).status == 422)
+            #expect(try await world.post(uri, year).status == 202)
+            #expect(try await world.post(uri, year).code == "mailed-recently")
+            for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
+
+            let expected: [(String, [String])] = [
+                ("berta", ["3.50 USD"]), ("carl", ["5.00 USD"]), ("dora", []), ("emil", []), ("grace", ["12.00 USD"]),
+            ]
+            for (name, totals) in expected {
+                let mails = try await world.mails("yearly-statement", to: name)
+                #expect(mails.count == totals.count, "\(name)")
+                for (mail, total) in zip(mails, totals) {
+                    #expect(mail.firstText.contains(total) && mail.attachedFiles.map(\.isPDF) == [true], "\(name)")
+                }
+            }
+            #expect(try await world.get("/v1/users/me/export", as: carl).text.contains("yearly-statement"))
+            #expect(try await !world.client.send(.get, "/v1/users/\(carl.id)/export").text.contains("yearly-statement"))
+            let mailing = try #require(try await world.get(uri).json["items"].array?.first)
+            #expect(mailing["status"].string == "finished" && mailing["sent"].int == 3)
+        }
+    }
+}
