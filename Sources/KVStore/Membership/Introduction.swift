@@ -64,6 +64,7 @@ struct MemberReport: Hashable, Sendable {
     let location: NodeLocation
     /// The node's replicas that cannot run.
     let damaged: [ReplicaName]
+    var checksums: [ChecksumReport] = []
 
     var encoded: [UInt8] {
         var bytes: [UInt8] = []
@@ -71,6 +72,8 @@ struct MemberReport: Hashable, Sendable {
         watermark.encode(into: &bytes)
         location.encode(into: &bytes)
         bytes.appendReplicas(damaged)
+        bytes.appendNumber(checksums.count)
+        for report in checksums { report.encode(into: &bytes) }
         return bytes
     }
 }
@@ -82,6 +85,9 @@ extension MemberReport {
         watermark = try Watermark(from: &reader)
         location = try NodeLocation(from: &reader)
         damaged = try reader.replicas("damaged replicas")
+        for _ in 0..<(try reader.count("checksums", upTo: reader.remaining)) {
+            checksums.append(try ChecksumReport(from: &reader))
+        }
         try reader.skipLaterFields()
     }
 }

@@ -11,6 +11,10 @@ package struct MembershipOptions: Hashable, Sendable {
     package var isCopy = false
     /// The silence after which a node's votes go to other nodes, in ticks.
     package var deadTicks = 30_000
+    /// The interval between comparisons of a partition's replicas, in ticks.
+    package var comparisonTicks = 8_640_000
+    /// How much a comparison reads in each tick.
+    package var comparisonBytesPerTick = 128 << 10
 
     package init(cluster: ClusterID) { self.cluster = cluster }
 }
@@ -23,6 +27,8 @@ package enum MembershipEvent: Hashable, Sendable {
     case disconnect(NodeID)
     /// A peer's connection was refused.
     case peerRefused(NodeID, NodeRefusal)
+    /// The node's replica of a partition differs from the majority's, and will be replaced.
+    case outvoted(PartitionID)
     /// The loop has stopped, because this node must not take part in the cluster.
     case refused(NodeRefusal)
 }
@@ -63,6 +69,12 @@ final class Membership {
     var idlePlan: (revision: UInt64, health: [NodeID: NodeHealth])?
     var isConfirming = false
     var isWriting = false
+
+    var comparisons: [PartitionID: ReplicaComparison] = [:]
+    /// When this node last started a comparison, and its applied index at that time.
+    var orderedComparisons: [PartitionID: (after: LogIndex?, tick: Int)] = [:]
+    /// This node's replicas that a comparison has found to be wrong.
+    var outvoted: [ReplicaName] = []
 
     var topology: Topology? { file.topology }
 

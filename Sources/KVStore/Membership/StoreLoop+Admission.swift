@@ -101,7 +101,8 @@ extension StoreLoop {
             revision: revision,
             watermark: history(membership).watermark,
             location: membership.options.location,
-            damaged: damagedReplicas
+            damaged: damagedReplicas,
+            checksums: ownChecksums
         )
     }
 

@@ -120,6 +120,7 @@ extension StoreLoop {
     func learn(_ report: MemberReport, of other: NodeID) {
         membership?.revisions[other] = report.revision
         note(report.watermark, of: other)
+        for checksum in report.checksums where checksum.replica.id.node == other { note(checksum) }
     }
 
     // MARK: Replicas
@@ -165,13 +166,22 @@ extension StoreLoop {
         store.hasHad(id, of: partition) || membership?.file.doubts(id, of: partition) == true
     }
 
-    /// The recorded replicas of this node that cannot run, and must be replaced by a new generation.
+    /// The recorded replicas of this node that cannot run or hold wrong data, and must be replaced by a new generation.
     var damagedReplicas: [ReplicaName] {
         (topology?.groups ?? []).compactMap { group in
-            guard let member = group.member(on: node), !store.runs(member.id, of: group.partition),
-                isLost(member.id, of: group.partition)
-            else { return nil }
-            return ReplicaName(partition: group.partition, id: member.id)
+            guard let member = group.member(on: node) else { return nil }
+            let name = ReplicaName(partition: group.partition, id: member.id)
+            if membership?.outvoted.contains(name) == true { return name }
+            return !store.runs(member.id, of: group.partition) && isLost(member.id, of: group.partition) ? name : nil
+        }
+    }
+
+    /// Whether all of this node's replicas run and have caught up.
+    package var hasCompleteReplicas: Bool {
+        guard let topology, damagedReplicas.isEmpty else { return false }
+        return topology.groups.allSatisfy { group in
+            guard let member = group.member(on: node) else { return false }
+            return member.goal != .absent && member.role != .absent && store.runs(member.id, of: group.partition)
         }
     }
 

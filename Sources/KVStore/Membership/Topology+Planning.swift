@@ -57,6 +57,12 @@ extension Topology {
 
     // MARK: Replicas
 
+    /// Whether the other nodes can rebuild all replicas of a node, according to the topology in its log directory.
+    package static func canRebuildNode(at directory: any DiskDirectory) -> Bool {
+        guard let file = try? MemberFile.read(from: directory), let topology = file.topology else { return false }
+        return topology.groups.allSatisfy { $0.keepsMajority(without: file.node) }
+    }
+
     private mutating func placeReplicas(_ index: Int, _ health: [NodeID: NodeHealth]) {
         for record in nodes where record.state != .gone {
             guard let member = groups[index].member(on: record.id) else {

@@ -21,6 +21,9 @@ final class Replica {
     /// Keyed by read number. Iteration order must never be observable.
     var reads: [UInt64: PendingRead] = [:]
 
+    /// The checksum that is being computed for a ``ReplicaComparison``.
+    var scan: ChecksumScan?
+
     /// The ids that the core was told are silent.
     var silentIDs: [NodeID] = []
 
@@ -44,12 +47,22 @@ final class Replica {
         maxBytes: Int
     ) throws(StoreError) -> (entries: [Entry], outcomes: [AppliedEntry]) {
         guard let batch = applying else { return ([], []) }
-        let entries: [Entry]
+        var entries: [Entry]
         if let cached = batch.entries { entries = cached } else { entries = try read(batch, log, maxBytes: maxBytes) }
+        // A comparison needs the data exactly as its entry leaves it.
+        let marker = entries.firstIndex(where: ReplicaComparison.isMarker)
+        var rest: [Entry]?
+        if let marker {
+            if batch.entries != nil { rest = Array(entries[(marker + 1)...]) }
+            entries.removeSubrange((marker + 1)...)
+        }
         guard let last = entries.last else { preconditionFailure("committed entries must be in the log") }
         let outcomes = try callMachine(partition) { () throws(StateMachineError) in try machine.apply(entries) }
         applying =
-            last.index < batch.last ? CommittedEntries(first: last.index.next, last: batch.last, entries: nil) : nil
+            last.index < batch.last ? CommittedEntries(first: last.index.next, last: batch.last, entries: rest) : nil
+        if marker != nil, machine.state.position == last.position {
+            scan = try callMachine(partition) { () throws(StateMachineError) in try ChecksumScan(machine.reader) }
+        }
         core.applied(through: last.index)
         return (entries, outcomes)
     }

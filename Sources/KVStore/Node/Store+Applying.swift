@@ -68,6 +68,7 @@ extension Store {
 
     private func applyNext(of replica: Replica, _ pass: inout Pass) throws(StoreError) {
         let applied = try replica.applyNext(from: log, maxBytes: options.raft.maxApplyBytes)
+        if replica.scan != nil { scanning.insert(replica.partition) }
         var bytes = 0
         for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
         pass.bytes += bytes

@@ -67,6 +67,8 @@ public final class Store {
     var applyQueue: Deque<PartitionID> = []
     /// Followers that are deferring their committed entries. They are not in the apply queue.
     var postponed = SortedIDs()
+    /// The replicas that may be computing a checksum.
+    var scanning = SortedIDs()
     /// The writes of the current turn.
     var writes: [(partition: PartitionID, id: PersistID)] = []
     var needsSync = false

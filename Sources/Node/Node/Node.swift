@@ -47,8 +47,12 @@ public final class Node: Sendable {
     public static let outdatedCode: Int32 = 2
     /// The exit code of a process whose node is gone, or does not have the data that its number belongs to.
     package static let refusedCode: Int32 = 2
+    /// The exit code of a process that has found damage which its next start repairs.
+    package static let repairCode: Int32 = 75
 
     private static let maxRecentFailures = 32
+    private static let repairHeadline =
+        "stored data is damaged, the process ends; its next start rebuilds the data from the other nodes"
 
     /// Starts a node.
     ///
@@ -83,6 +87,10 @@ public final class Node: Sendable {
             (incarnation, refusal) = try await components.openStore(storage, terminate: terminate)
         } catch {
             await components.end()
+            if error.isEngineDamage, components.quarantine.begin() {
+                logger.critical("\(Self.repairHeadline)", metadata: ["why": "\(error)"])
+                terminate(Self.repairCode)
+            }
             throw .store(error)
         }
         do throws(NodeStartFailure) {
@@ -195,6 +203,8 @@ public final class Node: Sendable {
             )
         }
 
+        var quarantine: EngineQuarantine { EngineQuarantine(directory: configuration.directory) }
+
         typealias Opened = (incarnation: UInt64, refusal: NodeRefusal?)
 
         /// Opens the store on the loop's thread, to which it is confined.
@@ -235,10 +245,20 @@ public final class Node: Sendable {
                 view: view
             ) { [logger] notice in
                 logger.info("\(notice.notice)", metadata: ["partition": "\(notice.partition)"])
-            } onFailure: { [logger, holder] error in
-                logger.critical("\(error.headline), the process ends", metadata: error.advice)
+            } onFailure: { [logger, holder, quarantine] error in
+                let isRepairable =
+                    if case .log(.damaged) = error {
+                        quarantine.isRebuildPossible
+                    } else {
+                        error.isEngineDamage && quarantine.begin()
+                    }
+                if isRepairable {
+                    logger.critical("\(Node.repairHeadline)", metadata: ["why": "\(error)"])
+                } else {
+                    logger.critical("\(error.headline), the process ends", metadata: error.advice)
+                }
                 // If `terminate` returns, cancel the pending calls, whose outcome is unknown.
-                terminate(error.exitCode)
+                terminate(isRepairable ? Node.repairCode : error.exitCode)
                 holder.detach()
             }
             loop.onTraced = { [logger] trace, work in
@@ -272,6 +292,15 @@ public final class Node: Sendable {
                     (peer, loop.topology?.node(peer).flatMap { NodeAddress($0.location.address) })
                 }
                 transport.setPeers(Dictionary(uniqueKeysWithValues: addresses))
+                if quarantine.exists, loop.hasCompleteReplicas {
+                    logger.notice("the damaged data has been rebuilt, and its files are deleted")
+                    NamedThread.detached("quarantine") { [quarantine] in quarantine.end() }
+                }
+            case .outvoted(let partition):
+                logger.error(
+                    "a replica's data differs from the majority's, and is rebuilt; check this machine's memory and disk",
+                    metadata: ["partition": "\(partition)"]
+                )
             case .disconnect(let peer): transport.disconnect(peer)
             case .peerRefused(let peer, let reason):
                 logger.error("a peer is refused", metadata: ["peer": "\(peer)", "why": "\(reason.advice(for: peer))"])
@@ -357,8 +386,8 @@ extension StoreError {
             switch self {
             case .log: "check the disk of the data directory, then start the node again: it recovers all durable data"
             case .stateMachine, .engine(.corruption):
-                "start the node again. If it fails again and the other nodes are healthy, move the engine directory "
-                    + "out of its data directory and start it: its replicas are rebuilt from the others"
+                "check the disk, and start the node again. If it fails again, replace it, or restore a backup if it "
+                    + "is the only node"
             case .engine: "check the disk and its free space, then start the node again: the log has everything"
             case .outdated: "start the node again with the program that the others run"
             }

@@ -13,6 +13,8 @@ struct MembershipMix {
     var deadTicks = 30_000
     /// The zones that the nodes are spread over; none if zero.
     var zones = 0
+    /// The interval between comparisons of the replicas, in ticks; nil for the default.
+    var comparisonTicks: Int?
 
     /// No orders and no losses.
     init() {}
@@ -26,5 +28,6 @@ struct MembershipMix {
         casualty = chance.percent(80) || order == nil ? .milliseconds(chance.from(100...1500)) : nil
         deadTicks = chance.pick([100, 300, 30_000])
         zones = chance.pick([0, 0, 2, 3])
+        comparisonTicks = chance.pick([100, 500, nil])
     }
 }

@@ -18,8 +18,10 @@ struct Casualty {
         case lostFile
         /// The engine's files are gone and the log is whole.
         case lostData
+        /// A row changes without a trace. Only scripts do this, since the node may serve it or pass it on.
+        case changedData
 
-        var healsItself: Bool { self == .flippedByte || self == .lostFile || self == .lostData }
+        var healsItself: Bool { [.flippedByte, .lostFile, .lostData, .changedData].contains(self) }
     }
 
     let machine: SimulatedMachine
@@ -73,6 +75,7 @@ extension World {
                 && known.allSatisfy { $0?.run == now.run && $0?.batch ?? 0 >= copy.watermark.batch }
         case .foreignDisk: return others.contains { $0.copy != nil }
         case .dead, .unheard, .flippedByte, .lostFile, .lostData: return true
+        case .changedData: return false
         }
     }
 
@@ -90,6 +93,7 @@ extension World {
         case .olderCopy: machine.restore(machine.copy)
         case .foreignDisk: machine.restore(machines.first { $0 !== machine && $0.copy != nil }?.copy)
         case .lostData: machine.engineDisk = MemoryDisk()
+        case .changedData: break
         case .lostFile: machine.disk.delete("log", chance.pick(machine.disk.fileNames("log")))
         case .flippedByte:
             let name = chance.pick(machine.disk.fileNames("log"))

@@ -25,6 +25,8 @@ extension World {
         case .refused(let reason): refused(machine, reason)
         case .topologyChanged: noteTopology(of: machine)
         case .peerRefused: break
+        case .outvoted(let partition):
+            if !machine.losses.contains(.changedData) { fail("\(machine.id) is outvoted in partition \(partition)") }
         }
     }
 

@@ -56,6 +56,10 @@ struct WorldOptions {
         membership = mix
         nodes = mix.founders
         loop.membership?.deadTicks = mix.deadTicks
+        if let ticks = mix.comparisonTicks {
+            loop.membership?.comparisonTicks = ticks
+            loop.membership?.comparisonBytesPerTick = 4 << 10
+        }
         // A loss takes seconds to repair, and the next one waits for that.
         faultDuration *= 2
     }

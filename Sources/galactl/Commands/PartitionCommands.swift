@@ -5,7 +5,7 @@ struct PartitionCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
         abstract: "List and inspect partitions.",
-        subcommands: [List.self, Show.self]
+        subcommands: [List.self, Show.self, Compare.self]
     )
 
     struct List: AsyncParsableCommand {

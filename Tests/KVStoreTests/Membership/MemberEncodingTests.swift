@@ -38,7 +38,10 @@ import Testing
             revision: 9,
             watermark: file.history.watermark,
             location: location,
-            damaged: file.doubted ?? []
+            damaged: file.doubted ?? [],
+            checksums: (file.doubted ?? []).flatMap { replica in
+                [nil, 7].map { ChecksumReport(replica: replica, index: LogIndex(300), checksum: $0) }
+            }
         )
         return .state(NodeState(member: report))
     }

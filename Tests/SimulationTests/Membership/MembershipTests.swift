@@ -6,6 +6,19 @@ import Testing
 
 /// Joining, replacing and decommissioning nodes.
 @Suite struct MembershipTests {
+    @Test("An upgrade that is finalized before the first partitions exist does not prevent them")
+    func upgradeBeforePlacement() {
+        let cluster = ScriptedCluster(nodes: 1, program: .first, waitsForStart: false)
+        cluster.run { cluster[1].process?.loop?.store.leader(of: StoreLoop.metaPartition) != nil }
+        cluster.kill(1)
+        cluster[1].program = .newest
+        cluster.start(1)
+        cluster.run { cluster[1].process?.loop?.store.leader(of: StoreLoop.metaPartition) != nil }
+        #expect(cluster[1].process?.loop?.placementRecords.isEmpty == true)
+        cluster[1].process?.loop?.orderUpgrade(patienceTicks: 500) { _ in }
+        cluster.finish()
+    }
+
     @Test("A single node grows into three, and never depends on the second one alone")
     func growth() throws {
         let cluster = ScriptedCluster(nodes: 1)

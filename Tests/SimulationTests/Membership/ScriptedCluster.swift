@@ -12,8 +12,13 @@ final class ScriptedCluster {
     let partition = PartitionLayout.firstPartition
 
     /// - Parameter program: The newest level that the nodes' first program supports.
-    init(nodes: Int, seed: UInt64 = 1, program: FeatureLevel = .newest, adjust: (inout WorldOptions) -> Void = { _ in })
-    {
+    init(
+        nodes: Int,
+        seed: UInt64 = 1,
+        program: FeatureLevel = .newest,
+        waitsForStart: Bool = true,
+        adjust: (inout WorldOptions) -> Void = { _ in }
+    ) {
         world = World(seed: seed, faultSeconds: 1, timelineLength: nil) { options in
             var transactions = TransactionMix(forServices: Chance(seed: 1))
             transactions.partitions = 2
@@ -34,6 +39,7 @@ final class ScriptedCluster {
         }
         for machine in world.machines { machine.program = program }
         world.begin()
+        guard waitsForStart else { return }
         if program == .newest { settle() } else { run(seconds: 3) }
     }
 

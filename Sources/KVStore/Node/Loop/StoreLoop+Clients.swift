@@ -134,6 +134,7 @@ extension StoreLoop {
 
     private func finishEnding() {
         state = .over
+        store.cancelScans()
         failAllPending()
         ending?.completion()
     }

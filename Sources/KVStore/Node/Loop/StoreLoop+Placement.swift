@@ -71,7 +71,8 @@ extension StoreLoop {
             topology == nil, let status = store.status(of: Self.metaPartition), status.role == .leader
         else { return }
         let records = PartitionLayout(partitions: options.partitions).records(replicas: status.configuration.voters)
-        let cluster = upgrade.firstRecord
+        // An upgrade may have created the cluster's record already.
+        let cluster = upgrade.record == .first ? upgrade.firstRecord : nil
         placement.isWriting = true
         execute(on: Self.metaPartition, patience: .seconds(10)) { [unowned self] _ in
             placement.isWriting = false

@@ -20,6 +20,7 @@ extension StoreLoop {
         expireRequests()
         pollAdminOperations()
         continuePlacement()
+        continueComparisons()
         continueSoftState()
         if ticks % options.reclaimTicks == 0 { continueReclaiming() }
         watchClocks()

@@ -22,31 +22,55 @@ public struct PartitionChecksum: Hashable, Sendable {
 extension PartitionReader {
     /// Computes the checksum of the current data. Reads all of it, one entry at a time, bypassing the cache.
     func checksum() throws(StateMachineError) -> PartitionChecksum {
+        let scan = try ChecksumScan(self)
+        while true {
+            if let checksum = try scan.advance(maxBytes: .max) { return checksum }
+        }
+    }
+}
+
+/// Computes in steps the checksum of a partition's data as it was when the scan was created.
+final class ChecksumScan {
+    let position: LogPosition
+    private let iterator: any EngineIterator
+    private let prefixBytes: Int
+    private var sum: RunningChecksum
+    private var hasEntry: Bool
+
+    init(_ partition: PartitionReader) throws(StateMachineError) {
         do {
             // The iterator sees a consistent state and the applied state comes first, so it matches the data.
-            let iterator = try reader.iterator(over: keys.range, caching: .bypass)
+            let iterator = try partition.reader.iterator(over: partition.keys.range, caching: .bypass)
             var found = try iterator.seekToFirst()
             var state = AppliedState(initial: Configuration(voters: []))
-            if found, iterator.key == keys.state {
+            if found, iterator.key == partition.keys.state {
                 state = try AppliedState(encoded: iterator.value[...])
                 found = try iterator.next()
             }
-            var sum = RunningChecksum(state.common)
-            while found {
-                iterator.withKey { key in
-                    iterator.withValue { sum.add(key.extracting(droppingFirst: keys.prefix.count), $0) }
-                }
-                found = try iterator.next()
-            }
-            return PartitionChecksum(
-                position: state.position,
-                entries: sum.entries,
-                bytes: sum.bytes,
-                checksum: sum.checksum
-            )
+            self.iterator = iterator
+            position = state.position
+            prefixBytes = partition.keys.prefix.count
+            sum = RunningChecksum(state.common)
+            hasEntry = found
         } catch {
             throw StateMachineError(error)
         }
+    }
+
+    /// Reads about `maxBytes`, and returns the checksum if that completes it.
+    func advance(maxBytes: Int) throws(StateMachineError) -> PartitionChecksum? {
+        var bytes = 0
+        while hasEntry {
+            guard bytes < maxBytes else { return nil }
+            iterator.withKey { key in
+                iterator.withValue { value in
+                    sum.add(key.extracting(droppingFirst: prefixBytes), value)
+                    bytes += key.count + value.count
+                }
+            }
+            hasEntry = try callEngine { () throws(EngineError) in try iterator.next() }
+        }
+        return PartitionChecksum(position: position, entries: sum.entries, bytes: sum.bytes, checksum: sum.checksum)
     }
 }
 
