@@ -26,7 +26,8 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	example pages-pictures pages-programs bench-http bench-donations bench-transactions bench-failover bench-profile \
 	bench-timers bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial config-trial bench-reports \
-	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify
+	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
+	nodes-trial disks-trial resources-trial
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -166,6 +167,17 @@ chaos-all: chaos ## also run the donation, rolling-restart, snapshot and malform
 upgrade-trial: programs ## upgrade from the programs in OLD=DIRECTORY under load, roll back, and finalize
 	@[ -n "$(OLD)" ] || { echo "OLD must name a directory with gala and galactl of an older release" >&2; exit 2; }
 	Tests/EndToEnd/Upgrade/upgrade.py --old "$(OLD)" --new .build/release
+	Tests/EndToEnd/Nodes/upgrades.py --old "$(OLD)"
+
+nodes-trial: programs ## grow a node into three under load, and replace, add and remove nodes
+	Tests/EndToEnd/Nodes/nodes.py
+
+disks-trial: programs ## give one node of three each kind of disk fault under load
+	Tests/EndToEnd/Nodes/disks.py
+
+resources-trial: programs ## start nodes with wrong clocks, and fill their disks; needs root
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES=faketime
+	Tests/EndToEnd/Nodes/resources.py
 
 ticket-trial: programs ## sell 50 places to 200 buyers on three real nodes while two are killed in turn
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES=hledger

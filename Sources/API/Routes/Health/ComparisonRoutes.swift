@@ -74,7 +74,7 @@ struct ComparisonRoutes: RouteGroup {
         case .running: "the replicas are reading their data"
         case .equal: "compared on \(text(result.compared))"
         case .different where result.outvoted.isEmpty:
-            "the replicas on \(text(result.compared)) differ, and no majority agrees: see the troubleshooting guide"
+            "the replicas on \(text(result.compared)) differ, and no majority agrees: see \"Repair a damaged disk\""
         case .different: "the data on \(text(result.outvoted)) differs from the majority's, and is being rebuilt"
         case .repaired:
             "the data on \(result.outvoted.isEmpty ? "a node" : text(result.outvoted)) differed, and was replaced: "
