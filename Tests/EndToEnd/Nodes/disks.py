@@ -82,7 +82,7 @@ DAMAGE = {
     "a log segment cut short": truncate,
     "a missing log segment": lambda cluster, node: segment(cluster, node)[0].unlink(),
     "a damaged log header": lambda cluster, node: overwrite(segment(cluster, node)[0], 20, flip),
-    "a damaged log manifest": flip_each("log/manifest*"),
+    "a damaged log manifest": flip_each("log/*.ledger"),
     "a damaged member file": flip_each("log/members"),
     "flipped bits in a table": flip_in_table,
     "a missing table": lambda cluster, node: table(cluster, node).unlink(),
