@@ -33,7 +33,7 @@ def trial(cluster, options, _):
     with load.step("the upgrade is finalized without a dead node, which a new one replaces"):
         for node in (1, 2):
             switch(cluster, node, cluster.programs)
-        cluster.must(finalize, code=1, words="is running")
+        cluster.must(finalize, code=1, words="refused")
         cluster.stop(3, kill=True)
         wait_for("node 3 to be down", lambda: cluster.must("galactl status").count(" down ") == 1)
         cluster.must("galactl upgrade finalize", code=1, words="node 3 is down")
