@@ -20,6 +20,8 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PASSWORD = "correct horse battery"
+# An event sells out at fewer places than one user may buy.
+PLACES = 100
 UNIT = (ROOT / "cluster/systemd/gala.service").read_text()
 FINAL_CODES = [int(code) for code in re.search(r"^RestartPreventExitStatus=(.*)", UNIT, re.MULTILINE)[1].split()]
 
@@ -244,13 +246,12 @@ class Load:
         self.cluster = cluster
         self.is_over = threading.Event()
         self.keys = itertools.count()
-        self.samples, self.gifts, self.tickets, self.errors = [], [], [], []
+        self.samples, self.gifts, self.errors = [], [], []
+        # The tickets that were sold, by event.
+        self.tickets = {}
         users = [self.sign_up(f"user{number}") for number in range(4)]
         self.cause = self.send(users[0], "/v1/events", {"name": "A well", "currency": "USD"})["id"]
-        self.event = self.send(users[0], "/v1/events", {"name": "A run", "currency": "USD", "capacity": 1_000_000})[
-            "id"
-        ]
-        self.type = self.send(users[0], f"/v1/events/{self.event}/ticket-types", {"name": "Runner", "price": 100})["id"]
+        self.organizer, self.sales = users[0], {}
         actions = zip([self.give, self.give, self.buy, self.buy], users, strict=True)
         self.threads = [threading.Thread(target=self.repeat, args=pair, daemon=True) for pair in actions]
         for thread in self.threads:
@@ -273,10 +274,19 @@ class Load:
         gift = {"allocations": [{"eventId": self.cause, "amount": 1}], "currency": "USD", "source": {"type": "wallet"}}
         self.gifts.append(self.send(user, "/v1/donations", gift)["id"])
 
+    def open_sale(self):
+        event = self.send(self.organizer, "/v1/events", {"name": "A run", "currency": "USD", "capacity": PLACES})["id"]
+        self.tickets[event] = []
+        kind = self.send(self.organizer, f"/v1/events/{event}/ticket-types", {"name": "Runner", "price": 100})["id"]
+        return {"eventId": event, "items": [{"ticketTypeId": kind, "quantity": 1}]}
+
     def buy(self, user):
-        order = {"eventId": self.event, "items": [{"ticketTypeId": self.type, "quantity": 1}]}
+        order = self.sales.get(user["Authorization"])
+        if not order or len(self.tickets[order["eventId"]]) == PLACES:
+            order = self.sales[user["Authorization"]] = self.open_sale()
         path = f"/v1/reservations/{self.send(user, '/v1/reservations', order)['id']}/payment"
-        self.tickets += [ticket["id"] for ticket in self.send(user, path, {"source": {"type": "wallet"}})["tickets"]]
+        paid = self.send(user, path, {"source": {"type": "wallet"}})
+        self.tickets[order["eventId"]] += [ticket["id"] for ticket in paid["tickets"]]
 
     def repeat(self, action, user):
         try:
@@ -312,10 +322,12 @@ class Load:
         for node, port in self.cluster.ports.items():
             totals = json.loads(self.cluster.ask(port, "GET", f"/v1/events/{self.cause}/totals")[1])
             expect(totals["count"] == len(set(self.gifts)), f"node {node} shows {totals} for {len(self.gifts)} gifts")
-            places = json.loads(self.cluster.ask(port, "GET", f"/v1/events/{self.event}/availability")[1])["capacity"]
-            expect(places["sold"] == len(set(self.tickets)), f"node {node} shows {places} for {len(self.tickets)}")
+            for event, tickets in self.tickets.items():
+                places = json.loads(self.cluster.ask(port, "GET", f"/v1/events/{event}/availability")[1])["capacity"]
+                expect(places["sold"] == len(set(tickets)), f"node {node} shows {places} for {len(tickets)} tickets")
         self.cluster.must("galactl partition compare")
-        print(f"{len(self.gifts)} donations and {len(self.tickets)} tickets count once, and the replicas are equal")
+        sold = sum(map(len, self.tickets.values()))
+        print(f"{len(self.gifts)} donations and {sold} tickets count once, and the replicas are equal")
 
 
 def main(description, trial, add_options=lambda parser: None):
