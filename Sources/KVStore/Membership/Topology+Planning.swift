@@ -139,6 +139,8 @@ extension Topology {
     /// Moves one vote if that spreads the group over more zones, or evens out the nodes' votes at no cost in zones.
     private mutating func balanceVotes(_ index: Int) {
         let voters = groups[index].wantedVoters
+        // Spreading sole votes would make the cluster depend on every node that has one.
+        guard voters.count > 1 else { return }
         var best: (gain: (Int, Int), from: NodeID, to: NodeID)?
         for learner in groups[index].members where learner.goal == .learner {
             for voter in voters {
