@@ -20,7 +20,6 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PASSWORD = "correct horse battery"
-# An event sells out at fewer places than one user may buy.
 PLACES = 100
 UNIT = (ROOT / "cluster/systemd/gala.service").read_text()
 FINAL_CODES = [int(code) for code in re.search(r"^RestartPreventExitStatus=(.*)", UNIT, re.MULTILINE)[1].split()]
@@ -118,7 +117,9 @@ class Cluster:
 
     def launch(self, node, *options):
         with self.lock, open(self.root / f"node{node}.log", "ab") as log:
-            command = [self.releases.get(node, self.programs) / "gala", "--config", "node.json", *options]
+            # libfaketime moves the environment of the first process that loads it, and Swift then loses its arguments.
+            gala = self.releases.get(node, self.programs) / "gala"
+            command = ["/usr/bin/env", gala, "--config", "node.json", *options]
             self.processes[node] = subprocess.Popen(
                 command, cwd=self.directory(node), stdout=log, stderr=log, env=self.environments.get(node, {})
             )
@@ -191,7 +192,8 @@ class Cluster:
             status, response = self.ask(port, "POST", path, body, headers)
             if status in (200, 201):
                 return json.loads(response), failures
-            expect(status in (0, 409, 503, 504), f"{path} returned {status}: {response!r}")
+            is_transient = status in (0, 503, 504) or (status == 409 and b"in-progress" in response)
+            expect(is_transient, f"{path} returned {status}: {response!r}")
             failures.append(f"{port}: {status} {response[:160]!r}")
             time.sleep(0.25)
         raise Violation(f"{path} keeps failing: {failures[-1]}")
@@ -275,9 +277,11 @@ class Load:
         self.gifts.append(self.send(user, "/v1/donations", gift)["id"])
 
     def open_sale(self):
-        event = self.send(self.organizer, "/v1/events", {"name": "A run", "currency": "USD", "capacity": PLACES})["id"]
+        details = {"name": "A run", "currency": "USD", "capacity": PLACES}
+        event = self.send(self.organizer, "/v1/events", details)["id"]
         self.tickets[event] = []
-        kind = self.send(self.organizer, f"/v1/events/{event}/ticket-types", {"name": "Runner", "price": 100})["id"]
+        ticket = {"name": "Runner", "price": 100, "maxPerUser": PLACES}
+        kind = self.send(self.organizer, f"/v1/events/{event}/ticket-types", ticket)["id"]
         return {"eventId": event, "items": [{"ticketTypeId": kind, "quantity": 1}]}
 
     def buy(self, user):
