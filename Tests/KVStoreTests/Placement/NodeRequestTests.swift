@@ -29,7 +29,7 @@ struct NodeRequestTests {
         for (response, bytes) in Self.responses {
             #expect(response.encoded == bytes)
             #expect(try NodeResponse(encoded: bytes) == response)
-            #expect(try NodeResponse(encoded: bytes + [3, 1, 9]) == response)
+            #expect(try NodeResponse(encoded: bytes + [100, 1, 9]) == response)
         }
     }
 
