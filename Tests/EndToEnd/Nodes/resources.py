@@ -35,7 +35,8 @@ def check_clocks(cluster, load):
         login = {"username": "user0", "password": PASSWORD}
         headers = {"Authorization": f"Bearer {cluster.post('/v1/sessions', login)[0]['accessToken']}"}
         gift = {"allocations": [{"eventId": load.cause, "amount": 1}], "currency": "USD", "source": {"type": "wallet"}}
-        return cluster.post("/v1/donations", gift, {**headers, "Idempotency-Key": key})[0]
+        path = "/v1/donations/" + cluster.post("/v1/donations", gift, {**headers, "Idempotency-Key": key})[0]["id"]
+        return json.loads(cluster.ask(cluster.ports[1], "GET", path, headers=headers)[1])
 
     def days_ahead(gift):
         created = datetime.datetime.fromisoformat(gift["createdAt"].replace("Z", "+00:00"))
