@@ -84,7 +84,9 @@ def books(cluster, donors, tokens, at=None):
         balances = cluster.call("GET", f"/v1/wallet?{query}", token)["balances"]
         found[name] = balances, history("/v1/wallet/entries", token), history("/v1/users/me/donations", token)
     found["ledger"] = cluster.run(f"set -o pipefail; galactl ledger export --format csv {option} | sha256sum")
+    began = time.monotonic()
     report = json.loads(cluster.run(f"galactl verify --timeout 3600 --output json {option}"))
+    print(f"verify, {cluster.name}: {report['counts']['donations']} donations in {time.monotonic() - began:.1f} s")
     found["verify"] = report["currencies"], [report["counts"][name] for name in ("accounts", "entries", "donations")]
     return found
 
@@ -275,6 +277,27 @@ def restore_by_the_manual(old, donors, expected, last_id):
     print("ok: with other partitions, the books stay consistent and can be backed up again")
 
 
+def compare(old, donors, folder, count):
+    """Measures one backup under load and its restores, and compares their books."""
+
+    def report(lines):
+        for line in lines:
+            print(line, flush=True)
+
+    old.run("galactl kv put kept 1 && galactl kv put changed 2")
+    report(comparison.measure_backup(donors, folder))
+    expected = books(old, donors, donors.tokens, manifest(folder)["timestamp"])
+    old.kill()
+    for name, size in (("one-node", 1), ("five-nodes", 5)):
+        new = new_cluster(old, name, size)
+        sign_in_operator(new)
+        report(comparison.measure_restore(new, folder))
+        check_restored(new, donors, expected)
+        new.kill()
+    report(comparison.measure_postgresql(old.machine, count))
+    print("all checks passed")
+
+
 def run(machine, options):
     root = machine.directory / "var/backups/gala"
     (machine.directory / "etc/gala/backup").mkdir(parents=True)
@@ -284,7 +307,8 @@ def run(machine, options):
     donors = Donors(old, options.donors)
     old.call("POST", "/v1/donations", donors.tokens[0], gift(donors.events[0], 5_500, CARD), key="card before")
     donors.fill(options.donations)
-    report = list(comparison.measure_gala(donors)) if options.compare else []
+    if options.compare:
+        return compare(old, donors, root / "measured", options.donations)
     make_backups(old, donors, root)
     expected = books(old, donors, donors.tokens, manifest(root / "tuesday")["timestamp"])
     source, timestamp = f"{root}/encrypted {key}", manifest(root / "encrypted")["timestamp"]
@@ -306,10 +330,7 @@ def run(machine, options):
     restore_with_interruptions(old, donors, source, damaged, expected_of_source)
     check_pin()
     restore_by_the_manual(old, donors, expected, int(last["id"]))
-    machine.__exit__()
-    if options.compare:
-        report += comparison.measure_postgresql(machine, options.donations)
-    print(*report, "all checks passed", sep="\n")
+    print("all checks passed")
 
 
 def main():
@@ -324,7 +345,7 @@ def main():
     parser.add_argument("--donations", type=int, default=15_000, help="before the first backup (default: %(default)s)")
     parser.add_argument("--donors", type=int, default=8, help="each has 900,000 USD (default: %(default)s)")
     parser.add_argument("--weed", type=path, metavar="PROGRAM", help="SeaweedFS, for S3")
-    parser.add_argument("--compare", action="store_true", help="also measure Gala and PostgreSQL")
+    parser.add_argument("--compare", action="store_true", help="instead, measure one backup beside PostgreSQL")
     parser.add_argument("--first-port", type=int, help="use this port and the next 59 (default: any free ports)")
     parser.add_argument("--keep", type=path, metavar="DIRECTORY", help="use this new directory, and leave it")
     options = parser.parse_args()

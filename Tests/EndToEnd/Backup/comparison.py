@@ -8,7 +8,7 @@ import sys
 import threading
 import time
 
-from clusters import ROOT, Cluster, Failed
+from clusters import ROOT, Failed
 
 sys.path.append(str(ROOT / "Benchmarks/HTTP"))
 
@@ -69,7 +69,7 @@ def wrk_latency(process):
     return latency(requests / microseconds * 1e6, steps) + f", {refused + broken} failed"
 
 
-def measure_gala(donors):
+def measure_backup(donors, folder):
     """Yields the lines of the report."""
     cluster = donors.cluster
 
@@ -78,20 +78,21 @@ def measure_gala(donors):
 
     yield "Gala, three nodes, without a backup: " + wrk_latency(donors.wrk(CLIENTS, BASELINE_SECONDS))
     count, before, load = donors.count(), node_memory(), donors.wrk(CLIENTS, 86_400)
-    folder = cluster.directory / "measured"
     created = Measured(cluster.spawn(f"exec galactl backup create {folder}")).finish()
     load.send_signal(signal.SIGINT)
     yield "Gala during the backup: " + wrk_latency(load)
     yield f"galactl backup create, {count} donations: {created}, {size(folder)}"
     yield f"the largest node's memory: {before} before, {node_memory()} after"
     yield "galactl backup verify: " + Measured(cluster.spawn(f"exec galactl backup verify {folder}")).finish()
-    target = Cluster(cluster.machine, "measured", 1).start("--bootstrap", "--restore")
+
+
+def measure_restore(target, folder):
+    """Yields the lines of the report."""
     restore = Measured(target.spawn(f"exec galactl backup restore {folder}"))
     loaded = next((time.monotonic() for line in restore.process.stderr if "All keys are loaded" in line), None)
     waited = f"; verified and loaded after {loaded - restore.began:.1f} s" if loaded else ""
-    yield f"galactl backup restore, one node: {restore.finish()}{waited}"
-    yield f"that node's peak memory: {memory(target.processes[1].pid, 'VmHWM'):.0f} MiB"
-    target.kill()
+    yield f"galactl backup restore, {target.name}: {restore.finish()}{waited}"
+    yield f"the first node's peak memory: {memory(target.processes[1].pid, 'VmHWM'):.0f} MiB"
 
 
 class Dumped(postgresql.PostgreSQL):
