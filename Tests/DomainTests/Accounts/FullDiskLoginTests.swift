@@ -11,7 +11,7 @@ import Testing
         let admin = try await fixture.user("amelie", roles: .admin).record.id
         let donor = try await fixture.user("berta").record.id
         let earlier = try await fixture.session("berta")
-        var backend = InterruptedBackend(fixture.backend, before: { _ in false }) {}
+        var backend = InterruptedBackend(fixture.backend, before: { _ in false }, {})
         backend.isFull = true
         let services = Services(database: Database(backend), ids: fixture.services.ids)
         let accounts = Accounts(services, secrets: fixture.secrets)

@@ -239,14 +239,18 @@ package final class TicketWorkload: ServiceWorkload {
         }
     }
 
-    /// A wallet has lost what it has paid for tickets, and nothing else.
+    /// A wallet has lost what it has paid for tickets, and what was returned to its owner twice.
     private func audit(_ user: UserID, _ client: TicketClient) async throws {
         let wrong = try await client.look("the audit of \(user)") { node in
             let own = try await MoneyNode.everything { try await node.tickets.reservations.list(of: user, $0) }
             let spent = own.map(\.reservation).filter { [.paid, .refunded].contains($0.status) && $0.payment == nil }
                 .reduce(0) { $0 + $1.total.amount }
             let entries = try await MoneyNode.everything { try await node.wallets.entries(of: user, $0) }
-            let back = entries.filter { $0.entry.kind == .refund }.reduce(0) { $0 + $1.entry.money.amount }
+            // A card payment that is both refunded and disputed is reclaimed once, until one of the two is reversed.
+            var back: Int64 = 0
+            for entry in entries.map(\.entry) where entry.kind == .refund || entry.label == .reclaimed {
+                back += entry.money.amount
+            }
             let left = try await node.wallets.balances(of: user).reduce(0) { $0 + $1.available.amount }
             let isRight = left == Self.funds - spent + back
             return isRight ? "" : "user \(user) has \(left) left, has paid \(spent) for tickets and got \(back) back"
