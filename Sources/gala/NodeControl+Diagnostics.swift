@@ -3,6 +3,14 @@ import FoundationEssentials
 import GalaNode
 import Raft
 
+extension ConfigurationInspector: NodeDiagnostics {
+    func diagnostics() async -> [SetupCheck] { await (node as? any NodeDiagnostics)?.diagnostics() ?? [] }
+}
+
+extension RestoreInspector: NodeDiagnostics {
+    func diagnostics() async -> [SetupCheck] { await (node as? any NodeDiagnostics)?.diagnostics() ?? [] }
+}
+
 extension NodeControl: NodeDiagnostics {
     func diagnostics() async -> [SetupCheck] {
         CertificateChecks(configuration: configuration, now: Date()).all + (await connectionChecks())

@@ -22,8 +22,12 @@ def issue(trial: Trial, node: int) -> None:
 
 
 def sign_again(trial: Trial, node: int, days: int) -> None:
-    command = ["openssl", "x509", "-in", f"node-{node}.pem", "-CA", "ca.pem", "-CAkey", "ca.key", "-days", str(days)]
-    signed = subprocess.run(command, cwd=trial.directory, capture_output=True, check=True).stdout
+    def x509(options: str, given: bytes = b"") -> bytes:
+        command = ["openssl", "x509", "-copy_extensions", "copyall", *options.split()]
+        return subprocess.run(command, input=given, cwd=trial.directory, capture_output=True, check=True).stdout
+
+    request = x509(f"-x509toreq -in node-{node}.pem -key node-{node}.key")
+    signed = x509(f"-req -CA ca.pem -CAkey ca.key -days {days}", request)
     (trial.directory / f"node-{node}.pem").write_bytes(signed)
 
 
