@@ -57,6 +57,12 @@ extension Topology {
 
     // MARK: Replicas
 
+    /// Whether the other nodes can rebuild all replicas of a node, according to the topology in its log directory.
+    package static func canRebuildNode(at directory: any DiskDirectory) -> Bool {
+        guard let file = try? MemberFile.read(from: directory), let topology = file.topology else { return false }
+        return topology.groups.allSatisfy { $0.keepsMajority(without: file.node) }
+    }
+
     private mutating func placeReplicas(_ index: Int, _ health: [NodeID: NodeHealth]) {
         for record in nodes where record.state != .gone {
             guard let member = groups[index].member(on: record.id) else {
@@ -133,6 +139,8 @@ extension Topology {
     /// Moves one vote if that spreads the group over more zones, or evens out the nodes' votes at no cost in zones.
     private mutating func balanceVotes(_ index: Int) {
         let voters = groups[index].wantedVoters
+        // Spreading sole votes would make the cluster depend on every node that has one.
+        guard voters.count > 1 else { return }
         var best: (gain: (Int, Int), from: NodeID, to: NodeID)?
         for learner in groups[index].members where learner.goal == .learner {
             for voter in voters {
