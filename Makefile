@@ -24,7 +24,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 .PHONY: run stop clean-data help packages lint programs check mutations-apply local-cluster test releases conformance harness explore sim mutants crash fuzz \
 	papers bench chaos chaos-all chaos-programs chaos-packages upgrade-trial ticket-trial pages-trial \
 	example pages-pictures pages-programs bench-http bench-donations bench-transactions bench-failover bench-profile \
-	bench-timers bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
+	bench-timers bench-pages bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify
 
@@ -285,6 +285,9 @@ bench-dispatch: bench-programs ## benchmark positions and the choice of an assoc
 
 bench-verify: bench-programs ## measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
+
+bench-pages: bench-programs ## measure the processor time of public pages with 1,000 and 10,000 events
+	Benchmarks/HTTP/pages.py $(OPTIONS)
 
 bench-tickets: bench-programs ## benchmark ticket sales over HTTP, compared with PostgreSQL if it is installed
 	Benchmarks/HTTP/tickets.py $(OPTIONS)

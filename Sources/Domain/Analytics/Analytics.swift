@@ -58,6 +58,8 @@ package struct Analytics: Sendable {
                 status: event.status,
                 raised: totals[event.id]?.raised ?? .zero(event.currency),
                 gifts: totals[event.id]?.count ?? 0,
+                combined: totals[event.id]?.combined ?? .zero(event.currency),
+                combinedGifts: totals[event.id].map { $0.count + $0.offlineCount } ?? 0,
                 sold: tickets[index].sold,
                 used: tickets[index].used,
                 available: tickets[index].available,

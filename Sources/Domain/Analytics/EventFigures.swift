@@ -16,6 +16,9 @@ package struct EventFigures: Hashable, Sendable {
     package let status: Event.Status
     package let raised: Money
     package let gifts: Int64
+    /// ``raised`` and ``gifts`` together with offline gifts.
+    package let combined: Money
+    package let combinedGifts: Int64
     package let sold: Int64
     package let used: Int64
     /// The places that can be reserved, or nil if they are unlimited.

@@ -18,7 +18,7 @@ extension Causes {
         }
     }
 
-    /// Returns an entry for each change that may affect an event's totals: donations, refunds and matching.
+    /// Returns an entry for each change that may affect an event's totals: donations, also offline, refunds and matching.
     package func changes(of id: EventID, after cursor: Timestamp, wait: Duration) async throws -> ChangeBatch<EventID> {
         try await changes(of: id, after: cursor, wait: wait) { _ in id }
     }
@@ -33,7 +33,7 @@ extension Causes {
         var wait = wait
         while true {
             let prefixes =
-                [EventKeys.homes(id), MatchingKeys.pledges(of: id)]
+                [EventKeys.homes(id), MatchingKeys.pledges(of: id), EventKeys.offlineAmount(id)]
                 + homes.all.map { LedgerKeys.entries(of: .cause(id), in: $0) }
             var isComplete = true
             let news = try await services.database.news(under: prefixes, after: cursor, wait: wait) { item -> Item? in

@@ -13,6 +13,8 @@ public struct Notice: Sendable {
     public let topic: Topic
     /// The template text for each language.
     let words: [Language: Translation]
+    /// Other texts, by the name of the variant. See ``adding(variant:_:)``.
+    var variants: [String: [Language: Translation]] = [:]
     /// Translations for text arguments that have one of a few fixed values, by argument name and value.
     private var phrases: [String: [String: [Language: String]]] = [:]
     /// Set if the notice is urgent, and useless after some time.

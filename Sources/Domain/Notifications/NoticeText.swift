@@ -13,7 +13,7 @@ public struct NoticeText: Hashable, Sendable {
     ///
     /// - Parameter links: Arguments that appear only in the mail and are not stored.
     init(_ notice: Notice, _ facts: [NoticeArgument], in language: Language, links: [String: String] = [:]) {
-        let words = notice.words(in: language)
+        let words = notice.words(in: language, for: facts)
         var values: [String: String] = [:]
         for fact in facts {
             let text = notice.phrase(for: fact, in: language) ?? Self.text(fact.value, language)

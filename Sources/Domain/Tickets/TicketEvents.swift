@@ -106,7 +106,9 @@ struct TicketsRefunded: Job {
                 NoticeArgument("reservation", .text(reservation.id.description)),
             ]
             let subject = NoticeSubject("reservation", reservation.id.rawValue)
-            let isCancelled = event.status == .cancelled
+            // The event may have been cancelled only after this refund.
+            let isCancelled = event.status == .cancelled && !tickets.contains { $0.record.status == .refunded }
+            let variant = try await Notice.variant(for: refund, of: reservation, in: run.snapshot)
             var notices: [JobChanges] = []
             if !refund.isByBank {
                 notices.append(
@@ -115,7 +117,7 @@ struct TicketsRefunded: Job {
                             user: reservation.holder,
                             notice: isCancelled ? Notices.ticketsCancelled : Notices.ticketsRefunded,
                             subject: subject,
-                            facts: facts
+                            facts: facts + variant
                         ),
                         run
                     )
@@ -128,7 +130,7 @@ struct TicketsRefunded: Job {
                             user: ticket.holder,
                             notice: isCancelled ? Notices.ticketCancelled : Notices.ticketEnded,
                             subject: NoticeSubject("ticket", ticket.id.rawValue),
-                            facts: [facts[0], NoticeArgument("ticket", .text(ticket.id.description))]
+                            facts: [facts[0], NoticeArgument("ticket", .text(ticket.id.description))] + variant
                         ),
                         run
                     )

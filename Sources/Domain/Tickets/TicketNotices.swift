@@ -79,7 +79,7 @@ extension Notices {
                     + "{tickets}.\n\nRéservation {reservation}"
             ),
         ]
-    )
+    ).withRefundVariants
 
     static let ticketsCancelled = Notice(
         35,
@@ -107,7 +107,7 @@ extension Notices {
                     + "Réservation {reservation}"
             ),
         ]
-    )
+    ).withCancellationVariants
 
     /// Sent to the holder of a refunded ticket that another user bought.
     static let ticketEnded = Notice(
@@ -133,7 +133,7 @@ extension Notices {
                     + "Billet {ticket}"
             ),
         ]
-    )
+    ).withUnrefundedVariant
 
     /// Sent to the holder of a ticket that another user bought, if the event is cancelled.
     static let ticketCancelled = Notice(

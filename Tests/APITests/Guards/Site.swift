@@ -44,13 +44,14 @@ struct Site: Sendable {
     static func test(
         policy: SecurityPolicy = SecurityPolicy(),
         outside: Outside = Outside(),
+        sandbox: SandboxWorld = SandboxWorld(),
         _ script: @Sendable (Site) async throws -> Void
     ) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(
             options,
-            sandbox: SandboxWorld(),
+            sandbox: sandbox,
             hasMail: true,
             policy: policy,
             outside: outside

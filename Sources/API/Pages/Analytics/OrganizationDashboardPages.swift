@@ -93,7 +93,7 @@ struct OrganizationFigures: Sendable {
     init(_ events: [EventFigures]) {
         func sum(_ values: [Int64]) -> Int64 { Int64(clamping: values.reduce(Int128(0)) { $0 + Int128($1) }) }
         func text(_ count: Int64) -> String { MoneyText.grouped(count.magnitude) }
-        let amounts = Dictionary(grouping: events.map(\.raised), by: \.currency).mapValues { $0.map(\.amount) }
+        let amounts = Dictionary(grouping: events.map(\.combined), by: \.currency).mapValues { $0.map(\.amount) }
         let highest = amounts.mapValues { max(1, $0.max() ?? 1) }
         rows = events.prefix(Self.maxRows).map { event in
             let left = event.available.map { ", \(text($0)) left" } ?? ""
@@ -102,16 +102,16 @@ struct OrganizationFigures: Sendable {
                 id: event.id.description,
                 name: event.name,
                 status: event.status == .open ? nil : CountText.capital(event.status.name),
-                raised: MoneyText.short(event.raised),
-                gifts: "\(text(event.gifts)) \(event.gifts == 1 ? "gift" : "gifts")",
-                share: Int(Double(max(0, event.raised.amount)) / Double(highest[event.raised.currency] ?? 1) * 100),
+                raised: MoneyText.short(event.combined),
+                gifts: "\(text(event.combinedGifts)) \(event.combinedGifts == 1 ? "gift" : "gifts")",
+                share: Int(Double(max(0, event.combined.amount)) / Double(highest[event.combined.currency] ?? 1) * 100),
                 tickets: hasTickets ? "\(text(event.sold)) sold, \(text(event.used)) came in\(left)" : nil,
                 refunds: event.openRefunds > 0 ? CountText.capital(CountText.of(event.openRefunds, "open refund")) : nil
             )
         }
         isEmpty = events.isEmpty
         raised = amounts.sorted { $0.key.code < $1.key.code }.map { MoneyText.short(Money(sum($0.value), $0.key)) }
-        gifts = text(sum(events.map(\.gifts)))
+        gifts = text(sum(events.map(\.combinedGifts)))
         sold = text(sum(events.map(\.sold)))
         used = text(sum(events.map(\.used)))
         openRefunds = text(sum(events.map(\.openRefunds)))

@@ -64,16 +64,16 @@ struct AgendaRow: Sendable {
         name = event.details.name
         about = event.details.description.map { $0.beginning(100) }
         let parts = TimeText.parts(start, in: event.details.timeZone)
-        weekday = String(parts.weekday.prefix(3))
+        weekday = parts.shortWeekday
         day = parts.date.day
-        month = String(parts.month.prefix(4))
+        month = parts.shortMonth
         time = parts.time
         place = event.details.location?.beginning(60)
         state =
             switch event.status {
-            case .cancelled: "Cancelled"
-            case .closed: "Closed"
-            case .open: event.details.isOver(at: now) ? "Over" : start <= now ? "On now" : nil
+            case .cancelled: tr("Cancelled")
+            case .closed: tr("Closed")
+            case .open: event.details.isOver(at: now) ? tr("Over") : start <= now ? tr("On now") : nil
             }
     }
 }

@@ -8,7 +8,7 @@ struct CauseFeed: Sendable {
     private static let giftsShown = 8
 
     private let platform: Platform
-    private let news: SharedChangeReader<EventID, Posting>
+    private let news: SharedChangeReader<EventID, EventID>
     private let parts: SingleFlight<PartsKey, Parts>
 
     private struct PartsKey: Hashable, Sendable {
@@ -28,7 +28,7 @@ struct CauseFeed: Sendable {
     init(_ platform: Platform) {
         self.platform = platform
         news = SharedChangeReader { event, cursor, wait in
-            try await platform.causes.news(of: event, after: cursor, wait: wait)
+            try await platform.causes.changes(of: event, after: cursor, wait: wait)
         }
         parts = SingleFlight { key in
             try await PageLanguage.$current.withValue(key.language) { try await Self.parts(key.snapshot, platform) }
@@ -66,10 +66,9 @@ struct CauseFeed: Sendable {
     }
 
     private static func gifts(of event: EventID, _ platform: Platform) async throws -> String {
-        let found = try await platform.causes.history(of: event, PageRequest(limit: giftsShown)).page
-        let rows = found.items.map { posting in
+        let rows = try await platform.causes.latestGifts(of: event, limit: giftsShown).map { posting, kept in
             GiftRows.Row(
-                amount: MoneyText.short(posting.entry.money),
+                amount: MoneyText.short(kept),
                 at: Moment(posting.at.instant, now: platform.services.now)
             )
         }

@@ -56,6 +56,7 @@ struct DonorPages: PageGroup {
     /// Shows a gift's status. A failure is shown only after the bank has reported it.
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (donation, made) = try await donation(call)
+        if let page = try await ResultView(returned: donation, platform) { return page.page() }
         let ids = donation.legs.map(\.event)
         let events = try await platform.events.events(ids)
         let names = ids.compactMap { events[$0]?.record.details.name }
@@ -152,6 +153,7 @@ struct DonorPages: PageGroup {
         let rows: [Row]
         let total: String
         let refunded: String?
+        let chargedBack: String?
         /// The URL of the PDF version.
         let document: String
     }
@@ -161,6 +163,7 @@ struct DonorPages: PageGroup {
         guard donation.status == .succeeded else { return .redirect("/me/gifts/\(donation.id)") }
         let issued = try await platform.services.database.snapshot().receipts(of: [donation])[0]
         let day = TimeText.parts(made).date
+        let chargedBack = try await platform.services.database.snapshot().chargebacks(of: [donation])[donation.id]
         let view = ReceiptView(
             id: "\(donation.id)",
             date: "\(day.day) \(TimeText.parts(made).month) \(day.year)",
@@ -175,6 +178,7 @@ struct DonorPages: PageGroup {
             },
             total: MoneyText.exact(donation.total),
             refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
+            chargedBack: chargedBack.map { MoneyText.exact(Money($0, donation.currency)) },
             document: "/me/gifts/\(donation.id)/receipt.pdf"
         )
         return .page("receipt", view, title: "Receipt for your gift")
@@ -206,10 +210,12 @@ struct GiftRow: Sendable {
     let isDeclined: Bool
     let receipt: String?
     let refunded: String?
+    let chargedBack: String?
 
     static func rows(_ page: Page<Stored<Donation>>, _ platform: Platform) async throws -> [GiftRow] {
         let events = try await platform.events.events(page.items.flatMap { $0.record.legs.map(\.event) })
         let now = platform.services.now
+        let chargebacks = try await platform.services.database.snapshot().chargebacks(of: page.items.map(\.record))
         return page.items.map { stored in
             let donation = stored.record
             return GiftRow(
@@ -223,7 +229,8 @@ struct GiftRow: Sendable {
                 isConfirming: donation.status == .processing,
                 isDeclined: donation.status == .declined,
                 receipt: donation.status == .succeeded ? "/me/gifts/\(donation.id)/receipt" : nil,
-                refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil
+                refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
+                chargedBack: chargebacks[donation.id].map { MoneyText.exact(Money($0, donation.currency)) }
             )
         }
     }

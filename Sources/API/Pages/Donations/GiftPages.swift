@@ -23,6 +23,8 @@ struct GiftPages: OrganizerPageGroup {
         let who: String
         let when: String
         let amount: String
+        let note: String?
+        let canRefund: Bool
         let message: String?
         /// Organizers read a receipt once its donor is erased.
         let hasReceipt: Bool
@@ -45,12 +47,16 @@ struct GiftPages: OrganizerPageGroup {
         let names = try await lookup.names(page.items.compactMap { $0.donor(for: viewer) })
         let clock = EventTimeFormatter(event, platform.services.now)
         let erased = try await platform.services.database.snapshot().erased(among: Array(names.keys))
+        let returns = try await platform.causes.returns(of: page.items, to: event.id)
         let rows = page.items.map { gift in
-            Row(
+            let kept = KeptAmount(gift.entry.money, returns[gift.transfer])
+            return Row(
                 id: gift.transfer.description,
                 who: gift.donor(for: viewer).flatMap { names[$0] } ?? "Anonymous",
                 when: clock.text(gift.at.instant),
-                amount: MoneyText.exact(gift.entry.money),
+                amount: MoneyText.exact(kept.money),
+                note: kept.note,
+                canRefund: kept.money.amount > 0,
                 message: gift.message(for: viewer),
                 hasReceipt: gift.donor(for: viewer).map(erased.contains) ?? false
             )
@@ -70,6 +76,7 @@ struct GiftPages: OrganizerPageGroup {
         let name: String
         let event: String
         let amount: String
+        let note: String?
         let sign: String
         let when: String
     }
@@ -86,10 +93,12 @@ struct GiftPages: OrganizerPageGroup {
         let found = try await gift(call, to: event.id)
         let transfer = found.record
         let clock = EventTimeFormatter(event, platform.services.now)
+        let kept = KeptAmount(transfer.money, try await platform.causes.returns(of: transfer))
         let view = One(
             name: event.details.name,
             event: event.id.description,
-            amount: MoneyText.exact(transfer.money),
+            amount: MoneyText.exact(kept.money),
+            note: kept.note,
             sign: MoneyText.sign(event.currency),
             when: clock.text(transfer.begun ?? found.version.instant)
         )

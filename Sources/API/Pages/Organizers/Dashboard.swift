@@ -43,21 +43,28 @@ struct Dashboard: Sendable {
         let sales = try await latestSales()
         let donors = gifts.page.items.compactMap { $0.donor(for: gifts.viewer) }
         let names = try await lookup.names(donors + sales.compactMap(\.reservation.buyer))
+        let giftReturns = try await platform.causes.returns(of: gifts.page.items, to: event.id)
+        let snapshot = try await platform.services.database.snapshot()
+        let saleReturns = try await snapshot.returns(of: sales.map(\.reservation), at: event.id)
         var rows: [(at: Instant, row: DashboardView.Latest.Row)] = gifts.page.items.map { gift in
             let donor = gift.donor(for: gifts.viewer).flatMap { names[$0] }
+            let kept = KeptAmount(gift.entry.money, giftReturns[gift.transfer])
             let row = DashboardView.Latest.Row(
                 who: donor ?? "Anonymous",
                 what: "\(clock.text(gift.at.instant)), gift",
-                amount: MoneyText.short(gift.entry.money)
+                note: kept.note,
+                amount: MoneyText.short(kept.money)
             )
             return (gift.at.instant, row)
         }
         rows += sales.map { sale in
             let reservation = sale.reservation
+            let kept = KeptAmount(reservation.total, saleReturns[reservation.id])
             let row = DashboardView.Latest.Row(
                 who: reservation.holderName(in: names),
-                what: "\(clock.text(reservation.made)), \(CountText.of(reservation.places, "ticket"))",
-                amount: MoneyText.price(reservation.total)
+                what: "\(clock.text(reservation.made)), \(CountText.of(reservation.remainingPlaces, "ticket"))",
+                note: kept.note,
+                amount: kept.note == nil ? MoneyText.price(kept.money) : MoneyText.short(kept.money)
             )
             return (reservation.made, row)
         }
@@ -88,7 +95,7 @@ struct Dashboard: Sendable {
         let parts = try await parts()
         let activity = try await analytics.activity(of: event.id, for: user)
         let chart = DayChart(
-            "Gifts a day",
+            parts.figures.offline == nil ? "Gifts a day" : "Online gifts a day",
             DayWindow(activity, length: Self.chartDays),
             money: \.raised,
             event.currency

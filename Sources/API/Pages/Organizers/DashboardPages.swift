@@ -53,7 +53,7 @@ struct DashboardPages: OrganizerPageGroup {
                         try client.send(text, as: .text, id: "\(parts.at.rawValue)", event: name)
                     }
                     sent = texts
-                    _ = try await causes.news(of: event.id, after: parts.at, wait: Self.pollInterval)
+                    _ = try await causes.changes(of: event.id, after: parts.at, wait: Self.pollInterval)
                 }
             }
         )

@@ -18,6 +18,8 @@ struct DashboardView: Sendable {
 
     struct Figures: Hashable, Sendable {
         let raised: String
+        /// The part of ``raised`` that was given offline, which the chart leaves out; nil if there is none.
+        let offline: String?
         let goal: String?
         /// The percentage of the goal reached, at most 100; nil if there is no goal.
         let percent: Int?
@@ -48,6 +50,7 @@ struct DashboardView: Sendable {
         struct Row: Hashable, Sendable {
             let who: String
             let what: String
+            let note: String?
             let amount: String
         }
 
@@ -58,15 +61,17 @@ struct DashboardView: Sendable {
 extension DashboardView.Figures {
     init(_ event: Event, _ totals: Causes.Totals, _ places: Availability, _ sales: Refunds.Funds, inside: Int64) {
         let currency = event.currency
-        raised = MoneyText.short(totals.raised)
+        let count = totals.count + totals.offlineCount
+        raised = MoneyText.short(totals.combined)
+        offline = totals.offline.amount > 0 ? MoneyText.short(totals.offline) : nil
         goal = event.details.goal.map { MoneyText.short(Money($0, currency)) }
         percent = event.details.goal.map { goal in
-            Int(min(100, max(0, Double(totals.raised.amount) / Double(goal) * 100)))
+            Int(min(100, max(0, Double(totals.combined.amount) / Double(goal) * 100)))
         }
-        gifts = MoneyText.grouped(totals.count.magnitude)
-        average = totals.count > 0 ? MoneyText.short(Money(totals.raised.amount / totals.count, currency)) : nil
+        gifts = MoneyText.grouped(count.magnitude)
+        average = count > 0 ? MoneyText.short(Money(totals.combined.amount / count, currency)) : nil
         sold = MoneyText.grouped(places.capacity.sold.magnitude)
-        soldFor = MoneyText.short(Money(sales.received - sales.refunded, currency))
+        soldFor = MoneyText.short(Money(sales.received - sales.refunded - sales.disputed, currency))
         self.inside = inside > 0 ? MoneyText.grouped(inside.magnitude) : nil
         insideOf = sold
     }

@@ -72,7 +72,7 @@ struct OrganizerPages: PageGroup {
                 id: event.id.description,
                 name: event.details.name,
                 when: event.details.starts.map { TimeText.span($0, nil, in: event.details.timeZone, now: now) },
-                raised: MoneyText.short(totals[event.id]?.raised ?? .zero(event.currency)),
+                raised: MoneyText.short(totals[event.id]?.combined ?? .zero(event.currency)),
                 status: event.status == .open ? nil : event.status == .closed ? "Closed" : "Cancelled",
                 unlisted: ListingNote(listing)
             )

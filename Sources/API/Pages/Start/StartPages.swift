@@ -37,7 +37,7 @@ struct StartPages: PageGroup {
                 causes: shown.map { CauseCard($0, totals[$0.id]) },
                 hasMore: causes.count > shown.count || events.count == Self.eventsShown,
                 events: events.compactMap { event in event.details.starts.map { AgendaRow(event, $0, now: now) } },
-                gifts: totals.values.reduce(0) { $0 + Int($1.count) }
+                gifts: totals.values.reduce(0) { $0 + Int($1.count + $1.offlineCount) }
             )
         }
     }
@@ -78,8 +78,8 @@ struct StartPages: PageGroup {
         return .page(
             "start",
             view,
-            title: "Give to a cause, or spend an evening for one",
-            about: "Causes near you and evenings for them. You pay once, and see where your money went.",
+            title: tr("Give to a cause, or spend an evening for one"),
+            about: tr("Causes near you and evenings for them. You pay once, and see where your money went."),
             style: "home"
         )
     }
@@ -87,9 +87,9 @@ struct StartPages: PageGroup {
     private static func caption(_ gifts: Int) -> String? {
         switch gifts {
         case 0: nil
-        case 1: "One gift so far lights the first lamp"
-        case ...lamps: "\(gifts) gifts so far, one lamp each"
-        default: "\(MoneyText.grouped(UInt64(gifts))) gifts so far: all lamps are lit"
+        case 1: tr("One gift to the causes below lights the first lamp")
+        case ...lamps: tr("\(gifts) gifts to the causes below, one lamp each")
+        default: tr("\(MoneyText.grouped(UInt64(gifts))) gifts to the causes below: all lamps are lit")
         }
     }
 
@@ -122,6 +122,6 @@ struct StartPages: PageGroup {
             isEmpty: events.isEmpty,
             next: next
         )
-        return .page("search", found, title: words.map { "Search: \($0)" } ?? "All causes and events")
+        return .page("search", found, title: words.map { tr("Search: \($0)") } ?? tr("All causes and events"))
     }
 }

@@ -39,8 +39,12 @@ struct ReservationPages: PageGroup {
         if let page = CheckoutView.page(of: shown.payment, for: what, cancel: tr("Pay another way"), call) {
             return page
         }
-        if shown.status == .paid, event.status != .cancelled { return try await purchase(shown, event, catalog, call) }
-        guard shown.status == .held else { return outcome(of: shown, event, catalog) }
+        if shown.status == .paid, event.status != .cancelled, !shown.isSuspended {
+            return try await purchase(shown, event, catalog, call)
+        }
+        guard shown.status == .held else {
+            return outcome(of: shown, event, catalog, try await MoneyStatement(reservation, platform))
+        }
         return try await held(reservation, event, catalog, call.form)
     }
 
@@ -56,10 +60,8 @@ struct ReservationPages: PageGroup {
         let headline =
             count == 0 ? tr("Your reservation") : tr(count, "You have \(places) place", "You have \(places) places")
         var view = try await PurchaseView(headline, tickets, event, catalog, call, platform)
-        let (refunded, total) = (shown.reservation.refunded, shown.reservation.total)
-        if refunded.amount > 0 {
-            view.refunded = tr("\(MoneyText.exact(refunded)) of \(MoneyText.exact(total)) was refunded.")
-        }
+        let sentences = try await MoneyStatement(shown.reservation, platform).sentences
+        if !sentences.isEmpty { view.refunded = sentences.joined(separator: " ") }
         return view.page
     }
 
@@ -88,7 +90,12 @@ struct ReservationPages: PageGroup {
         )
     }
 
-    private func outcome(of shown: VisibleReservation, _ event: Event, _ catalog: EventCatalog) -> PageReply {
+    private func outcome(
+        of shown: VisibleReservation,
+        _ event: Event,
+        _ catalog: EventCatalog,
+        _ money: MoneyStatement
+    ) -> PageReply {
         let (reservation, now) = (shown.reservation, platform.services.now)
         let when = event.details.starts.map {
             TimeText.span($0, event.details.ends, in: event.details.timeZone, now: now)
@@ -108,6 +115,7 @@ struct ReservationPages: PageGroup {
             ).leading(to: bank, tr("Continue to your bank")).page()
         }
         if let view = Self.latePayment(shown, [page]) { return view.page() }
+        if let view = ResultView(ended: shown, of: event, what, money, [page]) { return view.page() }
         let view: ResultView =
             switch shown.status {
             case .held, .processing:
@@ -119,17 +127,8 @@ struct ReservationPages: PageGroup {
                     ),
                     [page]
                 )
-            case .refunded where reservation.refunds.last?.isByBank == true:
-                ResultView(
-                    .off,
-                    tr("Your bank took the payment back"),
-                    what + ". " + tr("The tickets are not valid any more."),
-                    [page]
-                )
-            // A paid reservation comes here only if its event was cancelled.
-            case .paid,
-                .refunded where event.status == .cancelled:
-                ResultView(.off, tr("The event does not take place"), "\(what). \(Self.repayment(of: shown))", [page])
+            // Not reached: these have ended, or are shown with their tickets.
+            case .paid, .refunded: ResultView(.off, event.details.name, money.following(what + "."), [page])
             case .expired:
                 ResultView(
                     .off,
@@ -146,25 +145,8 @@ struct ReservationPages: PageGroup {
                 )
             case .cancelled:
                 ResultView(.off, tr("The event does not take place"), what + ". " + tr("You paid nothing."), [page])
-            case .refunded:
-                ResultView(
-                    .off,
-                    tr("These tickets are not valid any more"),
-                    reservation.refunded.amount > 0
-                        ? tr("\(MoneyText.exact(reservation.refunded)) was refunded.") : tr("You paid nothing."),
-                    [page]
-                )
             }
         return view.page()
-    }
-
-    /// Describes the refund of a reservation whose event was cancelled.
-    private static func repayment(of shown: VisibleReservation) -> String {
-        let total = shown.reservation.total
-        guard total.amount > 0 else { return tr("You paid nothing.") }
-        let isDisputed = (shown.payment?.disputed ?? 0) > 0
-        return isDisputed
-            ? tr("Your bank has taken the payment back.") : tr("You get \(MoneyText.exact(total)) back in all.")
     }
 
     // MARK: Paying

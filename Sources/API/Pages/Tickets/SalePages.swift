@@ -43,15 +43,19 @@ struct SalePages: OrganizerPageGroup {
         )
         let names = try await lookup.names(page.items.compactMap(\.reservation.buyer))
         let clock = EventTimeFormatter(event, platform.services.now)
+        let snapshot = try await platform.services.database.snapshot()
+        let returns = try await snapshot.returns(of: page.items.map(\.reservation), at: event.id)
         let rows = page.items.map { shown in
             let reservation = shown.reservation
-            let (state, tone) = shown.status.words
+            let (state, tone) = shown.label(returns[reservation.id]) ?? shown.status.words
+            let kept = KeptAmount(reservation.total, returns[reservation.id])
             return Row(
                 id: reservation.id.description,
                 who: reservation.holderName(in: names),
                 what:
-                    "\(CountText.capital(CountText.of(reservation.places, "place"))), \(clock.text(reservation.made))",
-                total: reservation.total.amount == 0 ? "free" : MoneyText.exact(reservation.total),
+                    "\(CountText.capital(CountText.of(reservation.places, "place"))), \(clock.text(reservation.made))"
+                    + (kept.note.map { "; " + $0 } ?? ""),
+                total: reservation.total.amount == 0 ? "free" : MoneyText.exact(kept.money),
                 state: state,
                 tone: tone
             )
@@ -84,6 +88,7 @@ struct SalePages: OrganizerPageGroup {
         let when: String
         let total: String
         let refunded: String?
+        let chargedBack: String?
         let tickets: [TicketRow]
         let canRefund: Bool
         let hasMoney: Bool
@@ -106,7 +111,9 @@ struct SalePages: OrganizerPageGroup {
                 isChosen: call.form.isTicked("ticket\(ticket.id)")
             )
         }
-        let (state, tone) = shown.status.words
+        let snapshot = try await platform.services.database.snapshot()
+        let returned = try await snapshot.returns(of: [reservation], at: event.id)[reservation.id] ?? .nothing
+        let (state, tone) = shown.label(returned) ?? shown.status.words
         let view = One(
             event: event.id.description,
             who: reservation.holderName(in: try await lookup.names([reservation.buyer].compactMap(\.self))),
@@ -114,9 +121,10 @@ struct SalePages: OrganizerPageGroup {
             tone: tone,
             when: EventTimeFormatter(event, platform.services.now).text(reservation.made),
             total: MoneyText.exact(reservation.total),
-            refunded: reservation.refunds.isEmpty ? nil : MoneyText.exact(reservation.refunded),
+            refunded: returned.refunded > 0 ? MoneyText.exact(reservation.refunded) : nil,
+            chargedBack: returned.chargedBack > 0 ? MoneyText.exact(Money(returned.chargedBack, event.currency)) : nil,
             tickets: tickets,
-            canRefund: shown.status == .paid,
+            canRefund: shown.status == .paid && returned.chargedBack == 0,
             hasMoney: reservation.total.amount > reservation.refunded.amount,
             sign: MoneyText.sign(event.currency)
         )

@@ -195,7 +195,7 @@ struct TicketPages: PageGroup {
     }
 
     @Sendable private func giveBack(_ call: PageCall) async throws -> PageReply {
-        let (view, ticket) = try await one(call)
+        let ticket = try await one(call).ticket
         let draft = RefundDraft(tickets: [ticket.id])
         let body = JSONInput.object([
             .init(name: "ticketIds", value: .array([.string(ticket.id.description)]))
@@ -207,7 +207,11 @@ struct TicketPages: PageGroup {
             let lead = tr("One of our servers is being replaced. The ticket goes back once, however often you look.")
             return ConfirmingView(tr("We are taking the ticket back"), lead, call).reply
         }
-        let money = view.price.map { tr("\($0) goes back to where it came from.") + " " } ?? ""
+        // Less than the price is left if an organizer has refunded money before.
+        let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: call.user()).reservation
+        let amount = sold.refunds.first { $0.tickets.contains(ticket.id) }?.amount ?? 0
+        let refunded = MoneyText.exact(Money(amount, sold.currency))
+        let money = amount > 0 ? tr("\(refunded) goes back to where it came from.") + " " : ""
         return ResultView(
             .lit,
             tr("The ticket is given back"),

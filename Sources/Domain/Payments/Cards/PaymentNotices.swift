@@ -83,7 +83,7 @@ struct RefundBegun: Job {
                     NoticeArgument("amount", .money(refund.money)),
                     NoticeArgument("refund", .text(refund.id.description)),
                     NoticeArgument("time", .instant(refund.begun)),
-                ]
+                ] + (refund.target == .wallet ? [.variant("wallet")] : [])
             )
             return try await notifier.notify(message, run)
         }
@@ -139,6 +139,24 @@ extension Notices {
                 "{amount} vous sont remboursés",
                 "L'argent retourne d'où il est venu. Avec une carte, cela peut prendre quelques jours.\n\n"
                     + "Remboursement {refund}, {time}"
+            ),
+        ]
+    )
+    .adding(
+        variant: "wallet",
+        [
+            .english: .init("You get {amount} back", "The money is in your wallet.\n\nRefund {refund}, {time}"),
+            .german: .init(
+                "Sie bekommen {amount} zurück",
+                "Der Betrag wurde Ihrem Guthaben gutgeschrieben.\n\nErstattung {refund}, {time}"
+            ),
+            .spanish: .init(
+                "Se le devuelven {amount}",
+                "El dinero está en su monedero.\n\nDevolución {refund}, {time}"
+            ),
+            .french: .init(
+                "{amount} vous sont remboursés",
+                "L'argent est sur votre porte-monnaie.\n\nRemboursement {refund}, {time}"
             ),
         ]
     )

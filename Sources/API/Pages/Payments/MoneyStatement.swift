@@ -1,0 +1,66 @@
+internal import APIRoutes
+internal import Domain
+internal import KVStore
+
+/// What became of a payment, in sentences for the payer.
+struct MoneyStatement: Sendable {
+    /// Empty if nothing went back.
+    let sentences: [String]
+
+    init(_ donation: Donation, _ platform: Platform) async throws {
+        self.init(try await platform.services.database.snapshot().returns(of: donation), of: donation.total)
+    }
+
+    init(_ reservation: Reservation, _ platform: Platform) async throws {
+        self.init(try await platform.services.database.snapshot().returns(of: reservation), of: reservation.total)
+    }
+
+    private init(_ returns: PaymentReturns, of paid: Money) {
+        var sentences: [String] = []
+        func add(_ amount: Int64, _ sentence: (String) -> String) {
+            if amount > 0 { sentences.append(sentence(MoneyText.exact(Money(amount, paid.currency)))) }
+        }
+        add(returns.toCard) { tr("\($0) went back to your card.") }
+        add(returns.onWayToCard) { tr("\($0) is on its way back to your card.") }
+        add(returns.toWallet) { tr("\($0) went back to your wallet.") }
+        add(returns.chargedBack) { tr("Your bank has taken back \($0).") }
+        add(returns.reclaimed) { tr("\($0) reached you twice, so it was taken from your wallet.") }
+        self.sentences = sentences.isEmpty ? [] : [tr("You paid \(MoneyText.exact(paid)).")] + sentences
+    }
+
+    /// Returns a text followed by the sentences.
+    func following(_ text: String) -> String { ([text] + sentences).joined(separator: " ") }
+}
+
+/// A gift or sale in an organizer's list: what the event still has of it, and why that is less than was paid.
+struct KeptAmount: Sendable {
+    let money: Money
+    /// For example `$40.00 paid, $15.00 refunded`; nil if the event has all of it.
+    let note: String?
+
+    init(_ paid: Money, _ returned: ReturnedShare?) {
+        let returned = returned ?? .nothing
+        money = Money(max(0, paid.amount - returned.total), paid.currency)
+        let parts = [(paid.amount, "paid"), (returned.refunded, "refunded"), (returned.chargedBack, "charged back")]
+        let texts = parts.filter { $0.0 > 0 }.map { MoneyText.exact(Money($0, paid.currency)) + " " + $1 }
+        note = returned.total > 0 ? texts.joined(separator: ", ") : nil
+    }
+}
+
+extension Causes {
+    /// Returns the latest gifts of which a cause still has something, with that amount.
+    func latestGifts(of event: EventID, limit: Int) async throws -> [(gift: Posting, kept: Money)] {
+        var found: [(gift: Posting, kept: Money)] = []
+        var after: [UInt8]?
+        // Few gifts are refunded, so the second, larger read is rare.
+        for size in [limit, PageRequest.usualLimit] {
+            let page = try await history(of: event, PageRequest(limit: size, after: after)).page
+            let returned = try await returns(of: page.items, to: event)
+            let gifts = page.items.map { (gift: $0, kept: KeptAmount($0.entry.money, returned[$0.transfer]).money) }
+            found += gifts.filter { $0.kept.amount > 0 }
+            after = page.next
+            if after == nil || found.count >= limit { break }
+        }
+        return Array(found.prefix(limit))
+    }
+}

@@ -1,0 +1,76 @@
+package import DomainCore
+package import KVStore
+
+/// What a payer has got back of a payment, by the way that it took. Amounts are in minor units.
+package struct PaymentReturns: Hashable, Sendable {
+    /// Refunds that the gateway has not decided.
+    package private(set) var onWayToCard: Int64 = 0
+    package private(set) var toCard: Int64 = 0
+    /// Includes refunds that the card could not take.
+    package private(set) var toWallet: Int64 = 0
+    /// What the payer's bank has taken back and not returned.
+    package private(set) var chargedBack: Int64 = 0
+    /// See ``Repayment/reclaimed``.
+    package private(set) var reclaimed: Int64 = 0
+
+    /// Reads the returns of a donation or reservation.
+    ///
+    /// - Parameters:
+    ///   - payment: Nil if a wallet paid.
+    ///   - refunded: The sum of the refunds according to the purpose's record. The search of the payer's refunds ends
+    ///     once they are all found.
+    package init(
+        of purpose: Payment.Purpose,
+        paidBy payment: PaymentID?,
+        payer: UserID,
+        refunded: Int64,
+        in snapshot: Snapshot
+    ) async throws(TransactionError) {
+        if let payment, let paid = try await snapshot.record(Payment.self, at: PaymentKeys.payment(payment, of: payer))
+        {
+            (chargedBack, reclaimed) = (paid.record.disputed, paid.record.reclaimed)
+        }
+        var missing = refunded
+        var after: [UInt8]?
+        while missing > 0 {
+            let page: Page<Stored<Refund>> = try await snapshot.records(
+                under: RefundKeys.refunds(to: payer),
+                PageRequest(after: after)
+            )
+            for refund in page.items.map(\.record) where refund.purpose == purpose && refund.payment == payment {
+                if !refund.isResend { missing -= refund.money.amount }
+                add(refund)
+            }
+            guard let next = page.next else { return }
+            after = next
+        }
+    }
+
+    private mutating func add(_ refund: Refund) {
+        // A withheld refund has not reached the payer. If it does, that is a refund of its own.
+        if refund.isWithheld { return }
+        switch (refund.target, refund.status) {
+        case (.card, .processing): onWayToCard += refund.money.amount
+        case (.card, .succeeded): toCard += refund.money.amount
+        case (.wallet, _): toWallet += refund.money.amount
+        // Only orders are paid in cash.
+        case (.cash, _): break
+        }
+    }
+}
+
+/// How much of one gift or sale an event no longer has, in minor units.
+package struct ReturnedShare: Hashable, Sendable {
+    /// Includes refunds in progress, as the event's balance does.
+    package let refunded: Int64
+    package let chargedBack: Int64
+
+    package static let nothing = ReturnedShare(refunded: 0, chargedBack: 0)
+
+    package init(refunded: Int64, chargedBack: Int64) {
+        self.refunded = refunded
+        self.chargedBack = chargedBack
+    }
+
+    package var total: Int64 { refunded + chargedBack }
+}

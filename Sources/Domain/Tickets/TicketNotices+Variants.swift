@@ -1,0 +1,145 @@
+internal import DomainCore
+internal import DomainNotifications
+internal import DomainPayments
+internal import KVStore
+
+extension Notice {
+    private static let toWallet = "wallet"
+    private static let noMoney = "no-money"
+
+    /// Adds the texts for a ticket refund that goes to the wallet, and for one without money.
+    var withRefundVariants: Notice {
+        adding(
+            variant: Self.toWallet,
+            [
+                .english: .init(
+                    "Refund of {amount} for {event}",
+                    "{amount} for {event} went to your wallet. Tickets that are not valid any more: {tickets}.\n\n"
+                        + "Reservation {reservation}"
+                ),
+                .german: .init(
+                    "Erstattung von {amount} für {event}",
+                    "{amount} für {event} wurden Ihrem Guthaben gutgeschrieben. Tickets, die nicht mehr gelten: "
+                        + "{tickets}.\n\nReservierung {reservation}"
+                ),
+                .spanish: .init(
+                    "Reembolso de {amount} por {event}",
+                    "Se han abonado {amount} de {event} en su monedero. Entradas que ya no son válidas: {tickets}.\n\n"
+                        + "Reserva {reservation}"
+                ),
+                .french: .init(
+                    "Remboursement de {amount} pour {event}",
+                    "{amount} pour {event} ont été versés sur votre porte-monnaie. Billets qui ne sont plus valables : "
+                        + "{tickets}.\n\nRéservation {reservation}"
+                ),
+            ]
+        )
+        .adding(
+            variant: Self.noMoney,
+            [
+                .english: .init(
+                    "Tickets for {event} are not valid any more",
+                    "Tickets for {event} that are not valid any more: {tickets}.\n\nReservation {reservation}"
+                ),
+                .german: .init(
+                    "Tickets für {event} gelten nicht mehr",
+                    "Tickets für {event}, die nicht mehr gelten: {tickets}.\n\nReservierung {reservation}"
+                ),
+                .spanish: .init(
+                    "Entradas para {event} que ya no son válidas",
+                    "Entradas para {event} que ya no son válidas: {tickets}.\n\nReserva {reservation}"
+                ),
+                .french: .init(
+                    "Des billets pour {event} ne sont plus valables",
+                    "Billets pour {event} qui ne sont plus valables : {tickets}.\n\nRéservation {reservation}"
+                ),
+            ]
+        )
+    }
+
+    /// Adds the same two cases for a cancelled event.
+    var withCancellationVariants: Notice {
+        adding(
+            variant: Self.toWallet,
+            [
+                .english: .init(
+                    "{event} was cancelled",
+                    "{event} does not take place. Your tickets are not valid any more, and you get {amount} back in "
+                        + "your wallet.\n\nReservation {reservation}"
+                ),
+                .german: .init(
+                    "{event} wurde abgesagt",
+                    "{event} findet nicht statt. Ihre Tickets gelten nicht mehr, und Sie bekommen {amount} als "
+                        + "Guthaben zurück.\n\nReservierung {reservation}"
+                ),
+                .spanish: .init(
+                    "{event} se ha cancelado",
+                    "{event} no se celebra. Sus entradas ya no son válidas y se le devuelven {amount} en su monedero."
+                        + "\n\nReserva {reservation}"
+                ),
+                .french: .init(
+                    "{event} est annulé",
+                    "{event} n'aura pas lieu. Vos billets ne sont plus valables et {amount} vous sont remboursés sur "
+                        + "votre porte-monnaie.\n\nRéservation {reservation}"
+                ),
+            ]
+        )
+        .adding(
+            variant: Self.noMoney,
+            [
+                .english: .init(
+                    "{event} was cancelled",
+                    "{event} does not take place. Your tickets are not valid any more.\n\nReservation {reservation}"
+                ),
+                .german: .init(
+                    "{event} wurde abgesagt",
+                    "{event} findet nicht statt. Ihre Tickets gelten nicht mehr.\n\nReservierung {reservation}"
+                ),
+                .spanish: .init(
+                    "{event} se ha cancelado",
+                    "{event} no se celebra. Sus entradas ya no son válidas.\n\nReserva {reservation}"
+                ),
+                .french: .init(
+                    "{event} est annulé",
+                    "{event} n'aura pas lieu. Vos billets ne sont plus valables.\n\nRéservation {reservation}"
+                ),
+            ]
+        )
+    }
+
+    /// Adds the text for a passed-on ticket that ended without a refund: it was free, or its payment was charged back.
+    var withUnrefundedVariant: Notice {
+        adding(
+            variant: Self.noMoney,
+            [
+                .english: .init(
+                    "Your ticket for {event} is not valid any more",
+                    "Your ticket for {event} was cancelled, and is not valid any more.\n\nTicket {ticket}"
+                ),
+                .german: .init(
+                    "Ihr Ticket für {event} gilt nicht mehr",
+                    "Ihr Ticket für {event} wurde storniert. Es gilt nicht mehr.\n\nTicket {ticket}"
+                ),
+                .spanish: .init(
+                    "Su entrada para {event} ya no es válida",
+                    "Su entrada para {event} se ha anulado y ya no es válida.\n\nEntrada {ticket}"
+                ),
+                .french: .init(
+                    "Votre billet pour {event} n'est plus valable",
+                    "Votre billet pour {event} a été annulé. Il n'est plus valable.\n\nBillet {ticket}"
+                ),
+            ]
+        )
+    }
+
+    /// Returns the argument that selects the variant for a refund, or none if its money goes to a card.
+    static func variant(
+        for refund: Reservation.Refund,
+        of reservation: Reservation,
+        in snapshot: Snapshot
+    ) async throws(TransactionError) -> [NoticeArgument] {
+        guard refund.amount > 0 else { return [.variant(noMoney)] }
+        let money = try await snapshot.record(Refund.self, at: RefundKeys.refund(refund.id, of: reservation.holder))
+        return money?.record.target == .wallet ? [.variant(toWallet)] : []
+    }
+}

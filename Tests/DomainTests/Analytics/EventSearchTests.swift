@@ -1,0 +1,173 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainEvents
+
+@Suite struct EventSearchTests {
+    private let platform = TestPlatform()
+    private static let hour: Int64 = 3_600
+
+    @discardableResult
+    private func make(
+        _ name: String,
+        _ description: String? = nil,
+        startsIn starts: Int64? = nil,
+        endsIn ends: Int64? = nil,
+        by owner: UserID = TestPlatform.organizer
+    ) async throws -> EventID {
+        var details = EventDetails(name: name)
+        details.description = description
+        let now = platform.services.now
+        details.starts = starts.map { now.advanced(by: .seconds($0)) }
+        details.ends = ends.map { now.advanced(by: .seconds($0)) }
+        var id: EventID?
+        let draft = Events.Draft(owner: owner, currency: TestPlatform.usd, details: details)
+        _ = try await platform.events.make(draft, once: nil) { event in
+            id = event.id
+            return RecordedResponse(status: 201, content: [])
+        }
+        return try #require(id)
+    }
+
+    private func describe(_ id: EventID, as description: String) async throws {
+        let version = try await platform.events.event(id).version
+        _ = try await platform.events.change(id, seen: version, by: TestPlatform.organizer) { event in
+            var details = event.details
+            details.description = description
+            return details
+        }
+    }
+
+    private func completeIndex() async throws { while try await !platform.events.backfillIndex() {} }
+
+    private func found(_ words: String, limit: Int = 50) async throws -> [EventID] {
+        var filter = Events.Filter()
+        filter.words = words
+        var ids: [EventID] = []
+        var next: [UInt8]?
+        repeat {
+            let page = try await platform.events.list(PageRequest(limit: limit, after: next), filter)
+            #expect(page.items.count <= limit)
+            ids += page.items.map(\.record.id)
+            next = page.next
+        } while next != nil
+        return ids
+    }
+
+    @Test func foldingRemovesWhatKeyboardsChange() {
+        #expect("CHILDREN’S Cafe\u{301} – Straße".searchable == "children's cafe - strasse")
+        #expect("Ｇａｌａ\u{A0}２５ ٢٥ ﬁn so\u{AD}ft 𝐁𝐨𝐥𝐝".searchable == "gala 25 25 fin soft bold")
+        #expect("ΟΔΟΣ".searchable == "οδός".searchable && "İSTANBUL".searchable == "ıstanbul".searchable)
+        #expect("Children’s well, 2027 🎉!".searchWords == ["childrens", "well", "2027", "🎉"])
+        #expect(TextSearch("o’neil ADA@").matches("Ada O'Neil", nil, "x") && !TextSearch("ada x").matches("Ada"))
+        #expect(TextSearch(" ").isEmpty && TextSearch("").matches("Ada") && !TextSearch("?!").matches("Ada?!"))
+    }
+
+    @Test func foldingAnyTextIsStableAndFindsIt() {
+        var state: UInt64 = 1
+        func next(_ bound: UInt64) -> UInt64 {
+            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
+            return (state >> 33) % bound
+        }
+        for _ in 0..<500 {
+            let scalars = (0..<8).compactMap { _ in
+                Unicode.Scalar(UInt32(next([0x80, 0x700, 0x3100, 0x2_0000][Int(next(4))])))
+            }
+            let text = String(String.UnicodeScalarView(scalars))
+            let search = TextSearch(text)
+            #expect(text.searchWords.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { $0 >= 0x30 } }, "\(scalars)")
+            #expect(search.words.isEmpty || EventWords(EventDetails(name: text)).matches(search), "\(scalars)")
+        }
+    }
+
+    @Test(arguments: [false, true]) func typedWordsFindTheEvent(isIndexed: Bool) async throws {
+        let well = try await make("The Children's well", "For a village in the north.")
+        let concert = try await make("Benefizkonzert", "東京都のチャリティー")
+        if isIndexed { try await completeIndex() }
+        for words in ["children’s", "childrens", "CHILDREN", "well, village", "vill nor", "“well”"] {
+            #expect(try await found(words) == [well], "\(words)")
+        }
+        for words in ["konzert", "京都", "チャリティー"] { #expect(try await found(words) == [concert], "\(words)") }
+        for words in ["well konzert", "garden", "!?"] { #expect(try await found(words) == [], "\(words)") }
+    }
+
+    @Test func longListsIntersectAndPageLikeAFilter() async throws {
+        var names: [(id: EventID, name: String)] = []
+        for number in 0..<330 {
+            if number == 120 { try await completeIndex() }
+            let words = [(2, "well"), (3, "wells"), (5, "oak"), (1, "n\(number)"), (329, "rare")]
+            let name = words.filter { number % $0.0 == 0 }.map(\.1).joined(separator: " ")
+            names.insert((try await make(name), name), at: 0)
+        }
+        for words in ["well", "wells", "well oak", "well wells", "n", "n1 well", "rare well", "n77"] {
+            let expected = names.filter { TextSearch(words).matches($0.name) }.map(\.id)
+            for limit in [7, 1_000] { #expect(try await found(words, limit: limit) == expected, "\(words), \(limit)") }
+        }
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func editsReplaceTheWordsOfTextsOfAnyLength() async throws {
+        try await completeIndex()
+        let event = try await make("A", "first")
+        let letters = Array("abcdefghijklmnopqrstuvwxyz")
+        // Indexed in full, by three bytes, and by the empty term.
+        let texts = [
+            (0..<400).map { "one\($0)" }, (0..<400).map { "two\($0)" }, (0..<600).map { "six\($0)" },
+            (0..<600).map { "\(letters[$0 / 26])\(letters[$0 % 26])qq" },
+        ]
+        var earlier = "first"
+        for words in texts {
+            try await describe(event, as: words.joined(separator: " "))
+            #expect(try await found(words[399]) == [event])
+            #expect(try await found(earlier) == [])
+            #expect(try await platform.breaches() == [])
+            earlier = words[399]
+        }
+    }
+
+    @Test func verificationFindsAMissingWord() async throws {
+        let event = try await platform.events.event(make("Well")).record
+        try await completeIndex()
+        platform.model.damage(try #require(EventWords(event.details).keys(of: event.id).first).bytes, nil)
+        #expect(try await platform.breaches().map { $0.prefix(11) } == ["event-words"])
+    }
+
+    @Test(arguments: [false, true]) func theStartPageKeepsOldEventsAmongNewOnes(isIndexed: Bool) async throws {
+        let cause = try await make("Cause")
+        let tomorrow = try await make("Tomorrow", startsIn: 24 * Self.hour)
+        let festival = try await make("Festival", startsIn: -50 * Self.hour, endsIn: 50 * Self.hour)
+        let tonight = try await make("Tonight", startsIn: -Self.hour)
+        try await make("Over", startsIn: -25 * Self.hour)
+        if isIndexed { try await completeIndex() }
+        let closed = try await make("Closed", startsIn: Self.hour)
+        _ = try await platform.events.bring(closed, to: .closed, by: TestPlatform.organizer, once: nil) { _ in
+            RecordedResponse(status: 200, content: [])
+        }
+        var later: [EventID] = []
+        for number in 0..<110 { later.append(try await make("Later", startsIn: (100 + Int64(number)) * Self.hour)) }
+        let events = platform.events
+        #expect(
+            try await events.agenda(limit: 6, Events.Filter()).map(\.id) == [festival, tonight, tomorrow] + later[..<3]
+        )
+        #expect(try await events.openCauses(limit: 3, Events.Filter()).map(\.id) == [cause])
+        #expect(try await events.openCauses(in: Currency("EUR"), limit: 3, Events.Filter()).isEmpty)
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func onlyApprovedOrganizersAreListed() async throws {
+        try await completeIndex()
+        let admin = Actor(user: UserID(91), roles: .admin)
+        let own = try await make("Approved", by: admin.user)
+        try await make("Unknown")
+        var filter = Events.Filter()
+        filter.listings = [.listed]
+        #expect(try await platform.events.openCauses(limit: 3, filter).isEmpty)
+        try await platform.events.approveOrganizer(of: own, admin)
+        #expect(try await platform.events.openCauses(limit: 3, filter).map(\.id) == [own])
+        _ = try await platform.events.setHidden(true, own, admin)
+        #expect(try await platform.events.openCauses(limit: 3, filter).isEmpty)
+        #expect(try await platform.breaches() == [])
+    }
+}
