@@ -69,12 +69,12 @@ struct CauseFeed: Sendable {
     }
 
     private static func gifts(of event: EventID, _ platform: Platform) async throws -> String {
-        let found = try await platform.causes.history(of: event, PageRequest(limit: giftsShown)).page
-        let names = try await platform.causes.publicNames(of: found.items)
-        let rows = found.items.map { posting in
+        let gifts = try await platform.causes.latestGifts(of: event, limit: giftsShown)
+        let names = try await platform.causes.publicNames(of: gifts.map(\.0))
+        let rows = gifts.map { posting, kept in
             GiftRows.Row(
                 donor: names[posting.transfer],
-                amount: MoneyText.short(posting.entry.money),
+                amount: MoneyText.short(kept),
                 at: Moment(posting.at.instant, now: platform.services.now)
             )
         }

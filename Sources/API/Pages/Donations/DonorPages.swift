@@ -51,7 +51,6 @@ struct DonorPages: PageGroup {
         let series: (any Sendable)?
         let progress: CauseProgress?
         let email: String?
-        let aftermath: GiftAftermath
         /// The organizer's own thanks, by paragraph.
         let thanks: [String]
         let tribute: String?
@@ -64,6 +63,7 @@ struct DonorPages: PageGroup {
     /// Shows a gift's status. A failure is shown only after the bank has reported it.
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (donation, made) = try await donation(call)
+        if let page = try await ResultView(returned: donation, platform) { return page.page() }
         let ids = donation.legs.map(\.event)
         let events = try await platform.events.events(ids)
         let names = ids.compactMap { events[$0]?.record.details.name }
@@ -74,10 +74,8 @@ struct DonorPages: PageGroup {
         if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this gift"), call) { return page }
         let decline = donation.status == .declined ? DeclineText(payment) : nil
         let bank = donation.status == .processing ? donation.nextAction : nil
-        let aftermath = GiftAftermath(donation)
         let headline =
             switch donation.status {
-            case .succeeded where aftermath.isGone: tr("Your gift of \(total) has gone back to you")
             case .succeeded: tr("Thank you. Your \(total) has arrived.")
             case .declined: DeclineText(payment).headline
             case .processing:
@@ -87,8 +85,7 @@ struct DonorPages: PageGroup {
         let first = ids.first.flatMap { events[$0]?.record }
         let totals = try await isSettled && ids.count == 1 ? platform.causes.totals(of: ids).values.first : nil
         let email = try await isSettled ? users.accounts.user(donation.donor).record.profile.email : nil
-        let isKept = isSettled && !aftermath.isGone
-        let mayBeMatched = isKept && totals?.pledges.isEmpty != true
+        let mayBeMatched = isSettled && totals?.pledges.isEmpty != true
         let matched = try await mayBeMatched ? platform.pledges.matched(of: donation) : 0
         let text = { (amount: Int64) in amount > 0 ? MoneyText.short(Money(amount, donation.currency)) : nil }
         let view = OutcomeView(
@@ -105,13 +102,12 @@ struct DonorPages: PageGroup {
             again: Self.again(donation, series),
             series: series?.view,
             progress: first.flatMap { event in totals.map { CauseProgress(event, $0) } },
-            email: isKept ? email : nil,
-            aftermath: aftermath,
-            thanks: isKept ? ids.flatMap { events[$0]?.record.details.thankYou?.paragraphs ?? [] } : [],
+            email: isSettled ? email : nil,
+            thanks: isSettled ? ids.flatMap { events[$0]?.record.details.thankYou?.paragraphs ?? [] } : [],
             tribute: donation.options.tribute,
-            fee: isKept ? text(donation.options.coveredFee) : nil,
+            fee: isSettled ? text(donation.options.coveredFee) : nil,
             matched: text(matched),
-            share: isKept ? first.flatMap { ShareLinks($0, site: call.site(or: platform.site)) } : nil
+            share: isSettled ? first.flatMap { ShareLinks($0, site: call.site(or: platform.site)) } : nil
         )
         let isWaiting = donation.status == .processing && bank == nil
         return .page("gift", view, title: headline, refreshSeconds: isWaiting ? 3 : nil)
@@ -181,7 +177,7 @@ struct DonorPages: PageGroup {
         let rows: [Row]
         let total: String
         let refunded: String?
-        let disputed: String?
+        let chargedBack: String?
         let tribute: String?
         /// The URL of the PDF version.
         let document: String
@@ -191,6 +187,7 @@ struct DonorPages: PageGroup {
         let (donation, made) = try await donation(call)
         guard donation.status == .succeeded else { return .redirect("/me/gifts/\(donation.id)") }
         let issued = try await platform.services.database.snapshot().receipts(of: [donation])[0]
+        let chargedBack = try await platform.services.database.snapshot().chargebacks(of: [donation])[donation.id]
         let view = ReceiptView(
             id: "\(donation.id)",
             date: TimeText.parts(made).fullDate,
@@ -205,7 +202,7 @@ struct DonorPages: PageGroup {
             },
             total: MoneyText.exact(donation.total),
             refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
-            disputed: donation.disputed > 0 ? MoneyText.exact(Money(donation.disputed, donation.currency)) : nil,
+            chargedBack: chargedBack.map { MoneyText.exact(Money($0, donation.currency)) },
             tribute: donation.options.tribute,
             document: "/me/gifts/\(donation.id)/receipt.pdf"
         )
@@ -238,11 +235,12 @@ struct GiftRow: Sendable {
     let isDeclined: Bool
     let receipt: String?
     let refunded: String?
-    let disputed: String?
+    let chargedBack: String?
 
     static func rows(_ page: Page<Stored<Donation>>, _ platform: Platform) async throws -> [GiftRow] {
         let events = try await platform.events.events(page.items.flatMap { $0.record.legs.map(\.event) })
         let now = platform.services.now
+        let chargebacks = try await platform.services.database.snapshot().chargebacks(of: page.items.map(\.record))
         return page.items.map { stored in
             let donation = stored.record
             return GiftRow(
@@ -257,7 +255,7 @@ struct GiftRow: Sendable {
                 isDeclined: donation.status == .declined,
                 receipt: donation.status == .succeeded ? "/me/gifts/\(donation.id)/receipt" : nil,
                 refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
-                disputed: donation.disputed > 0 ? MoneyText.exact(Money(donation.disputed, donation.currency)) : nil
+                chargedBack: chargebacks[donation.id].map { MoneyText.exact(Money($0, donation.currency)) }
             )
         }
     }

@@ -23,10 +23,11 @@ struct GiftPages: OrganizerPageGroup {
         let who: String
         let when: String
         let amount: String
+        let note: String?
+        let canRefund: Bool
         let message: String?
-        /// The donor's options, and what has gone back.
+        /// The donor's options.
         let notes: [String]
-        let isRefundable: Bool
         /// Organizers read a receipt once its donor is erased.
         let hasReceipt: Bool
     }
@@ -50,17 +51,19 @@ struct GiftPages: OrganizerPageGroup {
         let clock = EventTimeFormatter(event, platform.services.now)
         let erased = try await platform.services.database.snapshot().erased(among: Array(names.keys))
         let donations = try await platform.causes.donations(of: page.items)
+        let returns = try await platform.causes.returns(of: page.items, to: event.id)
         let rows = page.items.map { gift in
+            let kept = KeptAmount(gift.entry.money, returns[gift.transfer])
             let donation = donations[gift.transfer]
-            let leg = donation?.legs.first { $0.transfer == gift.transfer }
             return Row(
                 id: gift.transfer.description,
                 who: gift.donor(for: viewer).flatMap { guests[gift.transfer] ?? names[$0] } ?? "Anonymous",
                 when: clock.text(gift.at.instant),
-                amount: MoneyText.exact(gift.entry.money),
+                amount: MoneyText.exact(kept.money),
+                note: kept.note,
+                canRefund: kept.money.amount > 0,
                 message: gift.message(for: viewer),
-                notes: donation.map { Self.notes($0, leg) } ?? [],
-                isRefundable: leg.map { $0.net > 0 && $0.disputed == 0 } ?? true,
+                notes: donation.map(Self.notes) ?? [],
                 hasReceipt: gift.donor(for: viewer).map(erased.contains) ?? false
             )
         }
@@ -73,15 +76,11 @@ struct GiftPages: OrganizerPageGroup {
         return .page("event-gifts", view, title: "Gifts to " + event.details.name)
     }
 
-    private static func notes(_ donation: Donation, _ leg: Donation.Leg?) -> [String] {
-        let note = { (words: String, amount: Int64?) in
-            amount.flatMap { $0 > 0 ? "\(words) \(MoneyText.exact(Money($0, donation.currency)))" : nil }
-        }
+    private static func notes(_ donation: Donation) -> [String] {
         let notes: [String?] = [
             donation.options.tribute.map { "In honour of \($0)" },
             donation.options.fulfillsPledge ? "Pays a matching pledge" : nil,
             donation.options.coveredFee > 0 ? "Covers the card fee" : nil,
-            note("Refunded:", leg?.refunded), note("Taken back by the bank:", leg?.disputed),
         ]
         return notes.compactMap(\.self)
     }
@@ -92,6 +91,7 @@ struct GiftPages: OrganizerPageGroup {
         let name: String
         let event: String
         let amount: String
+        let note: String?
         let sign: String
         let when: String
     }
@@ -108,10 +108,12 @@ struct GiftPages: OrganizerPageGroup {
         let found = try await gift(call, to: event.id)
         let transfer = found.record
         let clock = EventTimeFormatter(event, platform.services.now)
+        let kept = KeptAmount(transfer.money, try await platform.causes.returns(of: transfer))
         let view = One(
             name: event.details.name,
             event: event.id.description,
-            amount: MoneyText.exact(transfer.money),
+            amount: MoneyText.exact(kept.money),
+            note: kept.note,
             sign: MoneyText.sign(event.currency),
             when: clock.text(transfer.begun ?? found.version.instant)
         )
