@@ -53,10 +53,11 @@ struct StatementMailingStep: Job {
             case .finished: return { _ in }
             }
             mailing.step += 1
-            return { [mailing] txn in
+            let next = mailing
+            return { txn in
                 try await changes(txn)
-                txn.put(mailing, at: key)
-                if !mailing.isFinished { try txn.schedule(StatementMailingStep(mailing), at: run.home, due: due) }
+                txn.put(next, at: key)
+                if !next.isFinished { try txn.schedule(StatementMailingStep(next), at: run.home, due: due) }
             }
         }
     }
@@ -98,8 +99,9 @@ struct StatementMailingStep: Job {
             let guest = donor.isGuest ? donor : try await snapshot.guestUser(of: donor)
             rows.append((mailing.recipients.appending(byte: 0).appending(guest ?? donor), donor))
         }
-        return { [rows] txn in
-            for (key, donor) in rows {
+        let recipients = rows
+        return { txn in
+            for (key, donor) in recipients {
                 if donor.isGuest, try await txn.get(key.bytes) != nil { continue }
                 txn.put(StatementRecipient(donor.rawValue, isContact: false), at: key)
             }
@@ -135,8 +137,9 @@ struct StatementMailingStep: Job {
             if let mail = try await mail(to: recipient, mailing, notifier, run) { mails.append(mail) }
         }
         mailing.sent += mails.count
-        return { [mails] txn in
-            for mail in mails { try await mail(txn) }
+        let outgoing = mails
+        return { txn in
+            for mail in outgoing { try await mail(txn) }
             for item in page.items { txn.delete(item.key) }
         }
     }

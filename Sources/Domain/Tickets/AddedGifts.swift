@@ -169,7 +169,7 @@ package struct AddedGifts: Sendable {
         failed: Gift?,
         _ run: JobRun
     ) async throws -> JobChanges {
-        var notify: JobChanges?
+        let notify: JobChanges?
         if let failed {
             let event = try await run.snapshot.record(Event.self, at: EventKeys.event(failed.allocations[0].event))
             let message = Notifier.Message(
@@ -182,8 +182,10 @@ package struct AddedGifts: Sendable {
                 ]
             )
             notify = try await notifier.notify(message, run)
+        } else {
+            notify = nil
         }
-        return { [notify] txn in
+        return { txn in
             if let card, let payment = job.payment {
                 try txn.schedule(PurchaseCardDeletion(card, of: payment), at: run.home, due: run.now)
             }

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainEvents
 internal import KVStore
 
 /// Offers returned or added places to the waitlist in order of joining, and puts the rest on sale. The job is stored in

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 public import DomainCore
 internal import DomainEvents
+internal import DomainPayments
 internal import KVStore
 
 /// Manages promo codes. A code is immutable, so a reservation can read it without checking its version.

@@ -6,8 +6,15 @@ internal import Hummingbird
 internal import KVStore
 
 /// `/o/{slug}`: an organization's causes and events, and its legal texts. The id works in place of the slug.
-struct PublicOrganizationPages: OrganizerPageGroup {
-    let lookup: OrganizerLookup
+struct PublicOrganizationPages: PageGroup {
+    private let platform: Platform
+    private let budget: MemoryBudget
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        budget = services.bodies.budget
+    }
 
     var routes: [PageRoute] {
         [
@@ -93,6 +100,6 @@ struct PublicOrganizationPages: OrganizerPageGroup {
     @Sendable private func showLogo(_ call: PageCall) async throws -> PageReply {
         let png = try await platform.profiles.logo(of: call.id("slug"))
         let caching = call.query["v"] == nil ? "no-cache" : "public, max-age=31536000, immutable"
-        return .other(try Response(logo: png, cacheControl: caching, call.context.budget))
+        return .other(try Response(logo: png, cacheControl: caching, budget))
     }
 }

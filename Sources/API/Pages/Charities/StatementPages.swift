@@ -100,7 +100,7 @@ struct StatementPages: OrganizerPageGroup {
 
     @Sendable private func mail(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
-        let year = try call.read { $0.required("year", "Tax year", .integer(1970...9_998)) }
+        let year = try call.read { $0.requiredNumber("year", "Tax year", 1970...9_998) }
         let key = try call.key(for: .mailStatements.with(visit.id), choosing: .integer(year))
         _ = try await call.runIdempotent {
             try await platform.statements

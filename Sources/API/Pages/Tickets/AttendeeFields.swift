@@ -1,5 +1,7 @@
 internal import APIKit
+internal import APIRoutes
 internal import Domain
+internal import KVStore
 
 /// The name and the organizer's questions for one ticket, for the partial `attendee-fields`.
 struct AttendeeFields: Sendable {

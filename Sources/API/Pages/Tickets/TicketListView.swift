@@ -1,6 +1,7 @@
 internal import APIKit
 internal import APIRoutes
 internal import Domain
+internal import KVStore
 
 /// A holder's tickets, for the partial `ticket-list`.
 struct TicketListView: Sendable {

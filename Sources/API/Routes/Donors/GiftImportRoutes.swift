@@ -164,11 +164,10 @@ package enum GiftImportSchemas {
     }
 
     @Sendable private static func columns(_ body: inout Body) -> [ImportColumn: Int] {
+        let rule = IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))
         var columns: [ImportColumn: Int] = [:]
         for column in ImportColumn.allCases {
-            columns[column] = body.optional(column.name, .integer(0...Int64(ImportLayout.maxColumns - 1))).map {
-                Int($0)
-            }
+            columns[column] = body.optional(column.name, rule).map { Int($0) }
         }
         return columns
     }

@@ -33,7 +33,9 @@ package struct QRCode: Sendable {
     package var svg: String { svg(label: "Ticket code") }
 
     /// Returns the code as SVG. Each run of dark modules is one rectangle.
-    package func svg(label: StaticString) -> String {
+    package func svg(label: String) -> String {
+        var name = HTMLText()
+        name.escaped(label)
         let size = width + 2 * Self.margin
         var path = ""
         for row in 0..<width {
@@ -45,7 +47,7 @@ package struct QRCode: Sendable {
             }
         }
         return """
-            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(size) \(size)" role="img" aria-label="\(label)" \
+            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(size) \(size)" role="img" aria-label="\(name.text)" \
             shape-rendering="crispEdges"><path fill="#fff" d="M0 0h\(size)v\(size)H0z"/><path d="\(path)"/></svg>
             """
     }
