@@ -128,8 +128,8 @@ extension Operation {
 }
 
 extension TestServer.Client {
-    /// An event of a user's.
-    fileprivate func event(as user: TestUser) async throws -> String {
+    /// Creates an event and returns its id.
+    func event(as user: TestUser) async throws -> String {
         let answer = try await send(.post, "/v1/events", as: user, body: #"{"name": "A well", "currency": "USD"}"#)
         return try #require(answer.json["id"].string)
     }

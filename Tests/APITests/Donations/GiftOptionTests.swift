@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import DomainCore
 
 @Suite struct GiftOptionTests {
     @Test func optionsAreStoredAndOnlyAChosenNameIsPublic() async throws {

@@ -67,7 +67,7 @@ extension CheckoutScene {
             #expect(try await scene.matched() == nil)
             let pledge = try await scene.pledge(1_500)
             let first = try await scene.donate(1_000, key: "a")
-            try await scene.give(900, CheckoutScene.card("tok_declined"), key: "declined")
+            _ = try await scene.give(900, CheckoutScene.card("tok_declined"), key: "declined")
             try await scene.donate(800, #", "fulfillsPledge": true"#, key: "sponsor")
             #expect(try await scene.matched() == 1_000)
             let second = try await scene.donate(1_000, key: "b")

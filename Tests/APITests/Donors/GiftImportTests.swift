@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import DomainCore
 
 @Suite struct GiftImportTests {
     private static let file = """

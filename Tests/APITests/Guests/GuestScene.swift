@@ -9,6 +9,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import DomainCore
 
 /// A server with cards and mail, and an event with a priced and a free ticket type of at most three places a person.
 struct GuestScene: Sendable {
