@@ -50,7 +50,10 @@ let capabilities: [Target] = [
     ),
     .capability(
         "Queries",
-        uses: ["Accounts", "Calendar", "Dispatch", "Donations", "Events", "Ledger", "Meetings", "Payments", "Tickets"]
+        uses: [
+            "Accounts", "Calendar", "Dispatch", "Donations", "Events", "Guests", "Ledger", "Meetings", "Payments",
+            "Tickets",
+        ]
     ),
     .capability("Reports", uses: ["Accounts", "Calendar", "Configuration", "Notifications", "Payments", "Queries"]),
 ]

@@ -8,21 +8,27 @@ struct MoneyStatement: Sendable {
     let sentences: [String]
 
     init(_ donation: Donation, _ platform: Platform) async throws {
-        self.init(try await platform.services.database.snapshot().returns(of: donation), of: donation.total)
+        let returns = try await platform.services.database.snapshot().returns(of: donation)
+        self.init(returns, of: donation.total, to: donation.donor)
     }
 
     init(_ reservation: Reservation, _ platform: Platform) async throws {
-        self.init(try await platform.services.database.snapshot().returns(of: reservation), of: reservation.total)
+        let returns = try await platform.services.database.snapshot().returns(of: reservation)
+        self.init(returns, of: reservation.total, to: reservation.holder)
     }
 
-    private init(_ returns: PaymentReturns, of paid: Money) {
+    private init(_ returns: PaymentReturns, of paid: Money, to payer: UserID) {
         var sentences: [String] = []
         func add(_ amount: Int64, _ sentence: (String) -> String) {
             if amount > 0 { sentences.append(sentence(MoneyText.exact(Money(amount, paid.currency)))) }
         }
         add(returns.toCard) { tr("\($0) went back to your card.") }
         add(returns.onWayToCard) { tr("\($0) is on its way back to your card.") }
-        add(returns.toWallet) { tr("\($0) went back to your wallet.") }
+        add(returns.toWallet) {
+            payer.isGuest
+                ? tr("Your card could not take back \($0), so it is paid to you in another way.")
+                : tr("\($0) went back to your wallet.")
+        }
         add(returns.chargedBack) { tr("Your bank has taken back \($0).") }
         add(returns.reclaimed) { tr("\($0) reached you twice, so it was taken from your wallet.") }
         self.sentences = sentences.isEmpty ? [] : [tr("You paid \(MoneyText.exact(paid)).")] + sentences

@@ -1,5 +1,6 @@
 internal import DomainCore
 internal import DomainDonations
+internal import DomainGuests
 internal import DomainLedger
 internal import DomainPayments
 internal import KVStore
@@ -13,6 +14,7 @@ extension RowBuilder {
         let postings = try entries.map { entry throws(TransactionError) in try Posting(entry) }
         let gifts = postings.filter { $0.entry.kind == .donation }
         let donors = needs(.donor) ? try await names(of: gifts.map { $0.donor(for: .organizer) }) : []
+        let guests = needs(.donor) ? try await snapshot.guestNames(of: gifts, for: .organizer) : [:]
         let returned = needs(.returned) ? try await returnedAmounts(of: gifts, to: event) : []
         return rows(for: gifts.indices, of: event) { index, field in
             switch field {
@@ -22,7 +24,7 @@ extension RowBuilder {
             case .currency: .text(event.currency.code)
             case .amount: .money(gifts[index].entry.money)
             case .returned: .money(Money(returned[index], event.currency))
-            case .donor: donors[index]
+            case .donor: guests[gifts[index].transfer].map(QueryValue.text) ?? donors[index]
             case .message: QueryValue(text: gifts[index].message(for: .organizer))
             case .source: .text(gifts[index].isByCard ? "card" : "wallet")
             default: .null

@@ -12,7 +12,7 @@ extension RowBuilder {
         let tickets = try entries.records(of: Ticket.self)
         let hasReturns = needs(.returned) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
-        if needs(.at) || hasReturns {
+        if needs(.at) || hasReturns || (needs(.holder) && tickets.contains(where: \.holder.isGuest)) {
             let keys = tickets.map { TicketKeys.reservation($0.reservation, of: $0.buyer) }.withoutDuplicates()
             let found: [Stored<Reservation>] = try await snapshot.requiredRecords(at: keys)
             reservations = found.map(\.record)
@@ -21,8 +21,12 @@ extension RowBuilder {
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
         let types = needs(.type) ? try await typeNames(tickets.map(\.type).withoutDuplicates(), of: event.id) : [:]
         let holders = needs(.holder) ? try await names(of: tickets.map(\.holder)) : []
+        let guests = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0.guest?.name) })
         return rows(for: tickets.indices, of: event) { index, field in
             let ticket = tickets[index]
+            // All guest users have the same name. A guest's own is stored with the purchase or with the ticket.
+            let buyer = ticket.holder == ticket.buyer ? guests[ticket.reservation] ?? nil : nil
+            let guest = ticket.holder.isGuest ? buyer ?? ticket.attendee?.name : nil
             return switch field {
             case .id: QueryValue(id: ticket.id)
             case .at: times[ticket.reservation].map(QueryValue.time) ?? .null
@@ -31,7 +35,7 @@ extension RowBuilder {
             case .returned: .money(Money(returned[ticket.id] ?? 0, ticket.price.currency))
             case .type: QueryValue(text: types[ticket.type])
             case .status: .text(ticket.status.name)
-            case .holder: holders[index]
+            case .holder: guest.map(QueryValue.text) ?? holders[index]
             case .usedAt: ticket.use.map { .time($0.at) } ?? .null
             case .gate: QueryValue(text: ticket.use?.gate)
             default: .null
