@@ -111,6 +111,7 @@ extension Snapshot {
         let receipts = try await receipts(of: gifts.map(\.donation))
         let chargedBack = try await chargedBack(gifts.map(\.donation))
         var statements: [YearlyStatement] = []
+        var given: [Int: [String?: Int64]] = [:]
         for ((donation, made), receipt) in zip(gifts, receipts) {
             for (leg, share) in zip(donation.legs, receipt.shares) where isWanted(leg) {
                 guard let event = events[leg.event] else { continue }
@@ -121,7 +122,12 @@ extension Snapshot {
                 if index == statements.count {
                     statements.append(YearlyStatement(id, issuer, year: year, now: timestamp.instant))
                 }
-                statements[index].donor = receipt.donor
+                // Anybody can give under a guest's address, so the name under which most was given counts.
+                given[index, default: [:]][receipt.donor, default: 0] += leg.amount
+                let amounts = given[index, default: [:]]
+                if !donation.donor.isGuest || amounts[receipt.donor] == amounts.values.max() {
+                    statements[index].donor = receipt.donor
+                }
                 statements[index].lines.append(
                     YearlyStatement.Line(
                         date: date,

@@ -1,13 +1,15 @@
 package import DomainConfiguration
-internal import DomainCore
+package import DomainCore
 internal import DomainPayments
 
 /// The estimated fee of a card payment, which donors can add to their gift.
-package struct CardFee: Hashable, Sendable {
+package struct CardFee: Sendable {
     /// Hundredths of a percent of the amount charged.
     let basisPoints: Int64
     /// Minor units for each payment.
     let fixed: Int64
+    /// Knows the multiples in which cards pay a currency.
+    var payments: Payments?
 
     package init(basisPoints: Int64, fixed: Int64) {
         self.basisPoints = basisPoints
@@ -21,10 +23,12 @@ package struct CardFee: Hashable, Sendable {
     /// Whether there is a fee to cover.
     package var isOffered: Bool { basisPoints > 0 || fixed > 0 }
 
-    /// Returns the least addition after which the fee leaves `amount`. The fee is also charged on the addition.
-    package func addition(to amount: Int64) -> Int64 {
-        let kept = Int128(10_000 - basisPoints)
-        return Int64(clamping: ((Int128(amount) + Int128(fixed)) * 10_000 + kept - 1) / kept - Int128(amount))
+    /// Returns the least addition after which the fee leaves `money`. The fee is also charged on the addition.
+    package func addition(to money: Money) -> Int64 {
+        let (amount, kept) = (Int128(money.amount), Int128(10_000 - basisPoints))
+        let step = Int128(payments?.step(of: money.currency) ?? 1)
+        let total = ((amount + Int128(fixed)) * 10_000 + kept - 1) / kept
+        return Int64(clamping: (total + step - 1) / step * step - amount)
     }
 
     /// Returns the fee that is part of a charged amount.
@@ -36,7 +40,7 @@ package struct CardFee: Hashable, Sendable {
     package func covered(by gift: Gift) -> Gift {
         guard (try? gift.validate()) != nil, gift.total.amount <= Money.greatestAmount else { return gift }
         var gift = gift
-        gift.options.coveredFee = addition(to: gift.total.amount)
+        gift.options.coveredFee = addition(to: gift.total)
         let parts = LargestRemainder.divide(gift.options.coveredFee, by: gift.allocations.map(\.amount))
         for (index, part) in parts.enumerated() { gift.allocations[index].amount += part }
         return gift

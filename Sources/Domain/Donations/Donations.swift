@@ -31,7 +31,11 @@ public struct Donations: Sendable {
         self.payments = payments
     }
 
-    package var cardFee: CardFee { settings.map(CardFee.init) ?? CardFee(basisPoints: 0, fixed: 0) }
+    package var cardFee: CardFee {
+        var fee = settings.map(CardFee.init) ?? CardFee(basisPoints: 0, fixed: 0)
+        fee.payments = payments
+        return fee
+    }
 
     /// Donates from the donor's wallet, atomically for all causes.
     ///

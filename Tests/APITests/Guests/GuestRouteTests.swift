@@ -22,6 +22,9 @@ import Testing
             #expect(try await scene.mails().count { $0.contains("Alle Ihre Spenden und Tickets") } == 1)
             let receipts = try await scene.server.platform.services.database.snapshot().receipts(of: gifts)
             #expect(receipts.map(\.donor) == ["Vera", "V. O'Neil"])
+            let query = #"{"query": "select donor from gifts"}"#
+            let report = try await scene.send(.post, "/v1/queries", scene.organizer.accessToken, query)
+            #expect(report.text.contains("Vera") && report.text.contains("V. O'Neil"), "\(report.text)")
         }
     }
 
@@ -138,6 +141,7 @@ import Testing
                 #expect(paid.status == 201, "\(paid.text)")
             }
             #expect(try await scene.send(.get, "/v1/guest-liabilities", admin).json["items"].array == [])
+            #expect(try await Verification(platform.services.database).run().breaches == [])
 
             // The bank takes the same money back.
             let payment = try await platform.payments.payment(try #require(gift.payment), for: gift.donor)

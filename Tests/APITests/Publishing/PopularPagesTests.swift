@@ -6,13 +6,13 @@ import Testing
 
 @Suite struct PopularPagesTests {
     private let pages = PopularPages()
-    private let rendering = PopularPages.Rendering(ByteBuffer(string: "<a>1234<b>1234"), [:], attempt: "1234")
+    private let rendering = PopularPages.Rendering(ByteBuffer(string: "<a>1234<b>1234<c>xy"), [:], attempt: "1234", nonce: "xy")
 
     private func outcome(_ key: String, second: Int64) -> String {
         switch pages.decide(key, second: second) {
         case .render: "render"
         case .renderAndKeep: "keep"
-        case .reuse(let rendering): String(buffer: rendering.text(attempt: "new"))
+        case .reuse(let rendering): String(buffer: rendering.text(attempt: "new", nonce: "own"))
         }
     }
 
@@ -20,7 +20,7 @@ import Testing
         for _ in 1..<PopularPages.threshold { #expect(outcome("a", second: 5) == "render") }
         #expect(outcome("a", second: 5) == "keep")
         pages.keep(rendering, for: "a", second: 5)
-        #expect(outcome("a", second: 5) == "<a>new<b>new")
+        #expect(outcome("a", second: 5) == "<a>new<b>new<c>own")
         #expect(outcome("b", second: 5) == "render")
 
         #expect(outcome("a", second: 6) == "keep")

@@ -74,9 +74,9 @@ import Testing
 
     @Test func aCoveredFeeLeavesExactlyTheGift() {
         let fee = CardFee(basisPoints: 290, fixed: 30)
-        #expect(fee.addition(to: 4_000) == 151)
+        #expect(fee.addition(to: Money(4_000, .usd)) == 151)
         for amount in stride(from: Int64(50), to: 100_000, by: 997) {
-            let total = amount + fee.addition(to: amount)
+            let total = amount + fee.addition(to: Money(amount, .usd))
             #expect(total - fee.part(of: total) == amount)
         }
     }

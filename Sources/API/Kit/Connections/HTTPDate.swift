@@ -1,5 +1,5 @@
 package import Domain
-package import Glibc
+internal import Glibc
 internal import Synchronization
 
 /// Formats HTTP dates (RFC 9110, section 5.6.7): `Sun, 06 Nov 1994 08:49:37 GMT`.
@@ -21,7 +21,7 @@ package enum HTTPDate {
     }
 
     /// - Parameter second: Seconds since the Unix epoch.
-    package static func text(_ second: time_t) -> String {
+    package static func text(_ second: Int) -> String {
         var second = second
         var parts = tm()
         gmtime_r(&second, &parts)

@@ -198,12 +198,7 @@ struct SignInPages: PageGroup {
 
     @Sendable private func signOut(_ call: PageCall) async throws -> PageReply {
         if let (user, session) = try? call.session() { try await sessions.sessions.close(session, of: user) }
-        var reply = PageReply.other(
-            Response(
-                status: .seeOther,
-                headers: [.location: "/", .cacheControl: "no-store", .clearSiteData: "\"cache\""]
-            )
-        )
+        var reply = sessions.removingGuestPasses(redirectingTo: "/")
         reply.cookie = .remove
         return reply
     }

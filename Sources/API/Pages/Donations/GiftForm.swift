@@ -94,7 +94,7 @@ struct GiftForm: Sendable {
     /// The amount to charge, including a covered fee.
     var total: Money {
         let sum = allocations.reduce(0) { $0 + $1.amount }
-        return Money(sum + (fee?.addition(to: sum) ?? 0), currency)
+        return Money(sum + (fee?.addition(to: Money(sum, currency)) ?? 0), currency)
     }
 
     /// For example `$40` or `$40 every month`.

@@ -68,7 +68,7 @@ struct GiftFormView: Sendable {
         let cardFee = platform.cardFee
         let example = FeeExample(
             amount: presets[usual].text,
-            addition: MoneyText.short(Money(cardFee.addition(to: amounts[usual]), currency))
+            addition: MoneyText.short(Money(cardFee.addition(to: Money(amounts[usual], currency)), currency))
         )
         fee = hasCards && cardFee.isOffered ? example : nil
         totalAddress = "/causes/\(event.id)/total"

@@ -8,28 +8,35 @@ internal import Synchronization
 /// Shares the rendering of a public page among anonymous visitors while the page is in demand.
 ///
 /// A page with fewer than ``threshold`` requests a second is read and rendered for each of them, and is exact. A busier
-/// one is rendered once a second, and its live feed corrects the figures. Each copy gets its own attempt id.
+/// one is rendered once a second, and its live feed corrects the figures. Each copy gets its own attempt id and
+/// guest nonce.
 final class PopularPages: Sendable {
     static let threshold = 20
     private static let pagesLimit = 256
 
-    /// A response, cut at each occurrence of the attempt id.
+    /// A response, cut at each occurrence of the attempt id, and then of the guest nonce.
     struct Rendering: Sendable {
         let headers: HTTPFields
-        let parts: [ByteBuffer]
+        let parts: [[ByteBuffer]]
+        private let byteCount: Int
 
-        init(_ text: ByteBuffer, _ headers: HTTPFields, attempt: String) {
+        init(_ text: ByteBuffer, _ headers: HTTPFields, attempt: String, nonce: String) {
             self.headers = headers
+            byteCount = text.readableBytes
             parts = text.readableBytesView.split(separator: Array(attempt.utf8), omittingEmptySubsequences: false)
-                .map { ByteBuffer(bytes: $0) }
+                .map { $0.split(separator: Array(nonce.utf8), omittingEmptySubsequences: false) }
+                .map { $0.map { ByteBuffer(bytes: $0) } }
         }
 
-        func text(attempt: String) -> ByteBuffer {
+        func text(attempt: String, nonce: String) -> ByteBuffer {
             var text = ByteBuffer()
-            text.reserveCapacity(parts.reduce(0) { $0 + $1.readableBytes + attempt.utf8.count })
-            for (index, part) in parts.enumerated() {
+            text.reserveCapacity(byteCount)
+            for (index, pieces) in parts.enumerated() {
                 if index > 0 { text.writeString(attempt) }
-                text.writeImmutableBuffer(part)
+                for (index, piece) in pieces.enumerated() {
+                    if index > 0 { text.writeString(nonce) }
+                    text.writeImmutableBuffer(piece)
+                }
             }
             return text
         }
@@ -63,13 +70,16 @@ final class PopularPages: Sendable {
             switch self.decide(key, second: second) {
             case .render: return try await show(call)
             case .reuse(let rendering):
-                let body = ResponseBody(byteBuffer: rendering.text(attempt: attempt))
+                let body = ResponseBody(byteBuffer: rendering.text(attempt: attempt, nonce: call.form.guestNonce))
                 return .other(Response(status: .ok, headers: rendering.headers, body: body))
             case .renderAndKeep:
-                var reply = try await show(call)
+                let nonce = call.form.guestNonce
+                var form = call.form
+                form.put(nonce, for: GuestAdmission.nonceField)
+                var reply = try await show(call.replacing(form))
                 guard case .content(var content) = reply.kind, content.status == .ok else { return reply }
                 content.didRender = { text, headers in
-                    self.keep(Rendering(text, headers, attempt: attempt), for: key, second: second)
+                    self.keep(Rendering(text, headers, attempt: attempt, nonce: nonce), for: key, second: second)
                 }
                 reply.kind = .content(content)
                 return reply

@@ -10,8 +10,7 @@ internal import KVStore
 package struct GuestAdmission: Sendable {
     /// The hidden field of the partial `guest-fields`. Together with the attempt id it determines the visit.
     ///
-    /// Neither is secret alone: a URL can set the attempt id, and ``PopularPages`` shares this field among visitors.
-    /// It shares no page whose URL has a query, so nobody can know both values of another person's form.
+    /// The attempt id alone would not do: a URL can set it, and it appears in paths.
     static let nonceField = "guest"
 
     private let guests: GuestVisits
@@ -98,13 +97,7 @@ package struct GuestAdmission: Sendable {
         context.caller = Caller(pass)
         var form = call.form
         form.put("card", for: "source")
-        let asGuest = PageCall(
-            request: call.request,
-            context: context,
-            visitor: call.visitor,
-            form: form,
-            query: call.query
-        )
+        let asGuest = call.replacing(form, context: context)
         return sessions.adding(pass, to: try await send(asGuest), call.request)
     }
 }
@@ -136,6 +129,10 @@ extension Form {
 }
 
 extension PageCall {
+    func replacing(_ form: Form, context: APIContext? = nil) -> PageCall {
+        PageCall(request: request, context: context ?? self.context, visitor: visitor, form: form, query: query)
+    }
+
     /// Whether the page runs as a guest user, who has no wallet and whose visitor may see only this page's object.
     var isGuest: Bool { context.caller?.guest != nil }
 

@@ -22,9 +22,12 @@ struct AddedGiftView: Sendable {
     }
 
     /// Creates the note for paid places.
-    init?(madeWith paid: Reservation) {
+    ///
+    /// - Parameter pass: The visitor's. That of a mailed link opens only the reservation.
+    init?(madeWith paid: Reservation, pass: GuestPass?) {
         guard let gift = paid.addedGift else { return nil }
         amount = MoneyText.short(Money(gift, paid.currency))
+        if case .object = pass?.scope { return }
         address = paid.addedDonation.map { "/me/gifts/\($0)" }
     }
 

@@ -61,7 +61,7 @@ struct ReservationPages: PageGroup {
         let headline =
             count == 0 ? tr("Your reservation") : tr(count, "You have \(places) place", "You have \(places) places")
         var view = try await PurchaseView(headline, tickets, event, catalog, call, platform)
-        view.addedGift = AddedGiftView(madeWith: shown.reservation)
+        view.addedGift = AddedGiftView(madeWith: shown.reservation, pass: call.context.caller?.guest)
         let sentences = try await MoneyStatement(shown.reservation, platform).sentences
         if !sentences.isEmpty { view.refunded = sentences.joined(separator: " ") }
         return view.page

@@ -101,12 +101,14 @@ package struct PersonalData: Sendable {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         let snapshot = try await services.database.snapshot()
         var changes: [JobChanges] = []
+        var guest: UserID?
         if try await !snapshot.isErased(user) {
             guard try await snapshot.get(DomainKey.user(user).bytes) != nil else { throw DomainError.notFound }
             for plan in beginnings { changes.append(try await plan(user, snapshot)) }
-            // First, because the account is what leads to the guest user.
-            if let guest = try await snapshot.guestUser(of: user) {
-                _ = try await beginErasure(of: guest, by: requester)
+            // In the same commit, because only the account leads to its guest user.
+            guest = try await snapshot.guestUser(of: user)
+            if let guest {
+                for plan in beginnings { changes.append(try await plan(guest, snapshot)) }
             }
         }
         return try await services.database.transact { txn -> Revocation? in
@@ -119,6 +121,7 @@ package struct PersonalData: Sendable {
             for change in changes { try await change(txn) }
             let (erasure, revocation) = try await Accounts.remove(user, by: requester, passwordHash: passwordHash, txn)
             try start(erasure, in: txn)
+            if let guest { try start(await Accounts.remove(guest, by: requester, passwordHash: nil, txn).0, in: txn) }
             return revocation
         }.value
     }

@@ -163,7 +163,10 @@ extension GiftImports {
                 var released = book.record
                 released.activeImport = nil
                 txn.put(released, at: bookKey)
-                if upload.status == .done { txn.deleteFile(of: upload) }
+                guard upload.status == .done else { return }
+                txn.deleteFile(of: upload)
+                // Rows that another import had booked are missing once that is undone, so the file may come again.
+                if upload.skipped > 0 { txn.delete(DonorKeys.file(upload)) }
             }
         } catch TransactionError.refused(.checkFailed, _) {
             // A contact was changed by hand, or another node booked the batch. The next one is planned anew.

@@ -7,18 +7,28 @@ extension Refunds {
     /// Logs a refund for each organization that funds it. Buyers who give their own tickets back are not logged.
     func recordActivity(of order: RefundOrder, _ id: RefundID, by user: UserID, in txn: Transaction) async throws {
         guard services.database.level >= .realMoney else { return }
+        // One entry for each organization, because a refund may have a hundred shares.
+        var entries: [(event: Event, isGift: Bool, amount: Int64, hasOneEvent: Bool)] = []
         for share in order.shares {
             guard let event = try await txn.record(Event.self, at: EventKeys.event(share.event))?.record else {
                 continue
             }
             if user == order.payer, try await !organizers.mayOrganize(user, event, in: txn) { continue }
+            if let index = entries.firstIndex(where: { $0.event.organizationID == event.organizationID }) {
+                entries[index].amount += share.amount
+                entries[index].hasOneEvent = false
+            } else {
+                entries.append((event, share.purse == .gifts, share.amount, true))
+            }
+        }
+        for entry in entries {
             try await services.recordActivity(
-                share.purse == .gifts ? .giftRefunded : .ticketsRefunded,
+                entry.isGift ? .giftRefunded : .ticketsRefunded,
                 by: user,
-                for: event.organizationID,
-                event: event.id,
+                for: entry.event.organizationID,
+                event: entry.hasOneEvent ? entry.event.id : nil,
                 subject: id.rawValue,
-                amount: Money(share.amount, order.currency),
+                amount: Money(entry.amount, order.currency),
                 in: txn
             )
         }

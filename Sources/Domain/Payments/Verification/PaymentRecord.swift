@@ -153,6 +153,8 @@ enum PaymentRecord {
                 found.parts.contains { $0.transfer == transfer.id }
             }
         }
+        // A repayment to a guest refers to the admin who recorded it.
+        if case .wallet(let user) = transfer.from, user.isGuest, case .platform(.bank, _) = transfer.to { return nil }
         if transfer.kind == .refund, transfer.label?.isOrderPart != false {
             let key = RefundKeys.payer(of: RefundID(transfer.reference))
             return Expectation("refund", key, label) { (_: PayerOf) in true }
