@@ -105,6 +105,16 @@ import Testing
         #expect(refusal?.detail.contains("another cluster.id") == true)
     }
 
+    @Test func aRestoreCanBeginBeforeTheNodeHasReadTheState() async throws {
+        let backup = try await Self.backup()
+        let server = try await TestServer()
+        server.advance(seconds: 100)
+        server.platform.restoreGate.close(expectsRestore: true)
+        try await server.test { client async throws in
+            #expect(try await Self.begin(backup, client).status == 200)
+        }
+    }
+
     @Test(arguments: [false, true])
     func aClusterInUseTakesNoBackup(hasData: Bool) async throws {
         let backup = try await Self.backup()

@@ -178,8 +178,8 @@ class Donors:
 
     def fill(self, count):
         """Donates until there are at least `count` donations."""
-        while count - self.count() > 20_000:
-            self.wrk(64, seconds=1).communicate()
+        while (missing := count - self.count()) > 20_000:
+            self.wrk(256, seconds=missing // 20_000).communicate()
         with self.giving(pause=0):
             wait_for(lambda: self.count() >= count, "the donations arrive", seconds=600)
 

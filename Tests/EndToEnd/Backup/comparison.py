@@ -34,6 +34,7 @@ class Measured:
     def __init__(self, process):
         self.process, self.began = process, time.monotonic()
         self.seconds = self.peak = 0
+        self.output = ""
         self.thread = threading.Thread(target=self.follow, daemon=True)
         self.thread.start()
 
@@ -47,7 +48,7 @@ class Measured:
         _, errors = self.process.communicate()
         self.thread.join()
         if self.process.returncode:
-            raise Failed(f"{self.process.args} failed: {errors}")
+            raise Failed(f"{self.process.args} failed: {self.output[-2000:]}{errors}")
         return f"{self.seconds:.1f} s, peak memory {self.peak:.0f} MiB"
 
 
@@ -89,7 +90,11 @@ def measure_backup(donors, folder):
 def measure_restore(target, folder):
     """Yields the lines of the report."""
     restore = Measured(target.spawn(f"exec galactl backup restore {folder}"))
-    loaded = next((time.monotonic() for line in restore.process.stderr if "All keys are loaded" in line), None)
+    loaded = None
+    for line in restore.process.stderr:
+        restore.output += line
+        if "All keys are loaded" in line:
+            loaded = time.monotonic()
     waited = f"; verified and loaded after {loaded - restore.began:.1f} s" if loaded else ""
     yield f"galactl backup restore, {target.name}: {restore.finish()}{waited}"
     yield f"the first node's peak memory: {memory(target.processes[1].pid, 'VmHWM'):.0f} MiB"

@@ -25,14 +25,15 @@ struct BackupRoutes: RouteGroup {
     private static let backup = QueryParameter("backup", FormRule<DecimalTimestamp>(), "The backup's timestamp.")
 
     private let monitor: BackupMonitor
-    private let restore: ClusterRestore
+    private let gate: RestoreGate
     private let database: Database
     private let cluster: String
+    private var restore: ClusterRestore { gate.restore }
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         monitor = platform.backupMonitor
-        restore = platform.restoreGate.restore
+        gate = platform.restoreGate
         database = platform.services.database
         cluster = platform.cluster
     }
@@ -126,7 +127,7 @@ struct BackupRoutes: RouteGroup {
                 problems: [Self.refused]
             ) { call in
                 try Self.requireOperator(call.context)
-                return try await restore.begin(call.body.source, level: call.body.level)
+                return try await gate.begin(call.body.source, level: call.body.level)
             },
             Route(
                 .put("/v1/restore/rows"),

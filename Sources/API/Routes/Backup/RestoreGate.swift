@@ -55,6 +55,14 @@ package final class RestoreGate: Sendable {
             _ = position.compareExchange(expected: .unknown, desired: .restoring, ordering: .acquiringAndReleasing)
         }
     }
+
+    /// Chooses the backup. The request can arrive before any node has recorded that the new cluster waits for one.
+    func begin(_ source: RestoreState.Source, level: UInt32) async throws -> RestoreState {
+        do { try await refresh() } catch {
+            guard error is ClusterInUse else { throw Problem(KeyValueError.noLeader, location: "/v1/restore") }
+        }
+        return try await restore.begin(source, level: level)
+    }
 }
 
 /// Serves only monitoring and operators while the gate is closed. The fast paths decline all requests meanwhile.
