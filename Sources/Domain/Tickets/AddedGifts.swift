@@ -272,7 +272,7 @@ extension Reservation {
 
 extension Notices {
     static let addedGiftFailed = Notice(
-        152,
+        154,
         "added-gift-failed",
         .receipts,
         [

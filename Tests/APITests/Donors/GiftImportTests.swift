@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore

@@ -72,11 +72,12 @@ import Testing
         #expect(accepted > 300)
     }
 
-    @Test func aCoveredFeeLeavesExactlyTheGift() {
+    @Test func aCoveredFeeLeavesExactlyTheGift() throws {
+        let dollars = try #require(Currency("USD"))
         let fee = CardFee(basisPoints: 290, fixed: 30)
-        #expect(fee.addition(to: Money(4_000, .usd)) == 151)
+        #expect(fee.addition(to: Money(4_000, dollars)) == 151)
         for amount in stride(from: Int64(50), to: 100_000, by: 997) {
-            let total = amount + fee.addition(to: Money(amount, .usd))
+            let total = amount + fee.addition(to: Money(amount, dollars))
             #expect(total - fee.part(of: total) == amount)
         }
     }

@@ -24,6 +24,7 @@ import signal
 import sys
 import tempfile
 import time
+import traceback
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
@@ -90,7 +91,10 @@ def run(site, sample, options):
                 journey(scene)
                 say(f"{journey.__name__}: {time.monotonic() - begun:.1f} s")
             except Exception as error:
-                faults.append(f"{journey.__name__} ({journey.__doc__}): {type(error).__name__}: {error}")
+                steps = [step for step in traceback.extract_tb(error.__traceback__) if str(HERE) in step.filename]
+                place = " > ".join(f"{pathlib.Path(step.filename).name}:{step.lineno}" for step in steps[1:])
+                detail = "".join(traceback.format_exception_only(error)).strip()
+                faults.append(f"{journey.__name__} ({journey.__doc__}) at {place}: {detail}")
                 say("FAILED: " + faults[-1])
                 scene.mend()
             faults += markup.take_faults()

@@ -171,7 +171,10 @@ class Cluster:
         return self.directory / f"node{node}.log"
 
     def last_lines(self, node):
-        return "\n".join(self.log(node).read_text(errors="replace").splitlines()[-8:])
+        lines = self.log(node).read_text(errors="replace").splitlines()
+        # A backtrace follows the reason for a crash.
+        reasons = [line for line in lines[:-8] if "Fatal error" in line or "Precondition failed" in line]
+        return "\n".join(reasons[-1:] + lines[-8:])
 
     def wait_until_ready(self):
         end = time.monotonic() + START_SECONDS

@@ -92,7 +92,10 @@ class Visitor:
     def __enter__(self):
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, _kind, error, _traceback):
+        if isinstance(error, Error):
+            with contextlib.suppress(Error):
+                error.add_note(f"{self.page.url} shows: {' '.join(self.page.inner_text('body').split())[:900]}")
         self.context.close()
 
     def watch(self, page):
