@@ -12,7 +12,7 @@ import Testing
 /// A server with mail, and the organization River Homes with its owner Amelie and its cause Roofs.
 struct CharityWorld {
     static let profile = """
-        {"legalName": "River Homes Trust", "address": "1 Quay\\n  Bristol ", "registrationNumber": "Charity 112233", \
+        {"legalName": "River Homes Trust", "address": "1 Quay\\n  Bristol", "registrationNumber": "Charity 112233", \
         "contactEmail": " help@river.example ", "timeZone": "america/new york"}
         """
 

@@ -94,7 +94,7 @@ import Testing
             try await scene.pass(600, steps: 10)
             let reservation = try await scene.get(held)
             let raised = try await scene.get("/v1/events/\(scene.event)/totals")["raised"]["amount"].int
-            let isTold = try await scene.client.send(.get, "/v1/users/me/notifications", as: scene.payer).text
+            let isTold = try await scene.client.send(.get, "/v1/notifications", as: scene.payer).text
                 .contains("added-gift-failed")
             #expect(reservation["status"].string == "paid")
             #expect(scene.charges.sorted() == (card == .ok ? [500, 1_200] : [1_200]))

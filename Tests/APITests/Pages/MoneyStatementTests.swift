@@ -78,6 +78,11 @@ import Testing
             }
             for _ in 0..<4 {
                 site.server.advance(seconds: 30)
+                let now = Int64(site.server.backend.estimatedNow.milliseconds)
+                for event in sandbox.with({ $0.dueEvents(at: now) }) {
+                    guard case .refund(let refund) = event.object else { continue }
+                    try await site.server.platform.refunds.heard(ofRefund: refund.id)
+                }
                 try await site.runJobs()
             }
         }
@@ -303,9 +308,10 @@ private func exact(_ cents: Int64) -> String { "$" + decimal(cents) }
 
 private func short(_ cents: Int64) -> String { cents % 100 == 0 ? "$\(cents / 100)" : exact(cents) }
 
-/// Returns the dollar amounts of a page, in cents.
+/// Returns the dollar amounts of a page, in cents, without the marks of a chart's axis.
 private func amounts(in page: String) -> Set<Int64> {
-    Set(page.matches(of: #/\$(\d+)(?:\.(\d\d))?/#).compactMap { Int64(String($0.1) + ($0.2 ?? "00")) })
+    let text = page.replacing(#/ days (\$\d+ )+\$0 /#, with: " days ")
+    return Set(text.matches(of: #/\$(\d+)(?:\.(\d\d))?/#).compactMap { Int64(String($0.1) + ($0.2 ?? "00")) })
 }
 
 /// Returns the numbers with two decimals of a document, in cents.

@@ -29,8 +29,9 @@ package struct FrameDecoder: Sendable {
         let plain = text.replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
         let frame = (Base64.decodeForAddresses(plain) ?? [])[...]
         guard frame.starts(with: [0xFF, 0xD8, 0xFF]) else { throw Self.unreadable }
-        // The prefix selects the JPEG decoder, so that the content cannot select another one.
-        let command = ["zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", "jpeg:/dev/stdin"]
+        // The prefix selects the JPEG decoder, so that the content cannot select another one. ImageMagick refuses
+        // `/dev/stdin` for an in-memory file, and would copy `-` to a temporary file.
+        let command = ["zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", "jpeg:fd:0"]
         let (status, output) = try await slots.run { try await process.run(command, input: frame) }
         if status == ChildProcess.notFound {
             let kind = Self.notInstalled
