@@ -127,7 +127,7 @@ class Visitor:
             self.faults.append(f"console: {message.text}")
 
     def see(self, request):
-        if not request.url.startswith((self.site.url + "/", "data:", "blob:")):
+        if not request.url.startswith((self.site.url + "/", "data:", "blob:", "chrome:", "chrome-extension:")):
             self.faults.append(f"the page requests {request.url}")
 
     def go(self, path):

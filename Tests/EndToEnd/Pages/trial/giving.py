@@ -98,7 +98,7 @@ def a_pledge_is_used_exactly_while_a_node_is_killed(scene):
 @journey
 def the_button_says_what_is_charged(scene):
     """The button follows the typed amount and the covered fee, and names no amount that the server would ask about."""
-    donor = Person(scene.site, "tess", "Tess")
+    donor = Person(scene.site, "tilda", "Tilda")
     with payer(scene, donor, [2_606]) as visitor:
         page = visitor.page
         visitor.go(f"/causes/{scene.sample.garden}")

@@ -42,9 +42,10 @@ def open_mailed(visitor, address, path):
 @journey
 def a_stranger_gives_in_three_pages(scene):
     """Form, card, thanks: with JavaScript, without it, and with the keyboard alone."""
+    scene.sample.event("A bridge over the brook", goal=300_000)
     for way, options in WAYS.items():
         with payer(scene, None, [4_000], **options) as visitor:
-            begin(visitor, "The school garden", f"giver-{way}@example.org")
+            begin(visitor, "A bridge over the brook", f"giver-{way}@example.org")
             pay(visitor, "^Give")
             wait_for_heading(visitor, "Your $40 has arrived")
             expect_effort(visitor, 3)
@@ -53,10 +54,11 @@ def a_stranger_gives_in_three_pages(scene):
 @journey
 def a_stranger_gives_monthly_and_ends_it_by_link(scene):
     """Three pages too; the receipt's link then changes and ends the gift in another browser."""
+    scene.sample.event("Meals on wheels", goal=300_000)
     for way, options in WAYS.items():
         address = f"monthly-{way}@example.org"
         with payer(scene, None, [4_000], **options) as visitor:
-            begin(visitor, "The school garden", address)
+            begin(visitor, "Meals on wheels", address)
             visitor.tick("Every month")
             pay(visitor, "^Give")
             wait_for_heading(visitor, "Your $40 has arrived")

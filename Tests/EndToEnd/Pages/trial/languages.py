@@ -21,7 +21,7 @@ def create_event(scene):
     fay = scene.sample.fay
     details = {"name": "Lumina", "currency": "USD", "startsAt": moment(20, 18), "timeZone": "Europe/Paris"}
     event = fay.post("/v1/events", details)["id"]
-    fay.post(f"/v1/events/{event}/ticket-types", {"name": "Parterre", "price": 61_725, "capacity": 100})
+    fay.post(f"/v1/events/{event}/ticket-types", {"name": "Parterre", "price": 61_725, "quantity": 100})
     return event
 
 
