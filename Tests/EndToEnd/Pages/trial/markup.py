@@ -8,7 +8,7 @@ import subprocess
 KNOWN = re.compile(
     r'proprietary attribute "(autocapitalize|autocomplete|autocorrect|autofocus|capture|decoding|enterkeyhint'
     r'|fetchpriority|inputmode|loading|minlength|playsinline|property|aria-[a-z]+)"'
-    r'|<svg> proprietary attribute "(class|x|y|width|height)"'
+    r'|<svg> proprietary attribute "(class|x|y|width|height|shape-rendering)"'
 )
 
 # Address and text of the pages that have not been checked yet.
