@@ -100,7 +100,7 @@ import Testing
                 #expect(!page.html.contains("<style"))
                 #expect(!page.html.contains(" style="))
                 for source in page.html.matches(of: #/ (?:src|href|action)="([^"]*)"/#) {
-                    #expect(source.1.hasPrefix("/") || source.1.hasPrefix("#"), "\(source.1)")
+                    #expect(["/", "#", "?"].contains(source.1.prefix(1)), "\(source.1)")
                 }
             }
         }

@@ -33,6 +33,11 @@ enum SamplePicture {
 extension TestServer.Client {
     func setPicture(_ bytes: [UInt8], of event: String, as user: TestUser) async throws -> Answer {
         let headers: HTTPFields = [.authorization: user.authorization, .contentType: "image/jpeg"]
-        return try await send(.put, "/v1/events/\(event)/picture", headers, body: bytes)
+        // The servers of all concurrent tests share one converter and its queue.
+        while true {
+            let answer = try await send(.put, "/v1/events/\(event)/picture", headers, body: bytes)
+            guard answer.code == "overloaded" else { return answer }
+            try await Task.sleep(for: .milliseconds(200))
+        }
     }
 }

@@ -16,6 +16,7 @@ extension RouteAccess.Part {
             "PUT /v1/reservations/:reservation/attendees": #"{"attendees": [{"name": "Berta"}]}"#,
             "PUT /v1/tickets/:ticket/check-in": #"{"gate": "North", "nonce": "1"}"#,
             "POST /v1/events/:event/door/frames": #"{"image": "/9j/4AAQ"}"#,
-        ]
+        ],
+        loggedReads: ["GET /v1/events/:event/guests/export"]
     ) { _, _, _ in }
 }

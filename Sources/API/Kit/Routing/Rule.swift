@@ -225,7 +225,7 @@ extension Rule where Self == IntegerRule {
 
 package struct FlagRule: Rule {
     package var schema: Schema { .flag }
-    package var example: JSONInput { .bool(true) }
+    package var example = JSONInput.bool(true)
 
     package func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> Bool? {
         if case .bool(let flag) = input { return flag }
@@ -234,7 +234,12 @@ package struct FlagRule: Rule {
     }
 }
 
-extension Rule where Self == FlagRule { package static var flag: Self { Self() } }
+extension Rule where Self == FlagRule {
+    package static var flag: Self { Self() }
+
+    /// A flag that is false in the documentation's example.
+    package static var rareFlag: Self { Self(example: .bool(false)) }
+}
 
 // MARK: Lists and objects
 

@@ -209,11 +209,11 @@ package struct GiftRequest: Sendable {
         request.options.allowsContact = body.optional("allowContact", .flag, or: false, "True if organizers may write.")
         request.options.fulfillsPledge = body.optional(
             "fulfillsPledge",
-            .flag,
+            .rareFlag,
             or: false,
             "True if a sponsor pays a matching pledge. The donation is not matched."
         )
-        request.coversFee = body.optional("coverFee", .flag, or: false, "True to add the card fee to the allocations.")
+        request.coversFee = body.optional("coverFee", .rareFlag, or: false, "True to add the card fee to the shares.")
         body.check(
             !request.coversFee || source != .wallet,
             at: "coverFee",
