@@ -153,7 +153,7 @@ struct RandomQuery {
         case 2:
             let (value, part) = (column { $0 == .text }, pick(["A", "ür", "e", "1", "Ö"]))
             return known(value, "contains '\(part)'") { left in
-                if case .text(let text) = left { text.lowercased().contains(part.lowercased()) } else { false }
+                if case .text(let text) = left { text.searchable.contains(part.searchable) } else { false }
             }
         default:
             let (value, symbol) = (scalar(), pick(["=", "!=", "<", "<=", ">", ">="]))
