@@ -6,7 +6,12 @@ import Testing
 
 @Suite struct PopularPagesTests {
     private let pages = PopularPages()
-    private let rendering = PopularPages.Rendering(ByteBuffer(string: "<a>1234<b>1234<c>xy"), [:], attempt: "1234", nonce: "xy")
+    private let rendering = PopularPages.Rendering(
+        ByteBuffer(string: "<a>1234<b>1234<c>xy"),
+        [:],
+        attempt: "1234",
+        nonce: "xy"
+    )
 
     private func outcome(_ key: String, second: Int64) -> String {
         switch pages.decide(key, second: second) {

@@ -24,8 +24,8 @@ import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / name) for name in ("Upgrade", "TicketSale")]
-from sale import Client
-from upgrade import NODES, Cluster, Programs, Trouble, Violation, expect, say
+from sale import Client  # noqa: E402
+from upgrade import NODES, Cluster, Programs, Trouble, Violation, expect, say  # noqa: E402
 
 HEADER, *ROWS = csv.reader(io.StringIO((HERE / "gifts.csv").read_text(encoding="utf-8")))
 

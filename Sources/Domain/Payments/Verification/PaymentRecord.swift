@@ -154,7 +154,9 @@ enum PaymentRecord {
             }
         }
         // A repayment to a guest refers to the admin who recorded it.
-        if case .wallet(let user) = transfer.debit, user.isGuest, case .platform(.bank, _) = transfer.credit { return nil }
+        if case .wallet(let user) = transfer.debit, user.isGuest, case .platform(.bank, _) = transfer.credit {
+            return nil
+        }
         if transfer.kind == .refund, transfer.label?.isOrderPart != false {
             let key = RefundKeys.payer(of: RefundID(transfer.reference))
             return Expectation("refund", key, label) { (_: PayerOf) in true }

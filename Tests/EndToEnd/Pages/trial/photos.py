@@ -44,7 +44,7 @@ def faults(content):
     found = [] if (width, height) == (1200, 1600) else [f"it has {width} by {height} pixels"]
     for y, colour in [(height // 4, RED), (3 * height // 4, BLUE)]:
         pixel = picture.convert("RGB").getpixel((width // 2, y))
-        if max(abs(a - b) for a, b in zip(pixel, colour)) > 30:
+        if max(abs(a - b) for a, b in zip(pixel, colour, strict=True)) > 30:
             found.append(f"it is not upright: row {y} is {pixel}")
     if picture.getexif() or CAMERA.encode() in content or b"Exif" in content[:2000]:
         found.append("it has metadata")
