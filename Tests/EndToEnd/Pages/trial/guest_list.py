@@ -32,8 +32,8 @@ CAMERA = """async svg => {
 
 def pages(sample):
     return [
-        ("guest-list", sample.gil, f"/organize/{sample.table}/guests"),
-        ("ticket-questions", sample.gil, f"/organize/{sample.table}/questions"),
+        ("guest-list", sample.fay, f"/organize/{sample.table}/guests"),
+        ("ticket-questions", sample.fay, f"/organize/{sample.table}/questions"),
         ("door-guests", sample.gil, f"/events/{sample.table}/door/guests"),
     ]
 
