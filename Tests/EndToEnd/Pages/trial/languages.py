@@ -59,6 +59,7 @@ def a_gift_in_each_language(scene):
         with payer(scene, None, [123_450], locale=locale) as visitor:
             visitor.go(f"/causes/{event}")
             check_page(scene, visitor, locale, "cause")
+            visitor.tick(visitor.page.locator("[name=amount][value=own]"))
             visitor.fill(visitor.page.locator("[name=own]"), amount.strip("$ "))
             introduce(visitor, f"giver-{locale[:2]}@example.org")
             submit(visitor)
