@@ -23,9 +23,27 @@ final class PopularPages: Sendable {
         init(_ text: ByteBuffer, _ headers: HTTPFields, attempt: String, nonce: String) {
             self.headers = headers
             byteCount = text.readableBytes
-            parts = text.readableBytesView.split(separator: Array(attempt.utf8), omittingEmptySubsequences: false)
-                .map { $0.split(separator: Array(nonce.utf8), omittingEmptySubsequences: false) }
-                .map { $0.map { ByteBuffer(bytes: $0) } }
+            parts = Self.split(text, at: Array(attempt.utf8)).map { Self.split($0, at: Array(nonce.utf8)) }
+        }
+
+        /// The standard library's search for a subsequence is not specialized, and costs more than rendering the page.
+        private static func split(_ text: ByteBuffer, at separator: [UInt8]) -> [ByteBuffer] {
+            text.withUnsafeReadableBytes { bytes in
+                var parts: [ByteBuffer] = []
+                var (start, index) = (0, 0)
+                while !separator.isEmpty, index + separator.count <= bytes.count {
+                    guard bytes[index] == separator[0],
+                        bytes[index..<index + separator.count].elementsEqual(separator)
+                    else {
+                        index += 1
+                        continue
+                    }
+                    parts.append(ByteBuffer(bytes: bytes[start..<index]))
+                    index += separator.count
+                    start = index
+                }
+                return parts + [ByteBuffer(bytes: bytes[start...])]
+            }
         }
 
         func text(attempt: String, nonce: String) -> ByteBuffer {
