@@ -84,7 +84,7 @@ extension GuestVisits {
         let folded = FoldedAddress(address)
         let job = GuestSignInRequested(folded, language: language, id: try await services.ids.mint(1)[0])
         _ = try await services.database.transact { txn in
-            try txn.schedule(job, at: Home(of: Bucket(of: folded.text)), due: services.now)
+            try job.schedule(at: services.now, in: txn)
         }
     }
 
@@ -109,34 +109,7 @@ extension GuestVisits {
     }
 }
 
-/// Mails a sign-in link to an address, if it has a guest user.
-struct GuestSignInRequested: Job {
-    static let kind = JobKind(97, "guest-sign-in")
-
-    let address: FoldedAddress
-    let language: String?
-    /// The id of the link.
-    let subject: UInt64
-    var unknownFields = UnknownFields()
-
-    init(_ address: FoldedAddress, language: String?, id: UInt64) {
-        self.address = address
-        self.language = language
-        subject = id
-    }
-
-    init(from reader: inout RecordReader) throws(RecordError) {
-        address = FoldedAddress(try reader.text(1))
-        language = try reader.text(ifPresent: 2)
-        subject = try reader.number(3)
-    }
-
-    func write(to writer: inout RecordWriter) {
-        writer.text(1, address.text)
-        writer.text(2, language)
-        writer.number(3, subject)
-    }
-
+extension GuestSignInRequested {
     static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(GuestSignInRequested.self) { job, run in
             let entry = try await run.snapshot.record(GuestEntry.self, at: GuestEntry.key(of: job.address))

@@ -60,13 +60,13 @@ package struct GuestVisits: Sendable {
 
     private func enter(_ details: Details) async throws -> (UserID, Instant) {
         for attempt in 1...3 {
-            let newID = UserID.guest(random: secrets)
             do {
                 return try await services.database.transact { txn in
-                    let (user, now) = (try await txn.guestUser(for: details.email, newID: newID), try await txn.now())
+                    let (user, isNew) = try await txn.guestUser(for: details.email, secrets)
+                    let now = try await txn.now()
                     // Always overwritten: a document in an earlier visitor's language would reveal that visitor.
                     try await txn.setLanguage(details.language, of: user)
-                    if user == newID { try UnusedGuestCheck(user).schedule(after: now, in: txn) }
+                    if isNew { try UnusedGuestCheck(user).schedule(after: now, in: txn) }
                     return (user, now)
                 }.value
             } catch TransactionError.unknown where attempt < 3 {}

@@ -22,6 +22,7 @@ extension GuestsCapability: PersonalDataProvider {
             }
         },
         .tables([.guestAddresses, .guestSignIns], "deleted in the first commit"),
+        .tables([.reservedGuestIDs], "a hash of an address that has no guest user; deleted when it gets one"),
         .tables([.guestLiabilities], "ids; a guest to whom money is owed cannot be erased"),
         eraseNames("guest-donations", under: DonationKeys.history(of:)) { (gift: inout Donation) in gift.guest.take() },
         eraseNames("guest-recurring-gifts", under: RecurringGiftKeys.gifts(of:)) { (gift: inout RecurringGift) in

@@ -13,7 +13,7 @@ package enum GuestsCapability: NotificationProvider {
             settings: registry[NotificationSettings.self],
             secrets: registry[(any SecretMaker).self]
         )
-        registry.add(visits, jobHandlers: [UnusedGuestCheck.handler, GuestLiabilities.writeOffHandler])
+        registry.add(visits, jobHandlers: [UnusedGuestCheck.handler(visits.secrets), GuestLiabilities.writeOffHandler])
     }
 
     package static func verificationRules() -> [any VerificationRule] { [GuestRule(), GuestLiabilities.rule] }

@@ -26,21 +26,24 @@ struct UnusedGuestCheck: Job {
         try txn.schedule(self, at: Home(of: user), due: lastUse.advanced(by: Self.delay))
     }
 
-    static let handler = JobHandler.commit(UnusedGuestCheck.self) { job, run in
-        guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record,
-            try await !job.hasRecords(run.snapshot)
-        else { return { _ in } }
-        return { txn in
-            // Every new use of the address writes this entry, and so conflicts with the deletion.
-            let key = GuestEntry.key(of: user.address)
-            guard let entry = try await txn.record(GuestEntry.self, at: key)?.record, entry.user == user.id else {
-                return
-            }
-            guard entry.usedAt.advanced(by: delay) <= run.now else {
-                return try job.schedule(after: entry.usedAt, in: txn)
-            }
-            for key in [key, .user(user.id), .credentials(user.id), NotificationKeys.preferences(of: user.id)] {
-                txn.delete(key)
+    static func handler(_ secrets: any SecretMaker) -> JobHandler {
+        JobHandler.commit(UnusedGuestCheck.self) { job, run in
+            guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record,
+                try await !job.hasRecords(run.snapshot)
+            else { return { _ in } }
+            return { txn in
+                // Every new use of the address writes this entry, and so conflicts with the deletion.
+                let key = GuestEntry.key(of: user.address)
+                guard let entry = try await txn.record(GuestEntry.self, at: key)?.record, entry.user == user.id else {
+                    return
+                }
+                guard entry.usedAt.advanced(by: delay) <= run.now else {
+                    return try job.schedule(after: entry.usedAt, in: txn)
+                }
+                for key in [key, .user(user.id), .credentials(user.id), NotificationKeys.preferences(of: user.id)] {
+                    txn.delete(key)
+                }
+                txn.put(ReservedGuestID(user.id), at: ReservedGuestID.key(of: user.address, secrets))
             }
         }
     }

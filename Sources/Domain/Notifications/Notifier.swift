@@ -226,7 +226,13 @@ private struct PreparedNotification: Sendable {
         for (delivery, target) in targets {
             guard let address = target.limited else { continue }
             let allowance = Allowance.messages(to: FoldedAddress(address).mailbox, perDay: limit)
-            if try await !allowance.take(at: createdAt, txn) { targets.removeAll { $0.id == delivery } }
+            if try await allowance.take(at: createdAt, txn) { continue }
+            targets.removeAll { $0.id == delivery }
+            if message.user.isGuest, target.channel == .email {
+                // A stranger may have used up the limit. A sign-in link opens whatever the dropped mail was about.
+                try GuestSignInRequested(FoldedAddress(address), language: nil, id: delivery.rawValue)
+                    .schedule(at: createdAt, in: txn)
+            }
         }
     }
 

@@ -88,11 +88,11 @@ public struct TicketHolders: Sendable {
         answer: (VisibleTicket) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try validate(address, name)
-        let (user, newID) = (key.caller, UserID.guest(random: context.secrets))
+        let user = key.caller
         return try await requests.run(key, .init(.ticketChange, id)) { txn in
             let stored = try await txn.ticket(id)
             guard stored.record.holder == user else { throw DomainError.notFound }
-            let receiver = try await txn.guestUser(for: address, newID: newID)
+            let receiver = try await txn.guestUser(for: address, context.secrets).id
             var ticket = try await transfer(stored.record, to: receiver, in: txn)
             let response = answer(VisibleTicket(ticket: ticket, code: nil))
             (ticket.attendee, ticket.isPassedByMail) = (name.map { TicketAttendee(name: $0) }, true)

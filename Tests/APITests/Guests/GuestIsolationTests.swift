@@ -160,6 +160,42 @@ import Testing
         }
     }
 
+    @Test func theIDDoesNotTellAfterAWeekWhetherAnAddressHasGiven() async throws {
+        try await GuestScene.run { scene in
+            _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
+            func ids() async throws -> [UserID?] {
+                var ids: [UserID?] = []
+                for address in [GuestScene.address, "nemo@example.org"] {
+                    let token = try await scene.visit("Mallory", address)
+                    ids.append(scene.server.tokens.guests.pass(in: token[...])?.user)
+                }
+                return ids
+            }
+            let first = try await ids()
+            #expect(Set(first.compactMap { $0 }).count == 2)
+            for _ in 0..<2 {
+                scene.server.backend.advance(by: .seconds(8 * 86_400))
+                try await scene.runJobs()
+                let later = try await ids()
+                #expect(later == first)
+            }
+        }
+    }
+
+    @Test func theOwnerConfirmsFreeTicketsByMailAfterAStrangerHasUsedUpTheDailyMails() async throws {
+        try await GuestScene.run { scene in
+            for _ in 0..<10 {
+                _ = try await scene.make("/v1/reservations", scene.places(scene.free, 1), scene.visit("Mallory"))
+            }
+            #expect(try await scene.links("/guest/sign-in").isEmpty)
+            let free = try await scene.make("/v1/reservations", scene.places(scene.free, 3), scene.visit())
+            let link = try #require(try await scene.links("/guest/sign-in").last)
+            let signedIn = try await scene.token(of: link)
+            let issued = try await scene.send(.post, "/v1/reservations/\(free)/payment", signedIn, "{}")
+            #expect(issued.json["tickets"].array?.count == 3, "\(issued.text)")
+        }
+    }
+
     @Test func aRejectedFormShowsNothingThatTheAddressHolds() async throws {
         try await GuestScene.run { scene in
             let held = try await scene.make("/v1/reservations", scene.places(scene.seat, 2), scene.visit())

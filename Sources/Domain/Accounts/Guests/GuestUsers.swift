@@ -31,7 +31,30 @@ package struct GuestEntry: Record {
     }
 }
 
+/// The id that an address had before its unused guest user was deleted.
+///
+/// The address gets this id again. Otherwise a stranger who types it twice, a week apart, could tell from the id whether
+/// it has given.
+package struct ReservedGuestID: Record {
+    let user: UserID
+    package var unknownFields = UnknownFields()
+
+    package init(_ user: UserID) { self.user = user }
+
+    package init(from reader: inout RecordReader) throws(RecordError) { user = try reader.id(1) }
+
+    package func write(to writer: inout RecordWriter) { writer.id(1, user) }
+
+    package static func key(of address: FoldedAddress, _ secrets: any SecretMaker) -> DomainKey {
+        let digest = secrets.digest(Array(address.text.utf8), key: Array("reserved guest id".utf8))
+        return DomainKey(.reservedGuestIDs, in: Bucket(of: address.text))
+            .appending(digest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
+    }
+}
+
 extension Table {
+    /// hash of an address → ``ReservedGuestID``; in the address's bucket
+    package static let reservedGuestIDs = Table(0x75)
     /// address, folded → ``GuestEntry``; in the address's bucket
     package static let guestAddresses = Table(0x72)
 }
@@ -45,23 +68,25 @@ extension SecretMaker {
     package func randomNumber() -> UInt64 { random(8).reduce(0) { $0 << 8 | UInt64($1) } }
 }
 
-extension UserID {
-    package static func guest(random secrets: any SecretMaker) -> UserID { .guest(secrets.randomNumber()) }
-}
-
 extension Transaction {
     /// Returns the guest user of a valid address, and creates them if there is none. Needs level 3.
     ///
-    /// It writes in both cases, so that its duration says little about the address.
-    package func guestUser(for address: String, newID: UserID) async throws(TransactionError) -> UserID {
-        precondition(newID.isGuest, "the id must be a guest user's")
+    /// It makes the same reads in both cases, and commits in both, so that its duration says little about the address.
+    package func guestUser(
+        for address: String,
+        _ secrets: any SecretMaker
+    ) async throws(TransactionError) -> (id: UserID, isNew: Bool) {
         let folded = FoldedAddress(address)
         let (key, now) = (GuestEntry.key(of: folded), try await now())
+        let reservedKey = ReservedGuestID.key(of: folded, secrets)
+        let reserved = try await record(ReservedGuestID.self, at: reservedKey)?.record
         if var entry = try await record(GuestEntry.self, at: key)?.record {
             entry.usedAt = now
             put(entry, at: key)
-            return entry.user
+            return (entry.user, false)
         }
+        if reserved != nil { delete(reservedKey) }
+        let newID = reserved?.user ?? .guest(secrets.randomNumber())
         guard let username = Username("guest-\(newID)") else { preconditionFailure("an id is a valid user name") }
         // The folded spelling, because the first visitor's spelling would be shown to later ones.
         let profile = Profile(name: User.guestName, email: folded.text)
@@ -72,7 +97,7 @@ extension Transaction {
         // No password has this hash. Erasure and blocking expect the record.
         try insert(Credentials(passwordHash: ""), at: .credentials(newID))
         put(GuestEntry(newID, usedAt: now), at: key)
-        return newID
+        return (newID, true)
     }
 }
 
