@@ -85,8 +85,8 @@ struct GuestListView: Sendable {
                 switch ticket.status {
                 case .valid: ("Expected", "")
                 case .used: ("In" + (ticket.use.map { " since " + clock.text($0.at) } ?? ""), "good")
-                case .refunded: ("Refunded", "bad")
-                case .cancelled: ("Cancelled", "bad")
+                case .refunded where ticket.price.amount > 0: ("Refunded", "bad")
+                case .refunded, .cancelled: ("Cancelled", "bad")
                 case .suspended: ("Payment disputed", "wait")
                 }
             return Row(
