@@ -116,9 +116,9 @@ struct TicketPages: PageGroup {
     private struct One: Sendable {
         let name: String
         let type: String
-        /// The price paid; nil for a free ticket.
-        let price: String?
         let back: String
+        /// The amount that giving it back would refund; nil if there is none.
+        var refund: String?
     }
 
     private func one(_ call: PageCall) async throws -> (view: One, ticket: Ticket) {
@@ -128,7 +128,6 @@ struct TicketPages: PageGroup {
         let view = One(
             name: catalog.events[ticket.event]?.details.name ?? "",
             type: catalog.name(ticket.type),
-            price: ticket.price.amount > 0 ? MoneyText.exact(ticket.price) : nil,
             back: back(from: ticket, call)
         )
         return (view, ticket)
@@ -191,7 +190,19 @@ struct TicketPages: PageGroup {
     // MARK: Refunds
 
     @Sendable private func showGivingBack(_ call: PageCall) async throws -> PageReply {
-        .page("give-back", try await one(call).view, title: tr("Give a ticket back"))
+        let found = try await one(call)
+        var view = found.view
+        view.refund = try await refundable(found.ticket).map { MoneyText.exact($0) }
+        return .page("give-back", view, title: tr("Give a ticket back"))
+    }
+
+    /// Returns the price, or less if an organizer has refunded money before. Nil if the holder would get nothing.
+    private func refundable(_ ticket: Ticket) async throws -> Money? {
+        guard ticket.status == .valid, ticket.holder == ticket.buyer, ticket.price.amount > 0 else { return nil }
+        let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: ticket.buyer)
+            .reservation
+        let amount = min(ticket.price.amount, sold.total.amount - sold.refunded.amount)
+        return amount > 0 ? Money(amount, sold.currency) : nil
     }
 
     @Sendable private func giveBack(_ call: PageCall) async throws -> PageReply {
