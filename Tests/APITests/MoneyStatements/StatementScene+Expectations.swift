@@ -1,0 +1,114 @@
+import Domain
+import Testing
+
+/// The checks that are the same for gifts and reservations.
+extension StatementScene {
+    /// Checks the sentences of a payer's page.
+    func expectSentences(_ page: String, _ books: BookedMoney) {
+        let sentences: [(String, Int64)] = [
+            ("went back to your card.", books.toCard), ("went back to your wallet.", books.toWallet),
+            ("Your bank has taken back", books.chargedBack),
+        ]
+        for (sentence, amount) in sentences {
+            #expect(page.contains(sentence) == (amount > 0), "\(sentence) in \(page)")
+            let text = Dollars.exact(amount)
+            let isComplete = page.contains("\(text) \(sentence)") || page.contains("\(sentence) \(text)")
+            #expect(amount == 0 || isComplete, "\(sentence) in \(page)")
+        }
+        #expect(!page.contains("on its way"), "\(page)")
+    }
+
+    /// Checks a row of an organizer's list.
+    func expectRow(_ page: String, _ books: BookedMoney, format: (Int64) -> String = Dollars.exact) {
+        for (word, amount) in [("refunded", books.refunded), ("charged back", books.chargedBack)] {
+            let phrase = "\(format(amount)) \(word)"
+            #expect(page.contains(phrase) == (amount > 0), "\(word) in \(page)")
+        }
+        Dollars.check(page, among: books.all)
+        #expect(books.paid == 0 || Dollars.amounts(in: page).contains(books.kept), "\(page)")
+    }
+
+    func expectWallet(_ books: BookedMoney) async throws {
+        let page = try await payerPage("/me/wallet").text
+        let balance: Int64 = books.walletChanges.reduce(0, +)
+        #expect(page.contains("What is in it \(Dollars.exact(balance)) "), "\(page)")
+        let listed: [String] = page.matches(of: #/[+−]\$\d+\.\d\d/#).map { String($0.output) }.sorted()
+        let booked: [String] = books.walletChanges.map { ($0 > 0 ? "+" : "") + Dollars.exact($0) }.sorted()
+        #expect(listed == booked, "\(page)")
+        let hasGift = books.wallet.contains { $0.kind == .donation }
+        #expect(page.contains("Gift: Roofs") == hasGift, "\(page)")
+        #expect(page.contains("Refund") == (books.toWallet > 0), "\(page)")
+        for text in ["You owe", "held for", "on its way", "to your card"] {
+            #expect(!page.contains(text), "\(page)")
+        }
+    }
+
+    /// Checks the event's page of balances.
+    ///
+    /// - Parameter fund: The heading of the account.
+    func expectBalance(of fund: String, _ books: BookedMoney) async throws {
+        let page = try await organizerPage("/organize/\(event)/money").text
+        var lines = [fund, "Received", Dollars.exact(books.paid), "Refunded", Dollars.exact(-books.refunded)]
+        if books.chargedBack > 0 { lines += ["Disputed with a bank", Dollars.exact(-books.chargedBack)] }
+        lines += ["Paid out or on its way $0.00", "Available now", Dollars.exact(books.kept)]
+        let expected = lines.joined(separator: " ")
+        #expect(page.contains(expected) == (books.paid > 0), "\(expected) in \(page)")
+        #expect(page.contains("Nothing was refunded.") == (books.refunded == 0), "\(page)")
+        #expect(page.contains("Refunded to the card") == (books.toCard > 0), "\(page)")
+        #expect(page.contains("Refunded to the wallet") == (books.toWallet > 0), "\(page)")
+        Dollars.check(page, exactly: books.all)
+    }
+
+    /// Checks the pages that show what the event has raised by gifts. The start page has the same card as the search,
+    /// but caches it by real time.
+    func expectRaised(_ raised: Int64, isCancelled: Bool) async throws {
+        let amount = Dollars.short(raised)
+        for address in ["/causes/\(event)", "/embed/causes/\(event)"] {
+            let page = try await organizerPage(address).text
+            #expect(page.contains("\(amount) raised"), "\(page)")
+        }
+        let screen = try await organizerPage("/causes/\(event)/screen")
+        #expect(screen.text.contains("\(amount) raised"), "\(screen.text)")
+        #expect(screen.html.contains(#"<b class="num">\#(amount)</b></li>"#) == (raised > 0), "\(screen.text)")
+        Dollars.check(screen.text, exactly: [raised])
+        for address in ["/?all=1", "/o/\(organization)"] {
+            let page = try await organizerPage(address).text
+            #expect(page.contains("Roofs \(amount) so far") != isCancelled, "\(page)")
+            Dollars.check(page, among: [raised])
+        }
+        for address in ["/organize", "/dashboards/\(organization)"] {
+            let page = try await organizerPage(address).text
+            #expect(page.contains("Roofs"), "\(page)")
+            Dollars.check(page, exactly: [raised])
+        }
+        for address in ["/organize/\(event)", "/organize/\(event)/analytics"] {
+            let page = try await organizerPage(address).text
+            #expect(page.contains("Raised \(amount) "), "\(page)")
+        }
+    }
+
+    /// Checks a table from which reports are made.
+    func expectReport(from table: String, _ books: BookedMoney) async throws {
+        let body = #"{"organizationId": "\#(organization)", "query": "select amount, returned from \#(table)"}"#
+        let response = try await site.post("/v1/queries", body, as: site.olga)
+        let rows = try #require(response.json["rows"].array, "\(response.text)")
+        var (paid, returned): (Int64, Int64) = (0, 0)
+        for row in rows {
+            paid += Int64(row.array?.first?.int ?? 0)
+            returned += Int64(row.array?.last?.int ?? 0)
+        }
+        #expect(paid == books.paid && returned == books.returned, "\(response.text)")
+    }
+
+    /// Checks both inboxes, and that no mail of any kind has an amount that the ledger lacks.
+    func expectNotifications(_ books: BookedMoney) async throws {
+        let ofPayer: [Int64] = books.all + books.walletChanges
+        for mail in mails(to: site.dora) { Dollars.check(mail, among: ofPayer) }
+        for mail in mails(to: site.olga) { Dollars.check(mail, among: books.all) }
+        let inbox = try await payerPage("/me/inbox").text
+        Dollars.check(inbox, among: ofPayer)
+        let news = try await organizerPage("/me/inbox").text
+        Dollars.check(news, among: books.all)
+        #expect(books.paid == 0 || news.contains("\(Dollars.decimal(books.paid)) USD:"), "\(news)")
+    }
+}
