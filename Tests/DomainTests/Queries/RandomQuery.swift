@@ -153,7 +153,7 @@ struct RandomQuery {
         case 2:
             let (value, part) = (column { $0 == .text }, pick(["A", "ür", "e", "1", "Ö"]))
             return known(value, "contains '\(part)'") { left in
-                if case .text(let text) = left { text.searchable.contains(part.searchable) } else { false }
+                if case .text(let text) = left { Self.folded(text).contains(Self.folded(part)) } else { false }
             }
         default:
             let (value, symbol) = (scalar(), pick(["=", "!=", "<", "<=", ">", ">="]))
@@ -177,6 +177,12 @@ struct RandomQuery {
         case (_, .time): return (":to", .time(.latest))
         default: return ("'nobody'", .text("nobody"))
         }
+    }
+
+    /// Removes case and accents. It knows only the letters that ``QueryWorld`` and the generator use.
+    private static func folded(_ text: String) -> String {
+        let plain: [Character: String] = ["ë": "e", "ö": "o", "ü": "u", "ß": "ss"]
+        return text.lowercased().map { plain[$0] ?? String($0) }.joined()
     }
 
     private static func precedes(_ a: QueryValue, _ b: QueryValue) -> Bool {
