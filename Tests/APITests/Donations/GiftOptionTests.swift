@@ -26,6 +26,19 @@ import Testing
         }
     }
 
+    /// Without a step, 2.9% and 30 minor units on top of 4,000 make 4,151.
+    @Test(arguments: [("KWD", 10, 4_160), ("MGA", 100, 4_200)])
+    func aCoveredFeeIsRoundedUpToWhatACardCanPay(currency: String, step: Int, total: Int) async throws {
+        try await CheckoutScene.run(currency: currency) { scene in
+            scene.world.limits = AmountLimits(step: Int64(step))
+            let made = try await scene.donate(4_000, #", "coverFee": true"#, key: "a")
+            let fee = total - 4_000
+            #expect(made.json["amount"].int == total, "\(made.text)")
+            #expect(made.json["options"]["coveredFee"].int == fee)
+            #expect(scene.charges == [Int64(total)])
+        }
+    }
+
     @Test func contradictoryOptionsAreRefused() async throws {
         try await CheckoutScene.run { scene in
             let card = CheckoutScene.card("tok_ok")

@@ -59,6 +59,22 @@ import Testing
         }
     }
 
+    @Test func skippedRowsAreBookedWhenTheirFileComesAgainAfterAnUndo() async throws {
+        try await DonorWorld.run { world in
+            let extended = Self.file + "Cy,,2,2024-02-02"
+            let first = try await world.upload(Self.file.utf8)
+            try await world.finish(first)
+            let second = try await world.finish(world.upload(extended.utf8))["progress"]
+            #expect(second["booked"].int == 1 && second["skipped"].int == 3)
+            try await world.finish(first, "undo")
+            #expect(try await world.offline() == 200)
+
+            let third = try await world.finish(world.upload(extended.utf8))["progress"]
+            #expect(third["booked"].int == 3 && third["skipped"].int == 1)
+            #expect(try await world.offline() == 2_700)
+        }
+    }
+
     @Test func questionsMustBeAnsweredBeforeBooking() async throws {
         try await DonorWorld.run { world in
             let preview = try await world.upload("Wer;Wieviel;Wann\nAda;1.250;03/04/2024\n".utf8)

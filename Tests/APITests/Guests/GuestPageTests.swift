@@ -37,6 +37,22 @@ import Testing
         }
     }
 
+    @Test func signingOutOfAnAccountDropsTheGuestPassesToo() async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/causes/\(scene.event)").form()
+            _ = try await browser.send(form, Self.typed(["amount": "40"]))
+            let thanks = try await scene.payByCard(browser)
+            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+
+            let login = ["username": scene.organizer.username, "password": scene.organizer.password]
+            let home = try await browser.send(browser.open("/sign-in").form(), login)
+            _ = try await browser.send(home.form("/sign-out"))
+            let closed = try await browser.open(thanks.address)
+            #expect(closed.address.hasPrefix("/sign-in"), "\(closed.text)")
+        }
+    }
+
     @Test func aMonthlyGiftIsEndedFromItsMailInAnotherBrowser() async throws {
         try await GuestScene.run { scene in
             let browser = Browser(scene.client.client)

@@ -50,6 +50,25 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
+    @Test(arguments: [true, false])
+    func aGiftToAHundredCausesIsRefundedAtOnce(isByCard: Bool) async throws {
+        var parts: [(EventID, Int64)] = []
+        for _ in 0..<Gift.allocationsLimit { parts.append((try await platform.money.cause(), 10)) }
+        let given: IdempotentResult
+        if isByCard {
+            given = try await platform.give(parts, key: "g")
+        } else {
+            try await platform.take(1_000, key: "t")
+            given = try await platform.money.give(parts, key: "g")
+        }
+        let refunded = try await platform.refund(given.ids[0], key: "r")
+        #expect(refunded.status == 201)
+        for (cause, _) in parts { #expect(try await platform.raised(by: cause) == 0) }
+        let available = try await platform.money.available()
+        #expect(available == (isByCard ? 0 : 1_000))
+        #expect(try await platform.breaches() == [])
+    }
+
     /// A trap: organizers see the refund of an anonymous gift, and its id tells them a part of the donor's hash.
     @Test func theIDOfARefundSaysNothingOfTheDonor() async throws {
         let (cause, donation) = try await gift()
