@@ -8,6 +8,7 @@ struct MembersView: Sendable {
     private let silent: [NodeID]
     private let damaged: [NodeID: [PartitionID]]
     private let refusals: [NodeID: NodeRefusal]
+    private let bytes: [PartitionID: Int]
 
     /// Returns nil if the cluster has no records of its nodes yet.
     init?(_ loop: StoreLoop) {
@@ -17,6 +18,7 @@ struct MembersView: Sendable {
         silent = loop.store.silentNodes
         damaged = nodes.reduce(into: [:]) { $0[$1] = loop.damagedPartitions(of: $1) }
         refusals = nodes.reduce(into: [:]) { $0[$1] = loop.refusal(of: $1) }
+        bytes = topology.groups.reduce(into: [:]) { $0[$1.partition] = loop.leadership(of: $1.partition)?.bytes }
     }
 
     /// The partitions with fewer working voters than they should have.
@@ -35,26 +37,43 @@ struct MembersView: Sendable {
     /// One line for each thing that is under way or wrong.
     var underWay: [String] {
         var lines = topology.nodes.flatMap(lines(about:))
-        let moving = topology.groups.filter { $0.members.contains { ($0.goal == .voter) != ($0.role == .voter) } }
+        lines += topology.groups.compactMap(move(of:))
+        let moving = topology.groups.filter { group in
+            group.source == nil && group.members.contains { ($0.goal == .voter) != ($0.role == .voter) }
+        }
         if !moving.isEmpty { lines.append("votes are moving in \(Self.text(moving.map(\.partition)))") }
         let short = underreplicated
         if !short.isEmpty { lines.append("too few working voters in \(Self.text(short))") }
         return lines
     }
 
+    private func move(of group: GroupRecord) -> String? {
+        guard let source = group.source else { return nil }
+        let target = group.members.last { $0.id > source && $0.goal != .absent && $0.role != .voter }
+        let way =
+            target.map { "moving from node \(source.node) to node \($0.id.node)" } ?? "leaving node \(source.node)"
+        return "partition \(group.partition) \(way): \((bytes[group.partition] ?? 0) >> 20) MiB"
+    }
+
     private func lines(about node: NodeRecord) -> [String] {
-        let total = topology.groups.count
-        let members = topology.groups.compactMap { $0.member(on: node.id) }
-        let complete = members.count { $0.goal != .absent && $0.role != .absent }
+        let groups = topology.groups.filter { $0.member(on: node.id) != nil }
+        let members = groups.compactMap { $0.member(on: node.id) }
+        let total = members.count { $0.goal != .absent }
+        // Moves have lines of their own.
+        let missing = zip(groups, members).filter { $0.source == nil && $1.goal != .absent && $1.role == .absent }
+        let left = missing.reduce(0) { $0 + (bytes[$1.0.partition] ?? 0) } >> 20
+        let progress = "\(total - missing.count) of \(total) replicas, \(left) MiB left"
         var lines: [String] = []
         switch node.state {
         case .joining where node.disk == nil:
             lines.append("node \(node.id) joining: not started yet; to give it up, decommission it")
-        case .joining: lines.append("node \(node.id) joining: \(complete) of \(total) replicas")
-        case .up where complete < total: lines.append("node \(node.id) rebuilding: \(complete) of \(total) replicas")
-        case .leaving: lines.append("node \(node.id) leaving: \(members.count) of \(total) replicas left")
+        case .joining: lines.append("node \(node.id) joining: \(progress)")
+        case .up where !missing.isEmpty: lines.append("node \(node.id) rebuilding: \(progress)")
+        case .leaving: lines.append("node \(node.id) leaving: \(members.count) replicas left")
         case .gone where !members.isEmpty:
-            lines.append("node \(node.id) gone: still a member of \(members.count) of \(total) partitions")
+            lines.append(
+                "node \(node.id) gone: still a member of \(members.count) of \(topology.groups.count) partitions"
+            )
         case .up, .gone: break
         }
         if let partitions = damaged[node.id], !partitions.isEmpty {
@@ -64,7 +83,7 @@ struct MembersView: Sendable {
         return lines
     }
 
-    /// Keeps requests away from a node that does not hold every partition, or soon will not.
+    /// Keeps requests away from a node that is not yet or no longer a full member.
     func readiness(of node: NodeID) -> [ReadinessCheck] {
         guard let record = topology.node(node), record.state != .up else { return [] }
         return [ReadinessCheck("membership", holds: false, detail: lines(about: record).first ?? "")]

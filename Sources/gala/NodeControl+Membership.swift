@@ -34,6 +34,10 @@ extension NodeControl {
         _ = try await give(isLeaving ? .decommission(NodeID(other)) : .cancelDecommission(NodeID(other)))
     }
 
+    func moveReplica(of partition: UInt64, from source: UInt64, to target: UInt64) async throws(ClusterOperationError) {
+        _ = try await give(.move(PartitionID(partition), from: NodeID(source), to: NodeID(target)))
+    }
+
     /// Returns why a node at `address` and the present ones could not connect to each other.
     private func obstacle(toJoiningAt address: String, _ nodes: [NodeRecord]) -> String? {
         guard let new = Configuration.Address(address), !new.isWildcard else {

@@ -56,6 +56,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
                 // A node that is down may be having its binary replaced.
                 level: isUp ? view?.levels[id] : nil
             )
+            node.freeBytes = view?.freeBytes[id]
             node.zone = record.flatMap { $0.location.zone.isEmpty ? nil : $0.location.zone }
             return node
         }
@@ -96,13 +97,22 @@ final class NodeControl: ClusterInspector, ClusterOperator {
         let failures: Int
         /// The highest feature level that each node's binary supports. Never iterated.
         let levels: [UInt64: UInt32]
+        /// Never iterated.
+        let freeBytes: [UInt64: Int]
         let upgrade: ClusterReport.Upgrade?
 
         init(_ loop: StoreLoop) {
             let store = loop.store
-            let elsewhere = loop.placementRecords.filter { store.appliedPosition(of: $0.descriptor.id) == nil }
-            partitions =
-                (store.partitions.compactMap { Self.partition($0, loop) } + elsewhere.map { Self.partition($0, loop) })
+            let elsewhere = loop.placementRecords.filter { loop.isRemote($0.descriptor.id) }
+            let local = Set(store.partitions).subtracting(elsewhere.map(\.descriptor.id))
+            partitions = (local.compactMap { Self.partition($0, loop) } + elsewhere.map { Self.partition($0, loop) })
+                .map { partition in
+                    var measured = partition
+                    let leadership = loop.leadership(of: PartitionID(partition.id))
+                    measured.bytes = leadership?.bytes
+                    measured.requestsPerSecond = leadership?.requestsPerSecond
+                    return measured
+                }
                 .sorted { $0.id < $1.id }
             silentNodes = store.silentNodes.map(\.rawValue)
             let nodes = [loop.node] + loop.peers
@@ -115,6 +125,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
             trouble = loop.placementTrouble
             failures = store.recovery.failures.count
             levels = nodes.reduce(into: [:]) { $0[$1.rawValue] = loop.levels(of: $1)?.program.rawValue }
+            freeBytes = nodes.reduce(into: [:]) { $0[$1.rawValue] = loop.freeBytes(of: $1) }
             upgrade = (loop.nextLevel ?? loop.possibleLevel).map { level in
                 ClusterReport.Upgrade(
                     level: level.rawValue,
@@ -141,11 +152,13 @@ final class NodeControl: ClusterInspector, ClusterOperator {
             return partition
         }
 
-        /// Reports a partition that has no local replica.
+        /// Reports a partition that has no local replica, as its leader has described it.
         private static func partition(_ record: PlacementRecord, _ loop: StoreLoop) -> ClusterReport.Partition {
             let descriptor = record.descriptor
-            let voters = loop.topology?.group(descriptor.id)?.members.filter { $0.role == .voter }.map(\.id.node)
-            return ClusterReport.Partition(
+            let members = loop.topology?.group(descriptor.id)?.members
+            let voters = members?.filter { $0.role == .voter }.map(\.id.node)
+            let leadership = loop.leadership(of: descriptor.id)
+            var partition = ClusterReport.Partition(
                 id: descriptor.id.rawValue,
                 keys: .init(
                     lower: descriptor.range.lower,
@@ -153,11 +166,13 @@ final class NodeControl: ClusterInspector, ClusterOperator {
                     epoch: descriptor.epoch
                 ),
                 replicas: (voters ?? record.replicas).map(\.rawValue).sorted(),
-                leader: nil,
-                term: 0,
-                committedIndex: 0,
-                appliedIndex: 0
+                leader: loop.leader(of: descriptor.id)?.rawValue,
+                term: leadership?.term.rawValue ?? 0,
+                committedIndex: leadership?.applied.rawValue ?? 0,
+                appliedIndex: leadership?.applied.rawValue ?? 0
             )
+            partition.learners = (members ?? []).filter { $0.role != .voter }.map(\.id.node.rawValue).sorted()
+            return partition
         }
     }
 

@@ -63,8 +63,10 @@ struct Serve: AsyncParsableCommand {
     var storeRetentionSeconds: String?
     @Option(help: ArgumentHelp("The greatest clock jump that needs no confirmation.", valueName: "seconds"))
     var storeMaxClockStepSeconds: String?
-    @Option(help: ArgumentHelp("The silence after which a node's votes go to others.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("The silence after which a node's replicas are rebuilt.", valueName: "seconds"))
     var placementDeadSeconds: String?
+    @Option(help: ArgumentHelp("The rate at which this node sends replicas to others.", valueName: "bytes"))
+    var placementBytesPerSecond: String?
     @Option(help: ArgumentHelp("The operator accounts file.", valueName: "file"))
     var securityAccounts: String?
     @Option(help: ArgumentHelp("The token signing keys file.", valueName: "file"))
@@ -193,6 +195,7 @@ struct Serve: AsyncParsableCommand {
             .httpSignUpsPerMinute: httpSignUpsPerMinute, .httpTrustedProxies: httpTrustedProxies,
             .storeMaxClockStepSeconds: storeMaxClockStepSeconds,
             .dataDirectory: dataDirectory, .nodeZone: nodeZone, .nodeJoin: nodeJoin,
+            .placementBytesPerSecond: placementBytesPerSecond,
             .placementDeadSeconds: placementDeadSeconds, .storeRetentionSeconds: storeRetentionSeconds,
             .storePartitions: storePartitions, .securityAccounts: securityAccounts,
             .securityTokenKeys: securityTokenKeys, .securityTokenSeconds: securityTokenSeconds, .logLevel: logLevel,

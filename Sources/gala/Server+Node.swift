@@ -60,6 +60,12 @@ extension Server {
             )
         }
         let voters = configuration.voters
+        guard voters.count <= PlacementRecord.mostReplicas else {
+            throw StartFailure(
+                "a cluster begins with at most \(PlacementRecord.mostReplicas) nodes: name fewer in cluster.peers, "
+                    + "and add the others with galactl node join"
+            )
+        }
         let refusal: CreationRefusal? = try await node.asking { loop, reply in
             loop.create(StoreLoop.metaPartition, initial: Raft.Configuration(voters: voters), reply: reply)
         }
@@ -109,6 +115,11 @@ extension Configuration {
             )
             configuration.loop.placement = PlacementOptions()
             configuration.loop.placement?.partitions = partitions
+            configuration.loop.store.snapshotBytesPerTick = Int(
+                Double(placementBytesPerSecond) * (configuration.loop.tick / .seconds(1))
+            )
+            configuration.loop.store.maxOutgoingSnapshots = 2
+            configuration.loop.store.maxIncomingSnapshots = 2
             configuration.loop.membership = membership(tick: configuration.loop.tick)
             configuration.loop.transactions.collection.retention = .seconds(retentionSeconds)
             configuration.loop.transactions.maxClockStep = .seconds(maxClockStepSeconds)

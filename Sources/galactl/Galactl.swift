@@ -20,7 +20,8 @@ struct Galactl: AsyncParsableCommand {
             """,
         version: BuildInfo.summary(of: "galactl"),
         subcommands: [
-            Status.self, NodeCommands.self, PartitionCommands.self, LeaderCommands.self, KeyValueCommands.self,
+            Status.self, Top.self, NodeCommands.self, PartitionCommands.self, LeaderCommands.self,
+            KeyValueCommands.self,
             UserCommands.self, JobCommands.self, ConfigCommands.self, CertificateCommands.self, UpgradeCommands.self,
             Doctor.self, Verify.self, LedgerCommands.self, PayoutCommands.self, DebtCommands.self, EventCommands.self,
             OrganizerCommands.self,

@@ -101,6 +101,18 @@ import Testing
         }
     }
 
+    @Test func aMoveNamesTwoNodes() async throws {
+        let server = try await TestServer()
+        try await server.test { client async throws in
+            let path = "/v1/cluster/partitions/3/move"
+            for bad in [#"{"from": "1"}"#, #"{"from": "one", "to": "2"}"#, #"{"from": "1", "to": "2", "now": true}"#] {
+                #expect(try await client.send(.post, path, body: bad).status == 422)
+            }
+            #expect(try await client.send(.post, path, body: #"{"from": "1", "to": "4"}"#).status == 204)
+            #expect(server.cluster.state.withLockedValue { $0.orders } == ["move 3 from 1 to 4"])
+        }
+    }
+
     @Test(arguments: [
         (ClusterOperationError.notFound("There is no node 9."), 404, "not-found"),
         (.refused("It is the last."), 409, "refused"),

@@ -81,7 +81,7 @@ extension Transactions {
         watches[watch] = watchers
         let trial = watchers.trial
         let request = PartitionRequest.watch(watch.range, after: cursor)
-        guard let leader = loop.store.leader(of: watch.partition) else { return watchSoon(watch, trial) }
+        guard let leader = loop.leader(of: watch.partition) else { return watchSoon(watch, trial) }
         if leader == loop.node {
             let requester = ServedPartition.Requester.caller { [unowned self] in
                 handleWatchResponse($0, of: watch, trial)

@@ -5,6 +5,8 @@ package import Raft
 ///     "replicas/" │ partition: 8 bytes, big-endian
 ///     version: 1 byte │ generation │ count │ (id │ goal: 1 byte │ role: 1 byte) … │ later fields
 ///
+///     later field 10: the id of ``source``      later field 11: the id of ``pinned``
+///
 /// The meta partition's leader sets the goals. The partition's own leader changes its group accordingly, and records
 /// the roles. Only it removes a replica from the record, once the group has retired the id and no longer needs it.
 package struct GroupRecord: Hashable, Sendable {
@@ -27,6 +29,11 @@ package struct GroupRecord: Hashable, Sendable {
     /// Ascending by id, and at most one on each node.
     package internal(set) var members: [Member]
 
+    /// The replica that is being moved. It leaves once a learner has taken its vote.
+    package internal(set) var source: NodeID?
+    /// The replica that an operator has placed last. It is not moved to even out the nodes.
+    var pinned: NodeID?
+
     static let keyPrefix = Array("replicas/".utf8)
     private static let version: UInt8 = 1
     private static let maxMembers = 1 << 10
@@ -34,7 +41,7 @@ package struct GroupRecord: Hashable, Sendable {
     package func member(on node: NodeID) -> Member? { members.first { $0.id.node == node } }
 
     /// Whether every replica is what it should be.
-    package var isSteady: Bool { members.allSatisfy { $0.goal == $0.role && $0.goal != .absent } }
+    package var isSteady: Bool { source == nil && members.allSatisfy { $0.goal == $0.role && $0.goal != .absent } }
 
     /// The replicas that should vote.
     var wantedVoters: [NodeID] { members.filter { $0.goal == .voter }.map(\.id) }
@@ -70,6 +77,12 @@ package struct GroupRecord: Hashable, Sendable {
             bytes.appendNumber(member.id.rawValue)
             bytes += [member.goal.rawValue, member.role.rawValue]
         }
+        for case (let number, let id?) in [(10, source), (11, pinned)] {
+            var field: [UInt8] = []
+            field.appendNumber(id.rawValue)
+            bytes.appendNumber(number)
+            bytes.appendString(field[...])
+        }
         return bytes
     }
 }
@@ -87,6 +100,14 @@ extension GroupRecord {
             else { throw FieldError("role", "must be at most 2") }
             members.append(Member(id: id, goal: goal, role: role))
         }
-        try reader.skipLaterFields()
+        let later = reader
+        func replica(inField number: UInt64) throws(FieldError) -> NodeID? {
+            var fields = later
+            guard let bytes = try fields.laterField(number) else { return nil }
+            var field = FieldReader(bytes)
+            return NodeID(try field.number("replica"))
+        }
+        source = try replica(inField: 10)
+        pinned = try replica(inField: 11)
     }
 }

@@ -52,7 +52,7 @@ package struct NodeLocation: Hashable, Sendable {
 ///     version: 1 byte │ state │ founder: 0 or 1 │ 0, or 1 │ disk: 8 bytes │ ticket: 8 bytes │
 ///     address │ HTTP address │ zone │ later fields
 package struct NodeRecord: Hashable, Sendable {
-    ///     joining ──has every replica──▶ up ──decommission──▶ leaving ──has no replica──▶ gone
+    ///     joining ──has its replicas───▶ up ──decommission──▶ leaving ──has no replica──▶ gone
     ///        ▲                                                   │                         ▲
     ///        └──────────────────── cancel ───────────────────────┘       replace, any state┘
     package enum State: UInt8, Sendable {

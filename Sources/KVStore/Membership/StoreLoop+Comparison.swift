@@ -14,7 +14,10 @@ extension StoreLoop {
         var waiting = topology.groups.count
         var outcome = AdminOutcome.done
         for group in topology.groups {
-            membership?.orderedComparisons[group.partition] = (store.appliedPosition(of: group.partition)?.index, ticks)
+            let previous = membership?.comparisons[group.partition]?.index ?? .zero
+            membership?.orderedComparisons[group.partition] = (
+                max(appliedIndex(of: group.partition) ?? .zero, previous), ticks
+            )
             beginComparison(of: group.partition, patience: patience) { result in
                 if result != .decided(.applied) { outcome = .unfinished }
                 waiting -= 1

@@ -98,7 +98,7 @@ extension StoreLoop {
         confirm(unconfirmed, membership)
         guard !membership.isWriting else { return }
         if leadsMeta, new != old || membership.idlePlan.map({ $0 != (old.revision, health) }) ?? true {
-            new = new.planned(health)
+            new = new.planned(health, clusterUsage(of: old))
             if new == old { membership.idlePlan = (old.revision, health) }
         }
         guard new != old else { return }
@@ -133,6 +133,13 @@ extension StoreLoop {
         }
     }
 
+    private func clusterUsage(of topology: Topology) -> ClusterUsage {
+        var usage = ClusterUsage()
+        for group in topology.groups { usage.partitionBytes[group.partition] = leadership(of: group.partition)?.bytes }
+        for record in topology.nodes { usage.freeBytes[record.id] = freeBytes(of: record.id) }
+        return usage
+    }
+
     private func observeHealth(_ membership: Membership) -> [NodeID: NodeHealth] {
         for other in peers {
             let isSilent = store.silentNodes.contains(other)
@@ -140,14 +147,18 @@ extension StoreLoop {
         }
         guard store.leader(of: Self.metaPartition) == node else { return [:] }
         // Several silent nodes suggest a fault of the network, which moving votes could make worse.
-        let silent = peers.filter { membership.silentSince[$0] != nil && membership.memory(of: $0).disk != nil }
+        let silent = peers.filter { other in
+            membership.silentSince[other] != nil
+                && topology?.groups.contains { $0.member(on: other)?.role == .voter } == true
+        }
         var health: [NodeID: NodeHealth] = [:]
         for id in [node] + peers {
             let state = state(of: id)
             let silence = ticks - (membership.silentSince[id] ?? ticks)
             health[id] = NodeHealth(
                 isAvailable: membership.silentSince[id] == nil && state?.mayLead == true,
-                isDead: silent == [id] && silence >= membership.options.deadTicks,
+                isDead: silent.allSatisfy { $0 == id } && silence >= membership.options.deadTicks,
+                isFull: membership.silentSince[id] == nil && state?.shedsWrites == true,
                 disk: id == node ? membership.file.history.disk : membership.file[id]?.disk,
                 location: state?.member?.location ?? NodeLocation(),
                 damaged: state?.member?.damaged ?? []

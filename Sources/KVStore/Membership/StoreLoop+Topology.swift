@@ -17,6 +17,9 @@ extension StoreLoop {
         guard state != .over else { return }
         destroyRemovedReplicas(options)
         createRecordedReplicas(options, membership)
+        if !store.receiving.isEmpty { prepareIngestion(options) }
+        // The plan also depends on sizes, which change all the time.
+        if ticks % options.freshTicks < options.lookTicks { membership.idlePlan = nil }
         leadMembership(membership)
     }
 
@@ -94,8 +97,10 @@ extension StoreLoop {
             membership.gone.append(id)
             if id == node { return stop(.gone) }
             store.nodeSilent(id)
+            knownLeaders.forget(id)
             onMembership?(.disconnect(id))
         }
+        updateRemotePartitions()
         let before = peers
         peers = (topology == nil ? peers : records.map(\.id)).filter { $0 != node && !membership.gone.contains($0) }
         liveness.track(peers)
@@ -129,13 +134,14 @@ extension StoreLoop {
     var followsPlacementRecords: Bool { topology == nil && membership?.file.doubted == nil }
 
     private func destroyRemovedReplicas(_ options: PlacementOptions) {
-        // Each takes a log sync, which a full disk would fail.
+        // One at a time, because it holds up the loop. It takes a log sync, which a full disk would fail.
         guard let topology, store.room > .nothing, betweenTurns.isEmpty else { return }
-        var budget = options.replicasPerLook
-        for group in topology.groups where budget > 0 {
+        for group in topology.groups {
             guard let id = store.replicaID(of: group.partition), group.hasRemoved(id) else { continue }
-            budget -= 1
-            betweenTurns.append(.remove(ReplicaName(partition: group.partition, id: id)))
+            if prepareIngestion(options) {
+                betweenTurns.append(.remove(ReplicaName(partition: group.partition, id: id)))
+            }
+            return
         }
     }
 
@@ -155,6 +161,7 @@ extension StoreLoop {
             guard let member = group.member(on: node), member.goal != .absent,
                 store.replicaID(of: group.partition) == nil, !isLost(member.id, of: group.partition)
             else { continue }
+            guard member.id.generation == 0 || prepareIngestion(options) else { return }
             budget -= 1
             let initial = Configuration(voters: member.id.generation == 0 ? topology.founders : [])
             betweenTurns.append(.add(ReplicaName(partition: group.partition, id: member.id), initial))
@@ -180,7 +187,7 @@ extension StoreLoop {
     package var hasCompleteReplicas: Bool {
         guard let topology, damagedReplicas.isEmpty else { return false }
         return topology.groups.allSatisfy { group in
-            guard let member = group.member(on: node) else { return false }
+            guard let member = group.member(on: node) else { return group.partition != Self.metaPartition }
             return member.goal != .absent && member.role != .absent && store.runs(member.id, of: group.partition)
         }
     }

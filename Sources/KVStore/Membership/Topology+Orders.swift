@@ -11,6 +11,8 @@ package enum MembershipOrder: Hashable, Sendable {
     /// Moves a node's replicas away, after which it is gone.
     case decommission(NodeID)
     case cancelDecommission(NodeID)
+    /// Moves a partition's replica from one node to another.
+    case move(PartitionID, from: NodeID, to: NodeID)
 }
 
 /// The reason an order was not carried out.
@@ -42,7 +44,43 @@ extension Topology {
             guard nodes[index].state != .gone else { throw .refused("Node \(id) is gone. Join a new node instead.") }
             if nodes[index].state == .leaving { nodes[index].state = .joining }
             return id
+        case .move(let partition, let source, let target):
+            try move(partition, from: nodes[try index(of: source)], to: nodes[try index(of: target)], heard: heard)
+            return target
         }
+    }
+
+    private mutating func move(
+        _ partition: PartitionID,
+        from source: NodeRecord,
+        to target: NodeRecord,
+        heard: [NodeID]
+    ) throws(OrderFailure) {
+        guard let index = groups.firstIndex(where: { $0.partition == partition }) else {
+            throw OrderFailure(outcome: .notFound("there is no partition \(partition)"))
+        }
+        guard partition != StoreLoop.metaPartition else {
+            throw .refused("Every node has a replica of partition \(partition), so it cannot be moved.")
+        }
+        let group = groups[index]
+        let leaving = group.member(on: source.id)
+        if let placed = group.member(on: target.id) {
+            let isRepeated = placed.goal != .absent && (leaving?.goal != .voter || leaving?.id == group.source)
+            if isRepeated, source.id != target.id { return }
+            throw .refused("Node \(target.id) has a replica of partition \(partition) already.")
+        }
+        guard let leaving else { throw .refused("Node \(source.id) has no replica of partition \(partition).") }
+        guard group.isSteady, group.members.allSatisfy({ $0.goal == .voter }) else {
+            throw .refused("The replicas of partition \(partition) are changing. Repeat this when they have settled.")
+        }
+        guard target.state == .up, heard.contains(target.id) else { throw .refused("Node \(target.id) is not up.") }
+        let others = group.wantedVoters.filter { $0 != leaving.id }
+        guard sharingZone(with: target.id, others) <= sharingZone(with: source.id, others) else {
+            throw .refused("Partition \(partition) has a replica in zone \(target.location.zone) already.")
+        }
+        groups[index].source = leaving.id
+        groups[index].addLearner(on: target.id)
+        groups[index].pinned = groups[index].member(on: target.id)?.id
     }
 
     private func index(of id: NodeID) throws(OrderFailure) -> Int {
@@ -66,8 +104,8 @@ extension Topology {
             guard let address = location.sharedAddress(with: user.location) else { continue }
             throw .refused("The address \(address) is in use by node \(user.id).")
         }
-        guard present.count < PlacementRecord.mostReplicas else {
-            throw .refused("A cluster has at most \(PlacementRecord.mostReplicas) nodes. Decommission one first.")
+        guard present.count < Self.maxNodes else {
+            throw .refused("A cluster has at most \(Self.maxNodes) nodes. Decommission one first.")
         }
         guard let last = nodes.last?.id.rawValue, last < UInt64(Int32.max) else {
             throw .refused("No node number is left.")

@@ -6,6 +6,8 @@ struct NodeHealth: Hashable {
     var isAvailable = false
     /// Whether the node has been silent for so long that its votes should go to other nodes.
     var isDead = false
+    /// Whether the node responds but refuses writes for lack of disk space.
+    var isFull = false
     var disk: UInt64?
     var location = NodeLocation()
     var damaged: [ReplicaName] = []
@@ -17,23 +19,29 @@ struct ReplicaName: Hashable, Sendable {
     let id: NodeID
 }
 
-/// Decides the goals of all replicas. Every node that stays holds every partition: an odd number of replicas vote, and
-/// the others are learners.
+/// Decides the goals of all replicas. Every node that stays holds the meta partition: an odd number of replicas vote,
+/// and the others are learners. ``ReplicaPlanner`` chooses the nodes of the other partitions.
 ///
 /// A vote goes only to a learner that has caught up, and a replica leaves a running node only after its vote has gone.
 /// A group therefore shrinks only by replicas that are useless already.
 extension Topology {
     /// Returns the next topology, which equals this one if nothing needs to change.
-    func planned(_ health: [NodeID: NodeHealth]) -> Topology {
+    func planned(_ health: [NodeID: NodeHealth], _ usage: ClusterUsage = ClusterUsage()) -> Topology {
         var next = self
         for index in nodes.indices { next.observe(index, health[nodes[index].id] ?? NodeHealth()) }
+        var planner = ReplicaPlanner(next, health, usage)
         for index in groups.indices {
+            if groups[index].partition != StoreLoop.metaPartition { planner.repair(&next.groups[index]) }
             next.placeReplicas(index, health)
             next.placeVotes(index, health)
         }
         for index in nodes.indices { next.advance(index) }
-        let isHealthy = nodes.allSatisfy { $0.state == .gone || health[$0.id]?.isAvailable == true }
-        if next.isSteady, isHealthy { for index in groups.indices { next.balanceVotes(index) } }
+        guard planner.mayRebalance else { return next }
+        if next.isSteady, let meta = groups.firstIndex(where: { $0.partition == StoreLoop.metaPartition }) {
+            next.balanceVotes(meta, health)
+        }
+        planner = ReplicaPlanner(next, health, usage)
+        planner.rebalance(&next.groups)
         return next
     }
 
@@ -47,7 +55,8 @@ extension Topology {
     private mutating func advance(_ index: Int) {
         let members = groups.map { $0.member(on: nodes[index].id) }
         switch nodes[index].state {
-        case .joining where members.allSatisfy({ $0.map { $0.goal != .absent && $0.role != .absent } ?? false }):
+        case .joining
+        where hasMetaReplica(nodes[index].id) && members.allSatisfy({ $0?.goal != .absent && $0?.role != .absent }):
             nodes[index].state = .up
         case .leaving where members.allSatisfy({ $0 == nil }):
             nodes[index].state = .gone
@@ -67,7 +76,9 @@ extension Topology {
         for record in nodes where record.state != .gone {
             guard let member = groups[index].member(on: record.id) else {
                 // The number belongs to one disk before it has a replica, so no second disk can create the same one.
-                let isWanted = record.isStaying || needsMetaReplica(record.id, in: index)
+                let isWanted =
+                    groups[index].partition == StoreLoop.metaPartition
+                    && (record.isStaying || needsMetaReplica(record.id, in: index))
                 if isWanted, record.disk != nil { groups[index].addLearner(on: record.id) }
                 continue
             }
@@ -103,15 +114,18 @@ extension Topology {
                 groups[index].setGoal(.voter, of: member.id)
             }
         }
+        let source = groups[index].source
         var candidates = groups[index].members.filter { member in
-            member.goal == .learner && member.role != .absent && isStaying(member.id) && hasMetaReplica(member.id.node)
+            member.goal == .learner && member.id != source && member.role != .absent && isStaying(member.id)
+                && hasMetaReplica(member.id.node)
                 && health[member.id.node]?.isAvailable == true
         }.map(\.id)
         // An even number of voters needs a larger quorum without tolerating more failures.
         let possible = groups[index].wantedVoters.count(where: isStaying) + candidates.count
         let target = Self.greatestOdd(upTo: min(replicationFactor, possible))
         while groups[index].wantedVoters.count < target { promote(oneOf: &candidates, in: index) }
-        for member in groups[index].members where member.goal == .voter && shouldYield(member, health) {
+        for member in groups[index].members
+        where member.goal == .voter && (member.id == source || shouldYield(member, health)) {
             if !isStaying(member.id), groups[index].wantedVoters.count > replicationFactor {
                 groups[index].setGoal(.learner, of: member.id)
             } else if !candidates.isEmpty {
@@ -136,20 +150,23 @@ extension Topology {
         groups[index].setGoal(.voter, of: best)
     }
 
-    /// Moves one vote if that spreads the group over more zones, or evens out the nodes' votes at no cost in zones.
-    private mutating func balanceVotes(_ index: Int) {
+    /// Takes away one vote if the group has too many, or moves one if that spreads the group over more zones.
+    private mutating func balanceVotes(_ index: Int, _ health: [NodeID: NodeHealth]) {
         let voters = groups[index].wantedVoters
         // Spreading sole votes would make the cluster depend on every node that has one.
         guard voters.count > 1 else { return }
-        var best: (gain: (Int, Int), from: NodeID, to: NodeID)?
-        for learner in groups[index].members where learner.goal == .learner {
+        if voters.count > replicationFactor,
+            let surplus = voters.map({ (sharingZone(with: $0, voters), $0) }).max(by: <)
+        {
+            return groups[index].setGoal(.learner, of: surplus.1)
+        }
+        var best: (gain: Int, from: NodeID, to: NodeID)?
+        for learner in groups[index].members
+        where learner.goal == .learner && health[learner.id.node]?.isAvailable == true {
             for voter in voters {
                 let others = voters.filter { $0 != voter }
-                let gain = (
-                    sharingZone(with: voter, others) - sharingZone(with: learner.id, others),
-                    votes(of: voter.node) - votes(of: learner.id.node) - 1
-                )
-                if gain > best?.gain ?? (0, 0) { best = (gain, voter, learner.id) }
+                let gain = sharingZone(with: voter, others) - sharingZone(with: learner.id, others)
+                if gain > best?.gain ?? 0 { best = (gain, voter, learner.id) }
             }
         }
         guard let best else { return }
@@ -161,7 +178,7 @@ extension Topology {
 
     private func votes(of node: NodeID) -> Int { groups.count { $0.member(on: node)?.goal == .voter } }
 
-    private func sharingZone(with replica: NodeID, _ others: [NodeID]) -> Int {
+    func sharingZone(with replica: NodeID, _ others: [NodeID]) -> Int {
         guard let zone = node(replica.node)?.location.zone, !zone.isEmpty else { return 0 }
         return others.count { node($0.node)?.location.zone == zone }
     }

@@ -17,6 +17,9 @@ package struct Topology: Hashable, Sendable {
     /// The level from which a cluster has these records.
     package static let level: FeatureLevel = 3
 
+    /// The limit on nodes that are not gone. Each has a meta replica, and polls all others.
+    package static let maxNodes = 64
+
     private static let maxRecords = 1 << 16
 
     package var revision: UInt64 { cluster.revision }

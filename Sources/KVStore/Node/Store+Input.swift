@@ -67,7 +67,7 @@ extension Store {
         }
         for id in postponed.ids { resumeApplying(id) }
         expireReads()
-        expireOutgoing()
+        tickOutgoing()
         tickIncoming()
         if awaitsSpace { dropMessages() }
     }

@@ -35,6 +35,8 @@ struct LeaderBalance {
             let successors: [NodeID]
             /// Whether the partition contains domain keys.
             var hasDomainKeys = false
+            /// The nodes that vote in the partition; nil if all do.
+            var voters: [NodeID]?
         }
     }
 
@@ -103,9 +105,16 @@ struct LeaderBalance {
         moving movable: [View.Partition]
     ) -> [Transfer] {
         let counts = eligible.map { node in counted.count { $0.leader == node } }
-        guard let most = counts.max(), let giver = counts.firstIndex(of: most), eligible[giver] == view.node else {
-            return []
+        // A node that shares no partition with a much less busy one must not hold up the others.
+        let giver = counts.indices.sorted { (counts[$1], $0) < (counts[$0], $1) }.first { giver in
+            let takers = counts.indices.filter { counts[giver] - counts[$0] >= 2 }.map { eligible[$0] }
+            return !takers.isEmpty
+                && movable.contains {
+                    $0.leader == eligible[giver] && $0.voters?.contains(where: takers.contains) != false
+                }
         }
+        guard let giver, eligible[giver] == view.node else { return [] }
+        let most = counts[giver]
         let own = movable.filter { $0.leader == view.node }
         for taker in counts.indices.sorted(by: { (counts[$0], $0) < (counts[$1], $1) }) {
             guard most - counts[taker] >= 2 else { return [] }

@@ -10,6 +10,7 @@ internal import Raft
 ///     soft state          4  length │ bytes
 ///     topology            5  length │ bytes
 ///     confirm clocks      6  earliest │ latest
+///     leading            13  node │ length │ bytes
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
     case state
@@ -23,6 +24,9 @@ enum NodeRequest: Hashable, Sendable {
     case topology(Topology)
     /// Makes the oracle follow the nodes' clocks if they are within these milliseconds since 1970.
     case confirmClocks(within: ClosedRange<UInt64>)
+
+    /// Announces leaderships to a node without a replica of those partitions.
+    case leading(NodeID, NodeUsage)
 
     fileprivate static let version: UInt8 = 1
 
@@ -43,6 +47,10 @@ enum NodeRequest: Hashable, Sendable {
             bytes.append(6)
             bytes.appendNumber(expected.lowerBound)
             bytes.appendNumber(expected.upperBound)
+        case .leading(let leader, let usage):
+            bytes.append(13)
+            bytes.appendNumber(leader.rawValue)
+            bytes.appendString(usage.encoded[...])
         case .softState(let message):
             bytes.append(4)
             bytes.appendString(message[...])
@@ -68,6 +76,9 @@ enum NodeRequest: Hashable, Sendable {
             let (earliest, latest) = (try reader.number("earliest"), try reader.number("latest"))
             guard earliest <= latest else { throw FieldError("latest", "must not be before the earliest time") }
             self = .confirmClocks(within: earliest...latest)
+        case 13:
+            let leader = NodeID(try reader.number("leader"))
+            self = .leading(leader, try NodeUsage(encoded: try reader.string("usage", upTo: reader.remaining)))
         default: throw FieldError("kind", "is unknown in this version")
         }
         try reader.skipLaterFields()
@@ -90,6 +101,7 @@ public struct NodeState: Hashable, Sendable {
     var isReserveSpent = false
     /// How far the node's clock is ahead of cluster time, in milliseconds; nil if it has no cluster time.
     var clockSkew: Int64?
+    var usage: NodeUsage?
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
 
@@ -120,6 +132,7 @@ public enum AdminOutcome: Hashable, Sendable {
 ///     state       1  draining + 2 × sheds writes + 4 × stopping + 8 × full       later field 1: see ``NodeLevels``
 ///                    + 16 × reserve spent                                        later field 2: see ``MemberReport``
 ///                                                                                later field 3: clock skew, 8 bytes
+///                                                                                later field 10: see ``NodeUsage``
 ///     outcome     2  done 0, unfinished 1, not found 2, refused 3, no leader 4 │ text
 enum NodeResponse: Hashable, Sendable {
     case state(NodeState)
@@ -148,6 +161,10 @@ enum NodeResponse: Hashable, Sendable {
                 bytes.appendNumber(3)
                 bytes.appendString(field[...])
             }
+            if let usage = state.usage {
+                bytes.appendNumber(10)
+                bytes.appendString(usage.encoded[...])
+            }
         case .outcome(let outcome):
             let (code, text) = outcome.parts
             bytes += [2, code]
@@ -165,7 +182,7 @@ enum NodeResponse: Hashable, Sendable {
         switch try reader.byte("kind") {
         case 1:
             let flags = try reader.byte("state")
-            var (later, clock) = (reader, reader)
+            var (later, clock, usage) = (reader, reader, reader)
             self = .state(
                 NodeState(
                     isDraining: flags & 1 != 0,
@@ -179,7 +196,8 @@ enum NodeResponse: Hashable, Sendable {
                     clockSkew: try clock.laterField(3).map { bytes throws(FieldError) in
                         var field = FieldReader(bytes)
                         return try field.fixed("clock skew", as: Int64.self)
-                    }
+                    },
+                    usage: try usage.laterField(10).map { bytes throws(FieldError) in try NodeUsage(encoded: bytes) }
                 )
             )
         case 2:

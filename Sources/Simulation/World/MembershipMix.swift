@@ -16,6 +16,9 @@ struct MembershipMix {
     /// The interval between comparisons of the replicas, in ticks; nil for the default.
     var comparisonTicks: Int?
 
+    /// The limit on snapshot bytes in a tick; nil for none.
+    var snapshotBytesPerTick: Int?
+
     /// No orders and no losses.
     init() {}
 
@@ -29,5 +32,6 @@ struct MembershipMix {
         deadTicks = chance.pick([100, 300, 30_000])
         zones = chance.pick([0, 0, 2, 3])
         comparisonTicks = chance.pick([100, 500, nil])
+        snapshotBytesPerTick = chance.pick([nil, 8 << 10])
     }
 }

@@ -31,6 +31,10 @@ extension World {
         // A new node would not know that the copy is outdated.
         guard nodes.casualty?.kind != .olderCopy, allMachines.count < NodeChanges.maxNumber / 2 else { return }
         let present = nodes.topology?.nodes.filter { $0.state != .gone } ?? []
+        if present.count > 3, chance.percent(40) {
+            let partition = chance.pick(nodes.topology?.groups ?? []).partition
+            return order(.move(partition, from: chance.pick(present).id, to: chance.pick(present).id))
+        }
         guard !present.isEmpty, chance.below(7) < present.count - 1 else { return join() }
         if let leaving = present.first(where: { $0.state == .leaving }), chance.percent(50) {
             return order(.cancelDecommission(leaving.id))
@@ -146,7 +150,7 @@ extension World {
         }
     }
 
-    /// True if every node that stays holds every partition, the groups are as recorded, and all other nodes have ended.
+    /// True if every partition has all its replicas and no more, the groups are as recorded, and all other nodes have ended.
     var hasSettledNodes: Bool {
         guard options.loop.membership != nil else { return true }
         guard let topology = nodes.topology, topology.isSteady, nodes.casualty == nil else { return false }
@@ -158,7 +162,11 @@ extension World {
         return topology.groups.allSatisfy { group in
             let voters = group.members.filter { $0.role == .voter }.map(\.id)
             guard let (_, status) = leader(of: group.partition) else { return false }
-            return group.members.map(\.id.node).sorted() == staying && voters.count >= needed
+            let holders = group.members.map(\.id.node).sorted()
+            let count =
+                group.partition == StoreLoop.metaPartition
+                ? staying.count : min(staying.count, topology.replicationFactor)
+            return holders.count == count && holders.allSatisfy(staying.contains) && voters.count >= needed
                 && status.configuration.voters == voters && status.configuration.members == group.members.map(\.id)
         }
     }

@@ -56,6 +56,7 @@ struct WorldOptions {
         membership = mix
         nodes = mix.founders
         loop.membership?.deadTicks = mix.deadTicks
+        loop.store.snapshotBytesPerTick = mix.snapshotBytesPerTick
         if let ticks = mix.comparisonTicks {
             loop.membership?.comparisonTicks = ticks
             loop.membership?.comparisonBytesPerTick = 4 << 10

@@ -54,7 +54,8 @@ extension Configuration {
             ownAddress: ownAddress?.isWildcard == true ? nil : ownAddress,
             zone: check.zone(),
             isJoining: check.flag(.nodeJoin),
-            deadSeconds: check.int(.placementDeadSeconds, in: 5...86_400, or: 300) ?? 0
+            deadSeconds: check.int(.placementDeadSeconds, in: 5...86_400, or: 300) ?? 0,
+            placementBytesPerSecond: check.int(.placementBytesPerSecond, in: (1 << 20)...(1 << 34), or: 32 << 20) ?? 0
         )
         if !check.violations.isEmpty { throw InvalidConfiguration(check.violations) }
     }
@@ -189,11 +190,8 @@ struct SettingsValidator {
             }
             peers[id] = address
         }
-        if peers.keys.count(where: { $0 != node }) >= PlacementRecord.mostReplicas {
-            reject(
-                .clusterPeers,
-                "must name at most \(PlacementRecord.mostReplicas) nodes: each holds a replica of every partition"
-            )
+        if peers.keys.count(where: { $0 != node }) >= Topology.maxNodes {
+            reject(.clusterPeers, "must name at most \(Topology.maxNodes) nodes")
         }
         return peers
     }

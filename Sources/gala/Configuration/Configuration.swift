@@ -75,6 +75,8 @@ struct Configuration: Equatable {
     var zone: String?
     /// Whether the node was added to an existing cluster. It then starts without data, and never begins a cluster.
     var isJoining = false
-    /// The silence after which a node's votes go to other nodes.
+    /// The silence after which a node's replicas are rebuilt on other nodes.
     var deadSeconds = 300
+    /// The limit on the snapshot bytes that the node sends.
+    var placementBytesPerSecond = 32 << 20
 }

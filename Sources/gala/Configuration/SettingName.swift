@@ -21,6 +21,7 @@ enum SettingName: String, CaseIterable {
     case storePartitions = "store.partitions"
     case storeRetentionSeconds = "store.retentionSeconds"
     case storeMaxClockStepSeconds = "store.maxClockStepSeconds"
+    case placementBytesPerSecond = "placement.bytesPerSecond"
     case placementDeadSeconds = "placement.deadSeconds"
     case securityAccounts = "security.accounts"
     case securityTokenKeys = "security.tokenKeys"

@@ -4,8 +4,8 @@ import NIOHTTP1
 struct PartitionCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
-        abstract: "List and inspect partitions.",
-        subcommands: [List.self, Show.self, Compare.self]
+        abstract: "List, inspect and move partitions.",
+        subcommands: [List.self, Show.self, Compare.self, Move.self]
     )
 
     struct List: AsyncParsableCommand {

@@ -9,6 +9,7 @@ struct ClusterView: Codable, Equatable {
         /// The highest feature level that the node's binary supports; nil if unknown.
         var level: Int?
         var zone: String?
+        var freeBytes: Int?
     }
 
     /// An available feature level upgrade.
@@ -35,6 +36,9 @@ struct ClusterView: Codable, Equatable {
         let appliedIndex: String
         /// The nodes whose replicas do not vote.
         var learners: [String]?
+        /// The estimated size of one replica.
+        var bytes: Int?
+        var requestsPerSecond: Int?
     }
 
     let cluster: String

@@ -66,6 +66,10 @@ final class FixedCluster: ClusterInspector, ClusterOperator {
         try note("\(isLeaving ? "decommission" : "recommission") \(node)")
     }
 
+    func moveReplica(of partition: UInt64, from source: UInt64, to target: UInt64) async throws(ClusterOperationError) {
+        try note("move \(partition) from \(source) to \(target)")
+    }
+
     private func note(_ order: String) throws(ClusterOperationError) {
         let failure = state.withLockedValue { state -> ClusterOperationError? in
             state.orders.append(order)

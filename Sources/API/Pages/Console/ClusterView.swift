@@ -16,6 +16,7 @@ struct ClusterView: Sendable {
         let state: String
         let tone: String
         let lamps: [Lamp]
+        let radius: Int
         let facts: [String]
         let canBeDrained: Bool
         let isDraining: Bool
@@ -25,6 +26,7 @@ struct ClusterView: Sendable {
         let id: UInt64
         let leader: String
         let replicas: String
+        let size: String
         let term: UInt64
         let committed: UInt64
         let behind: UInt64
@@ -41,7 +43,7 @@ struct ClusterView: Sendable {
     /// The changes of nodes and replicas, and their problems.
     let underWay: [String]
 
-    private static let width = 960
+    fileprivate static let width = 960
 
     init(_ report: ClusterReport) {
         let down = report.nodes.filter { $0.state == .down }.map(\.id)
@@ -73,6 +75,7 @@ struct ClusterView: Sendable {
                 id: partition.id,
                 leader: partition.leader.map { "Node \($0)" } ?? "none",
                 replicas: partition.replicas.map { "\($0)" }.joined(separator: ", "),
+                size: partition.bytes.map(Self.size) ?? "unknown",
                 term: partition.term,
                 committed: partition.committedIndex,
                 behind: partition.committedIndex - min(partition.committedIndex, partition.appliedIndex)
@@ -84,6 +87,11 @@ struct ClusterView: Sendable {
                     ? ["The upgrade can be finished: run galactl upgrade finalize."]
                     : upgrade.obstacles.map { CountText.capital($0) + "." }
             } ?? []
+    }
+
+    fileprivate static func size(_ bytes: Int) -> String {
+        bytes < 10 << 30
+            ? "\(MoneyText.grouped(UInt64(bytes >> 20))) MiB" : "\(MoneyText.grouped(UInt64(bytes >> 30))) GiB"
     }
 
     /// Returns the position of a lamp on a slightly sagging cord.
@@ -113,7 +121,14 @@ extension ClusterView.Node {
             return .init(x: x, y: y, style: style)
         }
         let leads = report.partitions.count { $0.leader == node.id }
-        facts = ["Leads \(leads)", node.address] + (node.id == report.answeredBy ? ["Shows you this page"] : [])
+        let held = report.partitions.filter { $0.replicas.contains(node.id) }.reduce(0) { $0 + ($1.bytes ?? 0) }
+        let lines: [String?] = [
+            "Leads \(leads)", "Holds \(ClusterView.size(held))", node.freeBytes.map { "\(ClusterView.size($0)) free" },
+            node.zone.map { "Zone \($0)" }, node.address, node.id == report.answeredBy ? "Shows you this page" : nil,
+        ]
+        facts = lines.compactMap { $0 }
+        // Neighbouring lamps must not overlap.
+        radius = max(2, min(12, ClusterView.width / max(1, count) / 2 - 1))
         self.canBeDrained = canBeDrained
         isDraining = node.state == .draining
     }

@@ -50,6 +50,9 @@ public protocol ClusterOperator: Sendable {
 
     /// Starts or cancels moving a node's replicas away, after which it is gone.
     func setLeaving(_ isLeaving: Bool, node: UInt64) async throws(ClusterOperationError)
+
+    /// Starts to move a partition's replica from one node to another.
+    func moveReplica(of partition: UInt64, from source: UInt64, to target: UInt64) async throws(ClusterOperationError)
 }
 
 /// A node that has been given a number, and what it needs to know in order to start.

@@ -29,6 +29,8 @@ public struct ClusterReport: Hashable, Sendable {
         public let level: UInt32?
         /// The failure domain, if the node has one.
         package var zone: String?
+        /// The free disk space that the node has last reported.
+        package var freeBytes: Int?
 
         public init(id: UInt64, address: String, state: State, level: UInt32?) {
             self.id = id
@@ -54,7 +56,7 @@ public struct ClusterReport: Hashable, Sendable {
         }
     }
 
-    /// A partition, as seen by its replica on the reporting node.
+    /// A partition, as seen by its replica on the reporting node, or by its leader if there is none.
     public struct Partition: Hashable, Sendable {
         public let id: UInt64
         /// The partition's range of user keys, or nil if it is empty or unknown.
@@ -63,6 +65,10 @@ public struct ClusterReport: Hashable, Sendable {
         public let replicas: [UInt64]
         /// The nodes whose replicas do not vote.
         package var learners: [UInt64] = []
+        /// The estimated size of one replica.
+        package var bytes: Int?
+        /// The rate of the requests that reach the leader.
+        package var requestsPerSecond: Int?
         /// The leader's node ID, if known.
         public let leader: UInt64?
         /// The leader's term.
@@ -184,18 +190,19 @@ extension ClusterReport.Keys {
 
 extension ClusterReport.Node {
     fileprivate func json(configVersion: Int) -> JSON {
-        let members: [(name: String, value: JSON)] = [
+        var members: [(name: String, value: JSON)] = [
             ("id", .string(String(id))), ("address", .string(address)), ("state", .string(state.rawValue)),
             ("level", level.map { .int(Int($0)) } ?? .null), ("configVersion", .int(configVersion)),
         ]
-        guard let zone else { return .object(members) }
-        return .object(members + [("zone", .string(zone))])
+        if let zone { members.append(("zone", .string(zone))) }
+        if let freeBytes { members.append(("freeBytes", .int(freeBytes))) }
+        return .object(members)
     }
 }
 
 extension ClusterReport.Partition {
     fileprivate var json: JSON {
-        let members: [(name: String, value: JSON)] = [
+        var members: [(name: String, value: JSON)] = [
             ("id", .string(String(id))),
             ("keys", keys?.json ?? .null),
             ("replicas", .array(replicas.map { .string(String($0)) })),
@@ -204,6 +211,8 @@ extension ClusterReport.Partition {
             ("committedIndex", .string(String(committedIndex))),
             ("appliedIndex", .string(String(appliedIndex))),
         ]
+        if let bytes { members.append(("bytes", .int(bytes))) }
+        if let requestsPerSecond { members.append(("requestsPerSecond", .int(requestsPerSecond))) }
         if learners.isEmpty { return .object(members) }
         return .object(members + [("learners", .array(learners.map { .string(String($0)) }))])
     }

@@ -95,6 +95,7 @@ struct OperatorOperations: RouteGroup {
             isRequired: true
         ),
         .init(name: "zone", schema: .string(), isRequired: false),
+        .init(name: "freeBytes", schema: .integer(), isRequired: false),
         .init(name: "level", schema: Schema.integer().orNull, isRequired: true),
         .init(
             name: "configVersion",
@@ -169,10 +170,25 @@ struct OperatorOperations: RouteGroup {
         )
         replace.texts = ["id": .string(pattern: "^[0-9]{1,20}$", words: "number")]
         return [
-            join, replace,
+            join, replace, move,
             command("/v1/cluster/nodes/{id}/decommission", "Starts to move a node's replicas away. It is then gone."),
             command("/v1/cluster/nodes/{id}/recommission", "Cancels the decommissioning of a node that is not gone."),
         ]
+    }
+
+    private var move: Operation {
+        var operation = command("/v1/cluster/partitions/{id}/move", "Starts to move a replica to another node.")
+        operation.body = Operation.BodyDescription(bytesLimit: ClusterRoutes.bodyBytesLimit, isRequired: true) {
+            let node = Schema.string(pattern: "^[0-9]{1,19}$", words: "node ID")
+            return (
+                .object(
+                    ["from", "to"].map { Schema.Member(name: $0, schema: node, isRequired: true) },
+                    isClosed: true
+                ),
+                .object([.init(name: "from", value: .string("1")), .init(name: "to", value: .string("4"))])
+            )
+        }
+        return operation
     }
 
     private func newNode(_ path: String, _ summary: String) -> Operation {

@@ -18,10 +18,10 @@ extension StoreLoop {
         patienceTicks: Int,
         reply: @escaping (AdminOutcome) -> Void
     ) {
-        guard store.appliedPosition(of: partition) != nil else {
+        guard store.appliedPosition(of: partition) != nil || topology?.group(partition) != nil else {
             return reply(.notFound("there is no partition \(partition)"))
         }
-        guard let leader = store.leader(of: partition) else { return reply(.noLeader) }
+        guard let leader = leader(of: partition) else { return reply(.noLeader) }
         if leader == node { return transfer(partition, to: target, patienceTicks: patienceTicks, reply: reply) }
         order(leader, .handOver(partition, to: target), patienceTicks: patienceTicks, reply: reply)
     }
@@ -60,7 +60,11 @@ extension StoreLoop {
         guard let request = try? NodeRequest(encoded: bytes) else { return }
         let patience = options.handOverTicks
         switch request {
-        case .state: reply(NodeResponse.state(ownState).encoded)
+        case .state:
+            var state = ownState
+            state.usage = ownUsage
+            reply(NodeResponse.state(state).encoded)
+        case .leading(let leader, let usage): learn(usage, of: leader, isComplete: false)
         case .topology(let topology):
             learn(topology)
             reply(NodeResponse.outcome(.done).encoded)

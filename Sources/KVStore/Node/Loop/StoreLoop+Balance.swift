@@ -50,28 +50,40 @@ extension StoreLoop {
             }
             placement.note(state, of: other, at: ticks)
             learn(state.levels, of: other)
+            if let usage = state.usage { learn(usage, of: other, isComplete: true) }
             if let report = state.member { learn(report, of: other) }
         }
     }
 
     private var balanceView: LeaderBalance.View {
         let domainPartitions = Set(routing.descriptors(of: KeySpace.domainKeys)?.map(\.descriptor.id) ?? [])
+        var voters: [PartitionID: [NodeID]] = [:]
+        for group in topology?.groups ?? [] {
+            voters[group.partition] = group.members.filter { $0.role == .voter }.map(\.id.node)
+        }
         return LeaderBalance.View(
             node: node,
             members: ([node] + peers).sorted().map { id in
                 LeaderBalance.View.Member(id: id, mayLead: mayLead(id))
             },
-            partitions: store.partitions.map { id in
-                let leader = store.leader(of: id)
+            partitions: knownPartitions.map { id in
+                let leader = self.leader(of: id)
                 let status = leader == node ? store.status(of: id) : nil
                 return LeaderBalance.View.Partition(
                     id: id,
                     leader: status?.transferTarget == nil ? leader : nil,
                     successors: status?.upToDateFollowers ?? [],
-                    hasDomainKeys: domainPartitions.contains(id)
+                    hasDomainKeys: domainPartitions.contains(id),
+                    voters: voters[id]
                 )
             }
         )
+    }
+
+    /// The partitions with a local replica or a record, in ascending order.
+    private var knownPartitions: [PartitionID] {
+        let elsewhere = (topology?.groups ?? []).map(\.partition).filter { store.replicas[$0] == nil }
+        return elsewhere.isEmpty ? store.partitions : (store.partitions + elsewhere).sorted()
     }
 
     private func mayLead(_ id: NodeID) -> Bool {
@@ -97,8 +109,8 @@ extension StoreLoop {
 
     /// The number of partitions that each node is known to lead.
     var leaderships: [NodeID: Int] {
-        store.partitions.reduce(into: [:]) { counts, id in
-            if let leader = store.leader(of: id) { counts[leader, default: 0] += 1 }
+        knownPartitions.reduce(into: [:]) { counts, id in
+            if let leader = leader(of: id) { counts[leader, default: 0] += 1 }
         }
     }
 

@@ -10,7 +10,7 @@ extension StoreLoop {
     /// loop fails first.
     ///
     /// - Parameters:
-    ///   - partition: A partition of which this node has a replica.
+    ///   - partition: A partition of which this node has a replica, or knows the leader.
     ///   - patience: The timeout.
     ///   - trace: A trace id that overrides the one from ``withTrace(_:_:)``.
     ///   - operations: Builds the operations, given the command's globally unique id.
@@ -22,12 +22,12 @@ extension StoreLoop {
         operations: (CommandID) -> [Command.Operation]
     ) {
         if isEnding { return reply(.refused(.stopping)) }
-        guard let position = store.appliedPosition(of: partition) else { return reply(.refused(.unknownPartition)) }
+        guard let index = appliedIndex(of: partition) else { return reply(.refused(.unknownPartition)) }
         guard executions.count < options.maxExecutions else { return reply(.refused(.overloaded)) }
         let id = newCommandID()
         let command: [UInt8]
         do throws(FieldError) {
-            command = try Command(id: id, mintedAt: position.index, operations: operations(id)).encoded()
+            command = try Command(id: id, mintedAt: index, operations: operations(id)).encoded()
         } catch {
             return reply(.refused(.invalid(error)))
         }
@@ -49,7 +49,7 @@ extension StoreLoop {
         guard var execution = executions[number] else { return }
         execution.attempt += 1
         execution.sentTo = nil
-        let leader = store.leader(of: execution.partition) ?? execution.hint
+        let leader = self.leader(of: execution.partition) ?? execution.hint
         execution.hint = nil
         guard let leader else {
             executions[number] = execution
@@ -121,7 +121,7 @@ extension StoreLoop {
 
     /// Resends commands after a leader change, since the previous leader is unlikely to respond.
     func redirectExecutions(of partition: PartitionID) {
-        guard let leader = store.leader(of: partition) else { return }
+        guard let leader = leader(of: partition) else { return }
         for number in executions.misdirected(of: partition, leader: leader) { attempt(number) }
     }
 

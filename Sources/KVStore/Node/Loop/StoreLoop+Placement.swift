@@ -30,6 +30,7 @@ extension StoreLoop {
         continueMembership(placement)
         if followsPlacementRecords { makeReplicas(placement) }
         describePartitions()
+        continueMeasuring(placement)
         continueBalance(placement)
     }
 

@@ -11,7 +11,10 @@ extension StoreLoop {
         ticks += 1
         store.tick()
         let change = liveness.tick()
-        for node in change.silent { store.nodeSilent(node) }
+        for node in change.silent {
+            store.nodeSilent(node)
+            knownLeaders.forget(node)
+        }
         sendKeepalives(to: change.keepalives)
         if ticks % options.maintenanceTicks == 0 { maintenanceIsDue = true }
         if isDraining, ticks % Self.drainTicks == 0 { handOver() }
@@ -19,6 +22,7 @@ extension StoreLoop {
         transactions.tick()
         expireRequests()
         pollAdminOperations()
+        announceLeaderships()
         continuePlacement()
         continueComparisons()
         continueSoftState()

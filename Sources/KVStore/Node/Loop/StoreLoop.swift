@@ -75,6 +75,8 @@ public final class StoreLoop {
     var seenRequests = SeenRequests()
     var outboundRequests = OutboundRequests()
     var placement: Placement
+    var knownLeaders = KnownLeaders()
+    var sizes = ReplicaSizes()
     var upgrade: ClusterUpgrade
     private(set) var membership: Membership?
     var softState: SoftStateReplication?
@@ -223,6 +225,7 @@ public final class StoreLoop {
     public func connectionLost(to other: NodeID) {
         guard state != .over else { return }
         store.connectionLost(to: other)
+        knownLeaders.forget(other)
         retryExecutions(sentTo: other)
         failRequests(of: other)
         wake()
@@ -348,6 +351,7 @@ public final class StoreLoop {
         } completion: { [self] in
             store.completeMaintenance()
             if let write { wroteMemberFile(write, failure: writeFailure) }
+            sizes.freeBytes = freeBytes.map { min($0, NodeUsage.maxBytes) }
             if let freeBytes { noteSpace(freeBytes, engineBytes: engineBytes) }
             if store.isEngineFull { handOver(where: quorumHasMoreSpace) }
             switch outcome {

@@ -44,11 +44,14 @@ struct OutgoingSnapshots {
     var active: [OutgoingSnapshot] = []
     private(set) var waiting: Deque<Waiting> = []
     private var pauses: [Pause] = []
+    /// The bytes sent ahead of the rate limit. No chunk is sent while there are any.
+    var excessBytes = 0
 
     /// Whether a chunk is due or a transfer can start within `limit`. Transfers that wait for a free slot or a backoff
     /// are not work.
     func hasWork(limit: Int, now: Int) -> Bool {
-        (active.count < limit && waiting.contains { !isPaused($0, now) }) || active.contains { $0.wanted != nil }
+        (active.count < limit && waiting.contains { !isPaused($0, now) })
+            || (excessBytes <= 0 && active.contains { $0.wanted != nil })
     }
 
     /// Suspends offers of a partition's snapshot to a follower until the given tick.

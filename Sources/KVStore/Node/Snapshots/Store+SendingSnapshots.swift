@@ -7,7 +7,8 @@ extension Store {
         while outgoing.active.count < options.maxOutgoingSnapshots, let next = outgoing.takeWaiting(now: now) {
             try begin(next)
         }
-        for index in outgoing.active.indices { try sendChunk(at: index) }
+        // The limit is checked once for all transfers, so that none starves.
+        if outgoing.excessBytes <= 0 { for index in outgoing.active.indices { try sendChunk(at: index) } }
         for transfer in outgoing.active where transfer.isMismatched { restart(transfer) }
     }
 
@@ -25,6 +26,7 @@ extension Store {
             outgoing.active[index].wanted = nil
             let chunk = try callMachine(transfer.partition) { () throws(StateMachineError) in try writer.nextChunk() }
             guard let chunk else { return }
+            if options.snapshotBytesPerTick != nil { outgoing.excessBytes += chunk.count }
             sendMessage(.chunk(chunk), of: transfer.partition, at: writer.metadata.position, to: transfer.follower)
         }
     }
@@ -90,8 +92,9 @@ extension Store {
         touched(replica)
     }
 
-    /// Fails the transfers whose receivers have timed out.
-    func expireOutgoing() {
+    /// Renews the rate limit, and fails the transfers whose receivers have timed out.
+    func tickOutgoing() {
+        if let rate = options.snapshotBytesPerTick { outgoing.excessBytes = max(-rate, outgoing.excessBytes - rate) }
         for transfer in outgoing.active where now - transfer.heard >= options.snapshotTimeoutTicks {
             outgoing.remove(transfer.partition, to: transfer.follower)
             guard let replica = replicas[transfer.partition] else { continue }

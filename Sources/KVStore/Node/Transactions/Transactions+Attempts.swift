@@ -87,7 +87,7 @@ extension Transactions {
     private func begin(_ execution: RunningAttempt, _ draft: TransactionDraft, _ attempt: TransactionAttempt) {
         if execution.coordinator.isOver { return }
         guard clock.isSet, let shares = loop.routing.shares(of: draft, attempt), !shares.isEmpty,
-            let home = home(of: draft, attempt, shares)
+            let home = home(of: draft, attempt, shares), let mintedAt = mintingIndex(of: shares[0].partition)
         else {
             guard loop.ticks < execution.lastTick else {
                 return carryOut(execution) { $0.timeOut(why: .noLeader) }
@@ -95,13 +95,17 @@ extension Transactions {
             return nextTick { [unowned self] in begin(execution, draft, attempt) }
         }
         if shares.count == 1, attempt.primary == nil { counts.oneRound += 1 }
-        let mintedAt = loop.store.appliedPosition(of: shares[0].partition)?.index ?? .zero
         let now = currentTime.cluster
         let expires = now.advanced(byMilliseconds: timeToLiveMilliseconds)
         let deadline = now.advanced(byMilliseconds: milliseconds(ofTicks: execution.lastTick - loop.ticks))
         carryOut(execution) {
             $0.begin(shares, home: home, mintedAt: mintedAt, expires: expires, deadline: deadline)
         }
+    }
+
+    /// Returns nil while the leader of a remote partition is awaited: a command minted at zero would expire.
+    private func mintingIndex(of partition: PartitionID) -> LogIndex? {
+        loop.appliedIndex(of: partition) ?? (loop.topology == nil ? .zero : nil)
     }
 
     /// Returns the partition of the primary key.

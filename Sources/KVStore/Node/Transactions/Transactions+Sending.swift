@@ -121,7 +121,7 @@ extension Transactions {
         send.trial += 1
         if send.trial > 1 { counts.retries += 1 }
         send.sentTo = nil
-        let leader = send.hint ?? loop.store.leader(of: send.partition)
+        let leader = send.hint ?? loop.leader(of: send.partition)
         send.hint = nil
         // A leader may still serve reads, so every request gets one try.
         if send.trial > 1, send.failsOnFullDisks, loop.store.lacksSpace(for: .upkeep, in: send.partition) {
@@ -231,7 +231,7 @@ extension Transactions {
     /// Resends requests after a leader change, since the previous leader is unlikely to respond.
     func retrySends(of partition: PartitionID) {
         if sends.isEmpty { return }
-        guard let leader = loop.store.leader(of: partition) else { return }
+        guard let leader = loop.leader(of: partition) else { return }
         for number in sends.keys.sorted() {
             guard let send = sends[number], send.partition == partition, send.sentTo != leader else { continue }
             if send.sentTo != nil { send.isCertain = false }

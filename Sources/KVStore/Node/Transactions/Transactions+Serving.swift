@@ -12,6 +12,7 @@ extension Transactions {
         guard let leadership = served[partition], let contents = contents(of: partition) else {
             return respond(requester, .moved(to: loop.store.leader(of: partition), mayHappen: false))
         }
+        leadership.requests += 1
         if case .timestamps(let count, let clock, let hasTime, let term) = request {
             guard partition == StoreLoop.metaPartition, oracle != nil else {
                 return respond(requester, .moved(to: nil, mayHappen: false))

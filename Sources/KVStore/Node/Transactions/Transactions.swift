@@ -193,6 +193,10 @@ final class ServedPartition {
     var collection: PartitionCollection
     /// The cursor of the scan for unsettled commits.
     var settling: GarbageCollectionCursor?
+    /// The requests since `sampledAt`, and their rate in the interval before.
+    var requests = 0
+    var sampledAt: MonotonicTime?
+    var requestsPerSecond = 0
 
     /// The recipient of a response.
     enum Requester {
