@@ -193,8 +193,8 @@ import Testing
         ("store.partitions", "0", "from 1 to 256"), ("store.partitions", "257", "from 1 to 256"),
         (
             "cluster.peers",
-            (2...8).map { "\($0)=127.0.0.1:\(7100 + $0)" }.joined(separator: ","),
-            "must name at most 7 nodes"
+            (2...65).map { "\($0)=127.0.0.1:\(7100 + $0)" }.joined(separator: ","),
+            "must name at most 64 nodes"
         ), ("security.tokenSeconds", "59", "from 60 to 86400"), ("http.connections", "-1", "from 1 to 1000000"),
     ])
     func rulesAreToldWithTheOptionThatBreaksThem(name: String, value: String, rule: String) throws {

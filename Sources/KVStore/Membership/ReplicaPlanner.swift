@@ -24,6 +24,8 @@ struct ReplicaPlanner {
         var arriving = 0
         var departing = 0
 
+        mutating func reserve(_ bytes: Int) { freeBytes? -= bytes }
+
         /// Whether a share of the space that the node has for replicas would still be free after `bytes` more.
         func keeps(percentFree: Int, after bytes: Int = 0) -> Bool {
             freeBytes.map { ($0 - bytes) * 100 >= ($0 + load) * percentFree } ?? true
@@ -78,7 +80,7 @@ struct ReplicaPlanner {
                 } else if member.goal != .absent {
                     hosts[host].load += weight(of: group)
                     if member.role != .voter { hosts[host].arriving += 1 }
-                    if member.role == .absent { hosts[host].freeBytes? -= bytes(of: group) }
+                    if member.role == .absent { hosts[host].reserve(usage.partitionBytes[group.partition] ?? 0) }
                 }
             }
         }
@@ -136,12 +138,12 @@ struct ReplicaPlanner {
     private mutating func arrive(_ group: inout GroupRecord, at host: Int) {
         group.addLearner(on: hosts[host].record.id)
         hosts[host].load += weight(of: group)
-        hosts[host].freeBytes? -= bytes(of: group)
+        hosts[host].reserve(bytes(of: group))
         hosts[host].arriving += 1
     }
 
     private mutating func depart(_ group: GroupRecord, from host: Int) {
-        hosts[host].freeBytes? += bytes(of: group)
+        hosts[host].reserve(-bytes(of: group))
         hosts[host].departing += 1
     }
 

@@ -31,8 +31,8 @@ extension PartitionCommands {
             try await connection.withCluster { cluster in
                 let body = Array(#"{"from": "\#(from)", "to": "\#(to)"}"#.utf8)
                 let path = "/v1/cluster/partitions/\(partition)/move"
-                let response = try await cluster.request(.POST, path, body: body, isSafeToRetry: true)
-                guard response.status < 400 else { throw Failure.failed(ClusterConnection.problem(response)) }
+                let headers = [("Content-Type", "application/json")]
+                _ = try await cluster.request(.POST, path, headers: headers, body: body, isSafeToRetry: true)
                 try await waitUntilMoved(cluster)
             }
             try Done(done: "partition \(partition) has moved from node \(from) to node \(to)").write(connection.output)

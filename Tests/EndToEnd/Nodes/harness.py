@@ -41,9 +41,9 @@ def wait_for(what, condition, seconds=120):
         time.sleep(0.2)
 
 
-def manual(heading, replacements=None):
-    """Returns the commands under a heading of docs/OPERATIONS.md, with the example's names replaced."""
-    section = re.split(r"\n#+ ", re.split(rf"\n#+ {heading}\n", (ROOT / "docs/OPERATIONS.md").read_text())[1])[0]
+def manual(heading, replacements=None, document="docs/OPERATIONS.md"):
+    """Returns the commands under a heading of a manual, with the example's names replaced."""
+    section = re.split(r"\n#+ ", re.split(rf"\n#+ {heading}\n", (ROOT / document).read_text())[1])[0]
     commands = [
         line.strip() for block in re.findall(r"```\n(.*?)```", section, re.DOTALL) for line in block.split("\n")
     ]
@@ -220,7 +220,7 @@ class Cluster:
                 self.must("galactl doctor", code=1, words="joining")
                 self.start(int(started[1]))
             else:
-                for _ in range(2 if shlex.split(command)[1] in ("node", "upgrade") else 1):
+                for _ in range(2 if shlex.split(command)[1] in ("node", "partition", "upgrade") else 1):
                     self.must(command)
 
     def join(self, node):

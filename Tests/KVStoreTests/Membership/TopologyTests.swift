@@ -8,10 +8,13 @@ import Testing
     private var topology: Topology
     private var health: [NodeID: NodeHealth] = [:]
 
+    private var usage = ClusterUsage()
+
     init() {
         let founders = (1...3).map { (id: NodeID($0), address: "host-\($0):1") }
         let partitions = (1...6).map { PartitionID($0) }
         topology = Topology(founders: founders, partitions: partitions, cluster: ClusterRecord(revision: 1, level: 3))
+        for partition in partitions { usage.partitionBytes[partition] = 0 }
         for (id, _) in founders { health[id] = NodeHealth(isAvailable: true, disk: id.rawValue) }
     }
 
@@ -27,7 +30,7 @@ import Testing
     private mutating func settle() {
         for _ in 0..<100 {
             let before = topology
-            topology = topology.planned(health)
+            topology = topology.planned(health, usage)
             for group in topology.groups.indices {
                 topology.groups[group].members.removeAll { $0.goal == .absent }
                 for (index, member) in topology.groups[group].members.enumerated() {
@@ -41,12 +44,12 @@ import Testing
 
     private var voters: [[UInt64]] { topology.groups.map { $0.wantedVoters.map(\.node.rawValue).sorted() } }
 
-    @Test(arguments: 1...4) mutating func votesAreSpreadEvenly(added: Int) throws {
+    @Test(arguments: 1...4) mutating func replicasAreSpreadEvenly(added: Int) throws {
         for _ in 0..<added { try join() }
         settle()
         #expect(voters.allSatisfy { $0.count == 3 })
-        #expect(topology.groups.allSatisfy { $0.members.count == 3 + added })
-        let counts = topology.nodes.map { node in voters.joined().count { $0 == node.id.rawValue } }
+        #expect(topology.groups.map(\.members.count) == [3 + added, 3, 3, 3, 3, 3])
+        let counts = topology.nodes.map { node in voters.dropFirst().joined().count { $0 == node.id.rawValue } }
         #expect(try #require(counts.max()) - #require(counts.min()) <= 1)
     }
 
@@ -97,10 +100,10 @@ import Testing
         }
     }
 
-    @Test mutating func aClusterHasAtMostSevenNodes() throws {
-        for _ in 0..<4 { try join() }
+    @Test mutating func aClusterHasAtMost64Nodes() throws {
+        for _ in 0..<61 { try join() }
         var copy = self
-        #expect(throws: OrderFailure.refused("A cluster has at most 7 nodes. Decommission one first.")) {
+        #expect(throws: OrderFailure.refused("A cluster has at most 64 nodes. Decommission one first.")) {
             try copy.join()
         }
     }
