@@ -6,7 +6,7 @@ extension NodeCommands {
         static let configuration = CommandConfiguration(
             abstract: "Give a number to a new node, and write the files that it starts from.",
             discussion: """
-                Start the node with `cd DIRECTORY && gala --config node.json`. It then receives every partition; \
+                Start the node with `cd DIRECTORY && gala --config node.json`. It then receives its share of the replicas; \
                 `galactl status` shows the progress. Repeating the command with the same directory continues it.
 
                 EXAMPLE
