@@ -75,6 +75,7 @@ public struct SimulationCoverage: Sendable {
             figureCounts.merge(workload.figures, uniquingKeysWith: +)
         }
         figureCounts.merge(world.nodes.figures, uniquingKeysWith: +)
+        figureCounts.merge(world.repartitions.figures, uniquingKeysWith: +)
         answered = tally.answered
         unknown = tally.unknown
         refused = tally.refused

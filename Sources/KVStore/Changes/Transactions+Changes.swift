@@ -50,7 +50,10 @@ extension Transactions {
             },
             through: now
         )
-        fetchChanges(merger, lastTick, reply)
+        fetchChanges(merger, lastTick) { [unowned self] result in
+            guard case .failure = result, merger.isMisrouted, loop.ticks < lastTick else { return reply(result) }
+            changes(in: ranges, after: cursor, through: now, limit, lastTick, reply)
+        }
     }
 
     /// Queries the partitions whose changes do not yet end at the common cursor.
@@ -86,6 +89,7 @@ extension Transactions {
         let part = merger.parts[index]
         send(.changes(part.request), to: part.partition, until: lastTick) { [unowned self] response, _ in
             guard case .changes(let page) = response else {
+                if response.isWrongPartition { merger.isMisrouted = true }
                 // A leader running an older version does not support this request.
                 if case .invalid(let error) = response, error.field == "request" { return completion(.noLeader) }
                 return completion(TransactionError(response, part.request.range.lower))
@@ -108,6 +112,8 @@ private final class ChangesMerger {
     }
 
     private(set) var parts: [Part]
+    /// Whether a partition no longer owns its part.
+    var isMisrouted = false
     /// The cursor of the merged result so far.
     private var through: Timestamp
     private let now: Timestamp

@@ -7,6 +7,9 @@ extension Transactions {
         guard !own.isOver, let machine = contents(of: own.partition)?.machine else {
             return reply(.moved(to: nil, mayHappen: false))
         }
+        guard machine.facts.owns(request.range) else {
+            return reply(.outcome(.wrongPartition(epoch: machine.facts.epoch)))
+        }
         takeWrites(own, machine)
         own.lastFollower += 1
         own.changeRequests[own.lastFollower] = (request, reply)
@@ -43,6 +46,7 @@ extension Transactions {
 
     /// Passes newly applied writes to the feed.
     private func takeWrites(_ own: ServedPartition, _ machine: StateMachine) {
+        renewFeed(own, machine)
         guard machine.recorder != nil else {
             machine.recorder = own.recorder
             return
@@ -84,6 +88,7 @@ extension Transactions {
         } catch {
             return scanFailed(range, error, own)
         }
+        let epoch = own.feedEpoch
         loop.environment.executor.perform(on: .reader) {
             result = Result { () throws(StateMachineError) in
                 do { return try scan?.run() ?? ChangeList(writes: [], through: .zero) } catch {
@@ -92,7 +97,7 @@ extension Transactions {
             }
             scan = nil
         } completion: { [weak handle = loop.handle] in
-            handle?.loop?.transactions.scanned(range, result, own)
+            if own.feedEpoch == epoch { handle?.loop?.transactions.scanned(range, result, own) }
         }
     }
 

@@ -121,7 +121,9 @@ extension StoreLoop {
     // MARK: Stale reads
 
     private func staleValue(of stored: [UInt8]) -> Result<VersionedValue?, KeyValueError> {
-        guard let partition = routing.descriptor(of: stored)?.id, let reader = store.reader(of: partition) else {
+        guard let partition = routing.descriptor(of: stored)?.id, let reader = store.reader(of: partition),
+            store.machine(of: partition)?.facts.owns(stored) == true
+        else {
             return .failure(.noLeader)
         }
         do throws(StateMachineError) {
@@ -140,7 +142,9 @@ extension StoreLoop {
         do throws(StateMachineError) {
             for (descriptor, part) in parts {
                 currentPartition = descriptor.id
-                guard let reader = store.reader(of: currentPartition) else { return .failure(.noLeader) }
+                guard let reader = store.reader(of: currentPartition),
+                    store.machine(of: currentPartition)?.facts.owns(part) == true
+                else { return .failure(.noLeader) }
                 let left = ScanLimit(entries: limit.entries - entries.count, bytes: limit.bytes - bytes)
                 let page = try reader.entries(in: part, at: .max, limit: left)
                 entries += page.entries

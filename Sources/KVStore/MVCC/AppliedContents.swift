@@ -44,6 +44,7 @@ struct AppliedContents: PartitionContents {
     func anchor(of attempt: TransactionID) -> [UInt8]? { machine.intents.anchor(of: attempt) }
 
     func read(_ keys: [[UInt8]], at timestamp: Timestamp?) -> PartitionResponse {
+        guard keys.allSatisfy({ machine.facts.owns($0) }) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
             var entries: [StoredEntry?] = []
             entries.reserveCapacity(keys.count)
@@ -65,6 +66,7 @@ struct AppliedContents: PartitionContents {
     }
 
     func scan(_ range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> PartitionResponse {
+        guard machine.facts.owns(range) else { return .outcome(.wrongPartition(epoch: epoch)) }
         do throws(StateMachineError) {
             let limit = ScanLimit(entries: limit.entries, bytes: min(limit.bytes, WireLimits.readBytes))
             return .page(try machine.entries(in: range, at: timestamp, limit: limit))

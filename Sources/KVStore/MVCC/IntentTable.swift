@@ -97,6 +97,9 @@ struct IntentTable {
     /// The number of transactions that hold intents.
     var count: Int { transactions.count }
 
+    /// The transactions that hold intents, in ascending order.
+    var transactionIDs: [TransactionID] { transactions.keys.sorted() }
+
     /// Returns a transaction's intents, by step.
     func parts(of id: TransactionID) -> [Part] { transactions[id] ?? [] }
 

@@ -6,6 +6,7 @@ internal import Raft
 ///     sweep: 0, or 1 and a position │ descriptor: 0, or 1 and partition, epoch, lower, upper │ later fields
 ///
 ///     later field 1   the position of the pass over records, if one is under way; from feature level 3 on
+///     later field 2   the ``Handover`` of a split, until its rows are released
 public struct PartitionMetadata: Hashable, Sendable {
     /// The keys that the partition owns. Nil until assigned, which is equivalent to all keys at epoch 0.
     public internal(set) var descriptor: PartitionDescriptor?
@@ -21,6 +22,7 @@ public struct PartitionMetadata: Hashable, Sendable {
     public internal(set) var sweep: [UInt8]?
     /// The same for the separate pass over transaction records.
     var recordSweep: [UInt8]?
+    var handover: Handover?
 
     static let version: UInt8 = 1
 
@@ -28,6 +30,9 @@ public struct PartitionMetadata: Hashable, Sendable {
 
     /// The epoch that requests must specify.
     public var epoch: UInt64 { descriptor?.epoch ?? 0 }
+
+    /// Whether the partition has rows of keys that it does not own. Garbage collection must not touch them, and pauses.
+    var isRepartitioning: Bool { handover != nil }
 
     /// Whether the partition owns `key`.
     public func owns(_ key: [UInt8]) -> Bool { descriptor?.range.contains(key) ?? true }
@@ -54,6 +59,12 @@ public struct PartitionMetadata: Hashable, Sendable {
             bytes.appendNumber(1)
             bytes.appendString(recordSweep[...])
         }
+        if let handover {
+            var field: [UInt8] = []
+            try handover.encode(into: &field)
+            bytes.appendNumber(2)
+            bytes.appendString(field[...])
+        }
         return bytes
     }
 
@@ -65,6 +76,11 @@ public struct PartitionMetadata: Hashable, Sendable {
         reserved = try reader.timestamp("reserved")
         sweep = try reader.flag("sweep") ? try reader.garbageCollectionCursor("sweep").encoded : nil
         descriptor = try reader.flag("descriptor") ? try PartitionDescriptor(from: &reader) : nil
+        var later = reader
+        handover = try later.laterField(2).map { field throws(FieldError) in
+            var reader = FieldReader(field)
+            return try Handover(from: &reader)
+        }
         recordSweep = try reader.laterField(1).map { field throws(FieldError) in
             try GarbageCollectionCursor(Array(field)).encoded
         }

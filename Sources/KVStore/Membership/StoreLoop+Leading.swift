@@ -47,7 +47,7 @@ extension StoreLoop {
     private var heardNodes: [NodeID] { [node] + peers.filter { !store.silentNodes.contains($0) } }
 
     /// Brings the topology up to date with every change that was made before this call.
-    private func confirmTopology(then completion: @escaping (Bool) -> Void) {
+    func confirmTopology(then completion: @escaping (Bool) -> Void) {
         do throws(RequestRefusal) {
             try read(Self.metaPartition, .nothing) { [unowned self] result in
                 guard result != .unconfirmed else { return completion(false) }
@@ -59,7 +59,12 @@ extension StoreLoop {
         }
     }
 
-    private func write(_ new: Topology, replacing old: Topology, reply: @escaping (ExecutionResult) -> Void) {
+    func write(
+        _ new: Topology,
+        replacing old: Topology,
+        and others: [Command.Operation] = [],
+        reply: @escaping (ExecutionResult) -> Void
+    ) {
         execute(on: Self.metaPartition, patience: .seconds(3)) { [unowned self] result in
             if result == .decided(.applied) {
                 var written = new
@@ -68,7 +73,7 @@ extension StoreLoop {
             }
             reply(result)
         } operations: { _ in
-            new.operations(replacing: old)
+            new.operations(replacing: old) + others
         }
     }
 
@@ -87,6 +92,7 @@ extension StoreLoop {
             if membership.settled[group.partition] == status.configuration {
                 new.groups[index] = group.observing(status)
             }
+            if old.change?.holdsMembers(of: group.partition) == true { continue }
             guard let change = group.nextChange(status, silent: store.silentNodes) else { continue }
             // An earlier leader may have followed a newer record, whose changes this one must not undo.
             if membership.confirmedTerms[group.partition] == status.term {

@@ -37,9 +37,10 @@ extension StoreLoop {
         attempt { () throws(StoreError) in
             let nodes = try metaRecords(NodeRecord.keyPrefix)
             let groups = try metaRecords(GroupRecord.keyPrefix)
+            let changes = try store.readStale(Self.metaPartition, .value(of: PartitionChangeRecord.key[...]))
             membership.readRevision = cluster.revision
             do throws(FieldError) {
-                let found = Topology(
+                var found = Topology(
                     cluster: cluster,
                     nodes: try nodes.map { record throws(FieldError) in
                         try NodeRecord(NodeID(record.id), encoded: record.value[...])
@@ -48,6 +49,9 @@ extension StoreLoop {
                         try GroupRecord(PartitionID(record.id), encoded: record.value[...])
                     }
                 )
+                if case .value(let value?, _)? = changes {
+                    found.partitionChanges = try PartitionChangeRecord(encoded: value[...])
+                }
                 membership.decodingError = nil
                 learn(found)
             } catch {
@@ -159,9 +163,11 @@ extension StoreLoop {
         var budget = options.replicasPerLook
         for group in topology.groups where budget > 0 {
             guard let member = group.member(on: node), member.goal != .absent,
-                store.replicaID(of: group.partition) == nil, !isLost(member.id, of: group.partition)
+                store.replicaID(of: group.partition) == nil, !isLost(member.id, of: group.partition),
+                !awaitsRows(member.id, of: group.partition)
             else { continue }
-            guard member.id.generation == 0 || prepareIngestion(options) else { return }
+            let hasRows = repartitioning.copied.contains(group.partition)
+            guard member.id.generation == 0 || hasRows || prepareIngestion(options) else { return }
             budget -= 1
             let initial = Configuration(voters: member.id.generation == 0 ? topology.founders : [])
             betweenTurns.append(.add(ReplicaName(partition: group.partition, id: member.id), initial))

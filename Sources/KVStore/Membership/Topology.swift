@@ -7,12 +7,15 @@ package import Raft
 /// one, because it may have no meta replica yet, or may not know the node that leads it.
 ///
 ///     cluster record │ count │ (number │ node record) … │ count │ (partition │ group record) … │ later fields
+///
+///     later field 1   the ``PartitionChangeRecord``, once there has been a split or merge
 package struct Topology: Hashable, Sendable {
     var cluster: ClusterRecord
     /// Ascending by number, including the nodes that are gone.
     package internal(set) var nodes: [NodeRecord]
     /// Ascending by partition, including the meta partition.
     package internal(set) var groups: [GroupRecord]
+    var partitionChanges = PartitionChangeRecord()
 
     /// The level from which a cluster has these records.
     package static let level: FeatureLevel = 3
@@ -34,7 +37,7 @@ package struct Topology: Hashable, Sendable {
     /// The number of voters that each group has if there are enough nodes.
     package var replicationFactor: Int { nodes.count(where: \.isFounder) >= 5 ? 5 : 3 }
 
-    /// Whether no node or replica is on its way in or out.
+    /// Whether no node or replica is on its way in or out. A split or merge may be under way; see ``change``.
     package var isSteady: Bool {
         nodes.allSatisfy { $0.state == .up || $0.state == .gone } && groups.allSatisfy(\.isSteady)
     }
@@ -51,6 +54,9 @@ package struct Topology: Hashable, Sendable {
         for record in groups where record != old.group(record.partition) {
             operations.append(.put(key: record.key[...], value: record.encoded[...]))
         }
+        if partitionChanges != old.partitionChanges {
+            operations.append(.put(key: PartitionChangeRecord.key[...], value: partitionChanges.encoded[...]))
+        }
         return operations
     }
 
@@ -66,6 +72,10 @@ package struct Topology: Hashable, Sendable {
         for record in groups {
             bytes.appendNumber(record.partition.rawValue)
             bytes.appendString(record.encoded[...])
+        }
+        if partitionChanges != PartitionChangeRecord() {
+            bytes.appendNumber(1)
+            bytes.appendString(partitionChanges.encoded[...])
         }
         return bytes
     }
@@ -95,6 +105,6 @@ extension Topology {
             let id = PartitionID(try reader.number("partition"))
             groups.append(try GroupRecord(id, encoded: try reader.string("group record", upTo: reader.remaining)))
         }
-        try reader.skipLaterFields()
+        if let field = try reader.laterField(1) { partitionChanges = try PartitionChangeRecord(encoded: field) }
     }
 }

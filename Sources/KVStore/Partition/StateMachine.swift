@@ -38,6 +38,12 @@ public final class StateMachine {
         set { applier.recorder = newValue }
     }
 
+    /// Records the changed rows while they are copied for a split.
+    var changedRows: ChangedRows? {
+        get { applier.changedRows }
+        set { applier.changedRows = newValue }
+    }
+
     /// Opens a partition's state machine on the data that the engine has for it.
     ///
     /// - Parameter initial: The replica's initial configuration, which is in force until the log or a snapshot replaces

@@ -10,6 +10,7 @@ internal import Raft
 ///     soft state          4  length │ bytes
 ///     topology            5  length │ bytes
 ///     confirm clocks      6  earliest │ latest
+///     survey              7  partition
 ///     leading            13  node │ length │ bytes
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
@@ -24,6 +25,8 @@ enum NodeRequest: Hashable, Sendable {
     case topology(Topology)
     /// Makes the oracle follow the nodes' clocks if they are within these milliseconds since 1970.
     case confirmClocks(within: ClosedRange<UInt64>)
+    /// Measures the node's replica of a partition. The response is a ``PartitionSurvey``, or empty.
+    case survey(PartitionID)
 
     /// Announces leaderships to a node without a replica of those partitions.
     case leading(NodeID, NodeUsage)
@@ -47,6 +50,9 @@ enum NodeRequest: Hashable, Sendable {
             bytes.append(6)
             bytes.appendNumber(expected.lowerBound)
             bytes.appendNumber(expected.upperBound)
+        case .survey(let partition):
+            bytes.append(7)
+            bytes.appendNumber(partition.rawValue)
         case .leading(let leader, let usage):
             bytes.append(13)
             bytes.appendNumber(leader.rawValue)
@@ -76,6 +82,7 @@ enum NodeRequest: Hashable, Sendable {
             let (earliest, latest) = (try reader.number("earliest"), try reader.number("latest"))
             guard earliest <= latest else { throw FieldError("latest", "must not be before the earliest time") }
             self = .confirmClocks(within: earliest...latest)
+        case 7: self = .survey(PartitionID(try reader.number("partition")))
         case 13:
             let leader = NodeID(try reader.number("leader"))
             self = .leading(leader, try NodeUsage(encoded: try reader.string("usage", upTo: reader.remaining)))

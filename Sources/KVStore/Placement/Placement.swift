@@ -6,6 +6,8 @@ struct Placement {
     private(set) var records: [PlacementRecord] = []
     /// The error from decoding a record, for example one written by a later version.
     private(set) var decodingError: String?
+    /// The revision of the cluster record when they were read. Every split and merge raises it.
+    var revision: UInt64 = 0
     /// Whether the initial records are being written.
     var isWriting = false
     /// Partitions with a descriptor proposal in flight.

@@ -15,6 +15,10 @@ public struct PlacementOptions: Hashable, Sendable {
     public var freshTicks = 200
     /// How long leaderships must be stable before they are rebalanced.
     public var calmTicks = 100
+    /// The number of partitions from which no more are split.
+    package var maxPartitions = 1_024
+    /// How much of a partition is copied in one step of a split, during which the memtable cannot be flushed.
+    package var copyBytes = 8 << 20
 
     /// Creates the default options.
     public init() {}

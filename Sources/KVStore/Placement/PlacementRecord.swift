@@ -24,6 +24,17 @@ public struct PlacementRecord: Hashable, Sendable {
         laterFields = []
     }
 
+    private init(_ descriptor: PartitionDescriptor, replicas: [NodeID], laterFields: [UInt8]) {
+        self.descriptor = descriptor
+        self.replicas = replicas
+        self.laterFields = laterFields
+    }
+
+    /// Returns the record with another range and epoch.
+    func describing(_ descriptor: PartitionDescriptor) -> PlacementRecord {
+        PlacementRecord(descriptor, replicas: replicas, laterFields: laterFields)
+    }
+
     /// The prefix of all record keys.
     static let keyPrefix = Array("partition/".utf8)
 

@@ -82,6 +82,7 @@ extension World {
             return
         }
         checkOrders(from: nodes.topology, to: topology)
+        countChanges(from: nodes.topology, to: topology)
         nodes.topology = topology
         // The machines exist from now on, because messages may be sent to them.
         for record in topology.nodes.dropFirst(allMachines.count) {

@@ -104,6 +104,7 @@ extension World {
                 "revision \(topology.revision), casualty \(nodes.casualty.map { "\($0.machine.id)" } ?? "none")"
             )
             lines.append(topology.nodes.map { "\($0.id) \($0.state)" }.joined(separator: ", "))
+            if let change = topology.change { lines.append("under way: \(change)") }
             for group in topology.groups {
                 let members = group.members.map { "\($0.id.node).\($0.id.generation) \($0.role) → \($0.goal)" }
                 lines.append("partition \(group.partition): \(members.joined(separator: ", "))")

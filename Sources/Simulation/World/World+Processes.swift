@@ -143,7 +143,7 @@ extension World {
         case .configurationSettled(let configuration):
             for id in configuration.retired {
                 let replica = ReplicaID(partition: notice.partition, node: id)
-                if systemPartitions.contains(notice.partition) {
+                if !ownPartitions.contains(notice.partition) {
                     nodes.released.insert(replica)
                 } else if retired.insert(replica).inserted {
                     destroySoon(notice.partition, at: id)

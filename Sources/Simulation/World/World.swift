@@ -25,8 +25,9 @@ final class World {
     /// The register partitions. If the nodes change, they are the cluster's own; otherwise the simulation creates them
     /// and changes their members.
     let partitions: [PartitionID]
-    /// The partitions that the cluster creates for transactions; empty if there are no transactions.
-    let systemPartitions: [PartitionID]
+    /// The partitions that the cluster begins with; empty if there are no transactions.
+    let firstPartitions: [PartitionID]
+    var repartitions = Repartitions()
     let registers: RegisterWorkload
     private(set) var workloads: [any Workload]
     var counts = WorldTransactionCounts()
@@ -76,10 +77,10 @@ final class World {
         plan = options.isStable ? FaultPlan() : FaultPlan(&chance, nodes: options.nodes)
         trace = Trace(scheduler, timelineLength: timelineLength)
         let first = options.transactions == nil ? 1 : 101
-        systemPartitions = Self.systemPartitions(options.transactions)
+        firstPartitions = Self.systemPartitions(options.transactions)
         partitions =
             options.membership == nil
-            ? (0..<options.partitions).map { PartitionID(UInt64(first + $0)) } : Array(systemPartitions.dropFirst())
+            ? (0..<options.partitions).map { PartitionID(UInt64(first + $0)) } : Array(firstPartitions.dropFirst())
         registers = RegisterWorkload(options, partitions, chance.fork())
         workloads = [registers as any Workload] + (options.transactions?.workloads() ?? [])
         self.options = options
@@ -157,6 +158,7 @@ final class World {
         scheduleTransactionFaults()
         scheduleUpgrade()
         scheduleMembership()
+        scheduleRepartitioning()
         scheduleInspections()
     }
 
@@ -218,7 +220,7 @@ final class World {
                     return fail("left behind by transactions: \(left)")
                 }
                 slowestCleanup = max(slowestCleanup, scheduler.now - since)
-            } else if isRaised, hasSettledNodes, isConverged {
+            } else if isRaised, hasSettledNodes, hasSettledPartitions, isConverged {
                 return
             } else if hasServices {
                 // State found by a later check belongs to a new service request, which gets its own cleanup time.

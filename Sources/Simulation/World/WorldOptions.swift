@@ -18,6 +18,8 @@ struct WorldOptions {
     var upgrade: UpgradeMix?
     /// Nil if the cluster keeps the nodes that it begins with.
     private(set) var membership: MembershipMix?
+    /// Nil if the cluster keeps the partitions that it begins with.
+    private(set) var repartitioning: RepartitionMix?
     /// Whether nodes, disks and the network between nodes are free of faults. Clocks may still jump. A faulty cluster
     /// is often unavailable, so too few requests reach late steps, such as a refund, to race there.
     var isStable = false
@@ -50,6 +52,12 @@ struct WorldOptions {
         take(mix)
         drawUpgrade(seed: seed)
         if let mix = MembershipMix(Chance(seed: seed ^ 0x6D65_6D62_6572_7321)) { take(mix) }
+        drawRepartitioning(seed: seed)
+    }
+
+    private mutating func drawRepartitioning(seed: UInt64) {
+        repartitioning = RepartitionMix(Chance(seed: seed ^ 0x7370_6C69_7473_2121))
+        if let placement = loop.placement { loop.placement = repartitioning?.adjusting(placement) ?? placement }
     }
 
     mutating func take(_ mix: MembershipMix) {
@@ -82,6 +90,7 @@ struct WorldOptions {
         partitions = 1
         clients = 1
         if !isStable { drawUpgrade(seed: seed) }
+        if !isStable { drawRepartitioning(seed: seed) }
     }
 
     private mutating func drawUpgrade(seed: UInt64) {

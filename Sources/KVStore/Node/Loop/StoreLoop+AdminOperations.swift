@@ -68,6 +68,7 @@ extension StoreLoop {
         case .topology(let topology):
             learn(topology)
             reply(NodeResponse.outcome(.done).encoded)
+        case .survey(let partition): surveyReplica(of: partition) { reply($0?.encoded ?? []) }
         case .confirmClocks(let expected):
             confirmClocks(within: expected, patienceTicks: patience) { reply(NodeResponse.outcome($0).encoded) }
         case .softState(let message):

@@ -106,7 +106,7 @@ extension StoreLoop {
         case .destroy(let partition, let reply):
             try store.destroy(partition)
             reply()
-        case .add(let replica, let configuration): try store.add(replica, initial: configuration)
+        case .add(let replica, let configuration): try add(replica, initial: configuration)
         case .remove(let replica): try remove(replica)
         case .close:
             // Losing them would only make this node slower to recognize an older copy.

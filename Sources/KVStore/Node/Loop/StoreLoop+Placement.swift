@@ -25,7 +25,9 @@ extension StoreLoop {
     func continuePlacement() {
         guard let placement = options.placement, ticks % placement.lookTicks == 0, !isEnding else { return }
         continueUpgrade()
-        if self.placement.mustRead(routing, at: ticks) { readRecords() }
+        if self.placement.mustRead(routing, at: ticks) || self.placement.revision != upgrade.record.revision {
+            readRecords()
+        }
         writeFirstRecords(placement)
         continueMembership(placement)
         if followsPlacementRecords { makeReplicas(placement) }
@@ -38,8 +40,10 @@ extension StoreLoop {
 
     /// Reads the records from the local meta replica. They may be stale; a leader reports that when a request carries
     /// an old epoch.
-    private func readRecords() {
+    func readRecords() {
         guard store.appliedPosition(of: Self.metaPartition) != nil else { return }
+        readClusterRecord()
+        placement.revision = upgrade.record.revision
         attempt { () throws(StoreError) in
             var found: [PlacementRecord] = []
             var decodingError: String?

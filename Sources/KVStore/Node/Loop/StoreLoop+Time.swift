@@ -24,6 +24,7 @@ extension StoreLoop {
         pollAdminOperations()
         announceLeaderships()
         continuePlacement()
+        continueRepartitioning()
         continueComparisons()
         continueSoftState()
         if ticks % options.reclaimTicks == 0 { continueReclaiming() }

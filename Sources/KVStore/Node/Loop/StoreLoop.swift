@@ -96,6 +96,7 @@ public final class StoreLoop {
     /// Whether to flush the memtable as soon as possible, regardless of its size.
     var mustFlush = false
     var reclaiming = Reclaiming()
+    var repartitioning = Repartitioning()
     var ending: Ending?
 
     enum State {

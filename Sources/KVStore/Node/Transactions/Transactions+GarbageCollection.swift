@@ -29,6 +29,9 @@ extension Transactions {
     private func collect(_ scope: GarbageCollectionCursor.Scope, _ leadership: ServedPartition) {
         let partition = leadership.partition
         guard !leadership.isOver, let contents = contents(of: partition) else { return }
+        if contents.machine.facts.isRepartitioning {
+            return leadership.collection.failed(scope, options.collection, at: loop.ticks)
+        }
         let now = clock.greatest
         let from = Self.cursor(of: scope, contents.machine.facts)
         let rows = leadership.collection.begin(scope, options.collection)

@@ -43,6 +43,14 @@ extension Transactions {
         guard let first = wanted.first else { return }
         let request = PartitionRequest.read(keys: wanted.map { keys[$0] }, at: timestamp, attempt: attempt)
         send(request, to: partition, until: lastTick) { [unowned self] response, _ in
+            if response.isWrongPartition, loop.ticks < lastTick {
+                return read(wanted.map { keys[$0] }, at: timestamp, attempt: attempt, until: lastTick) { result in
+                    switch result {
+                    case .success(let entries): collector.add(entries, at: wanted)
+                    case .failure(let error): collector.fail(error)
+                    }
+                }
+            }
             guard case .entries(let entries) = response, 1...wanted.count ~= entries.count else {
                 return collector.fail(TransactionError(response, keys[first]))
             }
@@ -94,6 +102,18 @@ extension Transactions {
         let rest = ScanLimit(entries: limit.entries - found.count, bytes: limit.bytes - bytes)
         send(.scan(part.range, at: timestamp, limit: rest), to: part.partition, until: lastTick) {
             [unowned self] response, _ in
+            if response.isWrongPartition, loop.ticks < lastTick, let end = parts.last?.range.upper,
+                let again = loop.routing.descriptors(of: KeyRange(part.range.lower, end))
+            {
+                return scan(
+                    again.map { ($0.descriptor.id, $0.part) }[...],
+                    at: timestamp,
+                    limit,
+                    found,
+                    lastTick,
+                    reply
+                )
+            }
             guard case .page(let page) = response else {
                 return reply(.failure(TransactionError(response, part.range.lower)))
             }

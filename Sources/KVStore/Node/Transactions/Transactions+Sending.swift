@@ -4,6 +4,8 @@ internal import Raft
 final class LeaderRequest {
     let number: UInt64
     let partition: PartitionID
+    /// The partition that the requester named. The request may have followed its key to another one.
+    var addressee: PartitionID
     let lastTick: Int
     /// The trace id of the client request.
     let trace: String?
@@ -53,6 +55,7 @@ final class LeaderRequest {
     ) {
         self.number = number
         self.partition = partition
+        addressee = partition
         self.lastTick = lastTick
         self.trace = trace
         self.requester = requester
@@ -117,7 +120,7 @@ extension Transactions {
         trySend(send)
     }
 
-    private func trySend(_ send: LeaderRequest) {
+    func trySend(_ send: LeaderRequest) {
         send.trial += 1
         if send.trial > 1 { counts.retries += 1 }
         send.sentTo = nil
@@ -176,7 +179,7 @@ extension Transactions {
         case .outcome(.wrongPartition(let epoch))?:
             // This node's routing table may be stale.
             loop.learnEpoch(epoch, of: send.partition)
-            return finish(send, .outcome(.wrongPartition(epoch: epoch)))
+            return reroute(send, epoch: epoch)
         case let response?:
             return finish(send, response)
         }
@@ -187,13 +190,13 @@ extension Transactions {
     }
 
     /// Delivers the response under the request's trace id, so that follow-up requests inherit it.
-    private func finish(_ send: LeaderRequest, _ response: PartitionResponse) {
+    func finish(_ send: LeaderRequest, _ response: PartitionResponse) {
         send.isOver = true
         sends[send.number] = nil
         loop.withTrace(send.trace) {
             switch send.requester {
             case .attempt(let attempt):
-                carryOut(attempt) { $0.received(response, by: send.partition, isCertain: send.isCertain) }
+                carryOut(attempt) { $0.received(response, by: send.addressee, isCertain: send.isCertain) }
             case .caller(let reply): reply(response, send.isCertain)
             }
         }

@@ -25,6 +25,7 @@ extension Transactions {
         if let timestamp = request.snapshot, isTooFarAhead(timestamp) {
             return respond(requester, .moved(to: nil, mayHappen: false))
         }
+        if holdsBack(request, leadership, contents) { return respond(requester, .moved(to: nil, mayHappen: false)) }
         let number = leadership.participant.receive(request, now: currentTime, contents: contents)
         if case .changes(let request) = request {
             leadership.requesters[number] = .caller { [unowned self, unowned leadership] response in

@@ -184,6 +184,8 @@ final class ServedPartition {
     /// Transactions whose outcome is being queried. Never iterated.
     var questions: Set<TransactionID> = []
     var feed = ChangeFeed()
+    /// The epoch of the partition for which the feed was made.
+    var feedEpoch: UInt64?
     let recorder = ChangeRecorder()
     /// Change feed requests that wait for a scan, by number. Iterate in key order only, for determinism.
     var changeRequests: [UInt64: (request: ChangesRequest, reply: (PartitionResponse) -> Void)] = [:]
@@ -193,6 +195,7 @@ final class ServedPartition {
     var collection: PartitionCollection
     /// The cursor of the scan for unsettled commits.
     var settling: GarbageCollectionCursor?
+    var repartition = RepartitionLeadership()
     /// The requests since `sampledAt`, and their rate in the interval before.
     var requests = 0
     var sampledAt: MonotonicTime?

@@ -8,6 +8,7 @@ struct DecodedEntry {
         case command(Command)
         /// A fast path for one-round transactions, the most common command.
         case oneRound(Command.Head, OneRoundStep)
+        case repartition(RepartitionStep)
     }
 
     let position: LogPosition
@@ -30,6 +31,7 @@ struct DecodedEntry {
     private static func read(_ bytes: [UInt8]) throws(FieldError) -> Content {
         // The bytes have left the CPU caches while the entry waited to be committed.
         bytes.withUnsafeBytes { $0.prefetch(0..<prefetchedBytes) }
+        if bytes.first == RepartitionStep.version { return .repartition(try RepartitionStep(encoded: bytes)) }
         var reader = FieldReader(bytes)
         let head = try Command.Head(from: &reader)
         if head.version == Command.transactionVersion, let step = try OneRoundStep(whole: &reader) {

@@ -290,6 +290,7 @@ extension EntryApplier {
         from: [UInt8],
         limit: Int
     ) throws(StateMachineError) -> TransactionOutcome {
+        if facts.isRepartitioning { return .done }
         // Garbage collection reads the engine and counts the rows it removes, so earlier removals must be written
         // first.
         try writeEarlier()

@@ -13,6 +13,8 @@ struct EntryApplier {
     let versions: VersionCache
     /// Collects writes for the change feed; nil while the partition has no followers.
     var recorder: ChangeRecorder?
+    /// Set while rows are copied for a split. It is dropped if the data changes in any other way than by a batch.
+    var changedRows: ChangedRows?
     /// The state after the last applied entry.
     private(set) var state: AppliedState
     /// The state last written to the engine.
@@ -56,6 +58,7 @@ struct EntryApplier {
         emptyRanges = EmptyRanges()
         batch = WriteBatch()
         intents = IntentTable()
+        changedRows = nil
     }
 
     /// Resets to the state last written to the engine.
@@ -65,6 +68,7 @@ struct EntryApplier {
     mutating func load(_ facts: PartitionMetadata, _ intents: IntentTable) {
         self.facts = facts
         self.intents = intents
+        if let handover = facts.handover { self.intents.removeTransactions(in: handover.child.range) }
         areFactsDue = false
     }
 
@@ -117,6 +121,8 @@ struct EntryApplier {
             }
         case .oneRound(let head, let step):
             outcome = try apply(step, of: head, at: entry.position)
+        case .repartition(let step):
+            outcome = try apply(step)
         }
         state.position = entry.position
         return outcome
@@ -134,6 +140,7 @@ struct EntryApplier {
         state.encode(into: &scratchRow)
         batch.put(keys.state, scratchRow)
         try callEngine { () throws(EngineError) in try engine.write(batch) }
+        changedRows?.note(batch)
         if batch.sizeBytes > Self.keptBatchBytes { releaseBatch() } else { batch.removeAll() }
         if overlay != nil { overlay = WriteOverlay(keys) }
         storedState = state

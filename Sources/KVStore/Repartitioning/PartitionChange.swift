@@ -1,0 +1,71 @@
+internal import Raft
+
+/// A split or merge that has been ordered. It cannot be cancelled, because a leader may have proposed it already.
+package struct PartitionChange: Hashable, Sendable {
+    package enum Kind: UInt8, Sendable {
+        case split = 1
+    }
+
+    package let kind: Kind
+    /// The two neighbours that a split makes.
+    package let left: PartitionDescriptor
+    package let right: PartitionDescriptor
+
+    /// The partition that has the keys of both, before a split.
+    var whole: PartitionDescriptor {
+        let epoch =
+            switch kind {
+            case .split: left.epoch - 1
+            }
+        return PartitionDescriptor(id: left.id, range: KeyRange(left.range.lower, right.range.upper), epoch: epoch)
+    }
+
+    /// Whether a partition's members must stay as they are. A child's first replicas are made from the parent's.
+    func holdsMembers(of partition: PartitionID) -> Bool { kind == .split && partition == left.id }
+}
+
+/// The record of splits and merges in the meta partition. A cluster carries out one at a time.
+///
+///     "changes"
+///     version: 1 byte │ last id │ 0, or kind │ left │ right │ later fields
+struct PartitionChangeRecord: Hashable, Sendable {
+    /// The highest id that a partition has or had; zero before the first order. No id is given twice.
+    var lastID = PartitionID(0)
+    var current: PartitionChange?
+
+    static let key = Array("changes".utf8)
+    private static let version: UInt8 = 1
+
+    var encoded: [UInt8] {
+        var bytes = [Self.version]
+        bytes.appendNumber(lastID.rawValue)
+        bytes.append(current?.kind.rawValue ?? 0)
+        guard let current else { return bytes }
+        do throws(FieldError) {
+            try current.left.encode(into: &bytes)
+            try current.right.encode(into: &bytes)
+        } catch {
+            preconditionFailure("an order must have valid bounds: \(error)")
+        }
+        return bytes
+    }
+}
+
+extension PartitionChangeRecord {
+    init(encoded bytes: ArraySlice<UInt8>) throws(FieldError) {
+        var reader = FieldReader(bytes)
+        try reader.version("record version", upTo: Self.version)
+        lastID = PartitionID(UInt64(try reader.count("last id", upTo: Int(Int32.max))))
+        if !reader.skip(0) {
+            guard let kind = PartitionChange.Kind(rawValue: try reader.byte("kind")) else {
+                throw FieldError("kind", "is unknown in this version")
+            }
+            let (left, right) = (try PartitionDescriptor(from: &reader), try PartitionDescriptor(from: &reader))
+            guard left.range.upper == right.range.lower, [left, right].allSatisfy({ 1..<1 << 62 ~= $0.epoch }) else {
+                throw FieldError("partitions", "must be neighbours with valid epochs")
+            }
+            current = PartitionChange(kind: kind, left: left, right: right)
+        }
+        try reader.skipLaterFields()
+    }
+}

@@ -1,0 +1,54 @@
+internal import Raft
+
+/// A log entry that changes which keys a partition owns. From feature level 3 on.
+///
+///     version 3: 1 byte │ kind: 1 byte │ fields │ later fields
+///
+///     split      1  configuration index │ handover
+///     release    2  child
+///
+/// A step names the state that it expects and is void in any other, so it needs no id and may be proposed repeatedly.
+enum RepartitionStep: Hashable, Sendable {
+    /// Gives up the keys of the handover's child, if the configuration is still the one set at this index.
+    case split(Handover, configurationIndex: LogIndex)
+    /// Deletes the rows that were kept for a child.
+    case release(PartitionID)
+
+    /// Continues the versions of ``Command``.
+    static let version: UInt8 = 3
+
+    /// Whether the step leads to more data on the disks.
+    var needsSpace: Bool {
+        switch self {
+        case .split: true
+        case .release: false
+        }
+    }
+
+    func encoded() throws(FieldError) -> [UInt8] {
+        var bytes = [Self.version]
+        switch self {
+        case .split(let handover, let configurationIndex):
+            bytes.append(1)
+            bytes.appendNumber(configurationIndex.rawValue)
+            try handover.encode(into: &bytes)
+        case .release(let child):
+            bytes.append(2)
+            bytes.appendNumber(child.rawValue)
+        }
+        return bytes
+    }
+
+    init(encoded bytes: [UInt8]) throws(FieldError) {
+        var reader = FieldReader(bytes)
+        try reader.version("command version", upTo: Self.version)
+        switch try reader.byte("step") {
+        case 1:
+            let index = try reader.index("configuration index")
+            self = .split(try Handover(from: &reader), configurationIndex: index)
+        case 2: self = .release(PartitionID(try reader.number("child")))
+        case let kind: throw FieldError("step", "\(kind) is unknown in this version")
+        }
+        try reader.skipLaterFields()
+    }
+}

@@ -1,0 +1,108 @@
+package import Raft
+
+/// An operator's change to the partitions. It only changes the records; the leaders then carry it out.
+///
+/// While it is under way, repeating an order returns the same change.
+package enum PartitionOrder: Hashable, Sendable {
+    /// Splits a partition at a key, which becomes the first one of the new partition. Nil divides its data evenly.
+    case split(PartitionID, at: [UInt8]?)
+
+    var partition: PartitionID {
+        switch self {
+        case .split(let partition, _): partition
+        }
+    }
+
+    fileprivate func isCarriedOut(by change: PartitionChange) -> Bool {
+        switch self {
+        case .split(let partition, let cut):
+            change.kind == .split && change.left.id == partition && (cut == nil || cut == change.right.range.lower)
+        }
+    }
+}
+
+extension StoreLoop {
+    /// Records an order, and replies with the change that it has begun. It is done once the topology no longer has it.
+    package func order(
+        _ order: PartitionOrder,
+        patienceTicks: Int,
+        reply: @escaping (Result<PartitionChange, OrderFailure>) -> Void
+    ) {
+        guard membership != nil, level >= Topology.level else {
+            let reason =
+                "Partitions can be changed from feature level \(Topology.level) on. Finalize the upgrade first."
+            return reply(.failure(.refused(reason)))
+        }
+        guard order.partition != Self.metaPartition else {
+            return reply(.failure(.refused("The meta partition has no range of keys, and cannot be changed.")))
+        }
+        attempt(order, nil, until: ticks + patienceTicks, reply: reply)
+    }
+
+    /// - Parameter measured: A survey of the partition that the order needs, from an earlier attempt.
+    private func attempt(
+        _ order: PartitionOrder,
+        _ measured: (PartitionID, PartitionSurvey)?,
+        until lastTick: Int,
+        reply: @escaping (Result<PartitionChange, OrderFailure>) -> Void
+    ) {
+        func retry(_ measured: (PartitionID, PartitionSurvey)?) {
+            guard ticks < lastTick, !isEnding else { return reply(.failure(OrderFailure(outcome: .noLeader))) }
+            later(after: options.tick * 2) { $0.attempt(order, measured, until: lastTick, reply: reply) }
+        }
+        confirmTopology { [unowned self] isConfirmed in
+            readRecords()
+            // The ranges must be those of the revision that the write is checked against.
+            guard isConfirmed, let old = topology, placement.revision == old.revision else { return retry(measured) }
+            if let change = old.change, order.isCarriedOut(by: change) { return reply(.success(change)) }
+            var new = old
+            let change: PartitionChange
+            do throws(OrderFailure) {
+                switch try apply(order, measured, to: &new) {
+                case .ordered(let ordered): change = ordered
+                case .needsSurvey(let subject):
+                    return survey(subject) { found in retry(found.map { (subject.id, $0) }) }
+                }
+            } catch {
+                return reply(.failure(error))
+            }
+            write(new, replacing: old) { result in
+                switch result {
+                case .decided(.applied): reply(.success(change))
+                case .decided(.conditionFailed), .refused: retry(measured)
+                case .decided, .unknown: reply(.failure(OrderFailure(outcome: .unfinished)))
+                }
+            }
+        }
+    }
+
+    private enum OrderProgress {
+        case ordered(PartitionChange)
+        case needsSurvey(PartitionDescriptor)
+    }
+
+    private func apply(
+        _ order: PartitionOrder,
+        _ measured: (PartitionID, PartitionSurvey)?,
+        to topology: inout Topology
+    ) throws(OrderFailure) -> OrderProgress {
+        func survey(of subject: PartitionDescriptor) -> PartitionSurvey? {
+            measured.flatMap { $0.0 == subject.id && $0.1.epoch == subject.epoch ? $0.1 : nil }
+        }
+        guard let own = routing.descriptor(ofPartition: order.partition) else {
+            throw OrderFailure(outcome: .notFound("there is no partition \(order.partition)"))
+        }
+        let maxPartitions = options.placement?.maxPartitions ?? 0
+        switch order {
+        case .split(_, let cut?):
+            return .ordered(try topology.order(splitting: own, at: cut, maxPartitions: maxPartitions))
+        case .split(_, nil):
+            guard let survey = survey(of: own) else { return .needsSurvey(own) }
+            guard
+                let cut = survey.homeCut ?? PartitionCut.middle(of: own.range, between: .home) ?? survey.bucketCut
+                    ?? PartitionCut.middle(of: own.range, between: .bucket)
+            else { throw .refused("Partition \(own.id) has too few keys to find its middle. Name the key to cut at.") }
+            return .ordered(try topology.order(splitting: own, at: cut, maxPartitions: maxPartitions))
+        }
+    }
+}

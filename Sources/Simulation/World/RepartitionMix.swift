@@ -1,0 +1,23 @@
+internal import KVStore
+
+/// An operator who changes the partitions. Drawn independently of the seed's other choices.
+struct RepartitionMix {
+    /// The mean interval between orders.
+    var order: Duration
+    var copyBytes: Int
+
+    /// Returns nil if the seed's partitions never change.
+    init?(_ drawn: Chance) {
+        var chance = drawn
+        guard chance.percent(60) else { return nil }
+        order = .milliseconds(chance.from(100...1500))
+        copyBytes = chance.pick([300, 4 << 10, 8 << 20])
+    }
+
+    func adjusting(_ options: PlacementOptions) -> PlacementOptions {
+        var options = options
+        options.copyBytes = copyBytes
+        options.maxPartitions = 14
+        return options
+    }
+}

@@ -1,0 +1,96 @@
+internal import KVStore
+internal import Raft
+
+/// What the simulation knows of the cluster's changing partitions.
+struct Repartitions {
+    /// Every range that a replica has applied.
+    var owners: [PartitionDescriptor] = []
+    var figures: [String: Int] = [:]
+}
+
+/// An operator who splits partitions, and the checks on who owns the keys and their rows.
+extension World {
+    /// The partitions that the cluster has records of; empty if there are no transactions.
+    var systemPartitions: [PartitionID] { nodes.topology?.groups.map(\.partition) ?? firstPartitions }
+
+    func scheduleRepartitioning() {
+        guard let mix = options.repartitioning else { return }
+        every(mix.order) { [unowned self] in giveRandomPartitionOrder() }
+        watchOwners()
+    }
+
+    private func giveRandomPartitionOrder() {
+
+        let machine = anyMachine()
+        let cut = [KeySpace.domain, UInt8(chance.below(256)), UInt8(chance.below(256))]
+        guard let partition = machine.process?.loop?.routing.partition(of: cut) else { return }
+        order(.split(partition, at: chance.percent(50) ? cut : nil), at: machine)
+    }
+
+    func order(
+        _ order: PartitionOrder,
+        at machine: SimulatedMachine,
+        reply: @escaping (Result<PartitionChange, OrderFailure>) -> Void = { _ in }
+    ) {
+        guard let process = machine.process else { return }
+        process.run { [unowned self] in
+            trace.note(.order, process.node.rawValue, text: "\(process.node) is given \(order)")
+            process.loop?.order(order, patienceTicks: 300) { [unowned self] result in
+                trace.note(.order, process.node.rawValue, text: "\(process.node) responds to \(order): \(result)")
+                reply(result)
+            }
+        }
+    }
+
+    func countChanges(from old: Topology?, to new: Topology) {
+        guard let change = old?.change, new.change != change else { return }
+        repartitions.figures["partitions: \(change.kind)", default: 0] += 1
+        if isFaultPhase { repartitions.figures["partitions: \(change.kind) under faults", default: 0] += 1 }
+    }
+
+    // MARK: Checks
+
+    func watchOwners() {
+        scheduler.after(chance.milliseconds(5...30)) { [unowned self] in
+            for machine in machines {
+                guard let store = machine.process?.loop?.store else { continue }
+                for ownership in store.ownerships { check(ownership, at: machine) }
+            }
+            watchOwners()
+        }
+    }
+
+    /// Checks that a key has one owner in each epoch, and that the last copy of its rows is not released.
+    private func check(_ ownership: Ownership, at machine: SimulatedMachine) {
+        let own = ownership.descriptor
+        if !repartitions.owners.contains(own) {
+            for other in repartitions.owners where other.epoch == own.epoch {
+                guard
+                    other.id == own.id || other.range.contains(own.range.lower) || own.range.contains(other.range.lower)
+                else { continue }
+                fail("\(machine.id) has \(own), which contradicts \(other)")
+            }
+            repartitions.owners.append(own)
+        }
+        guard let change = nodes.topology?.change, change.kind == .split, own == change.left, !ownership.keepsRows
+        else { return }
+        fail("\(machine.id) has released the rows of partition \(change.right.id), which has not started")
+    }
+
+    /// True if no change is under way and every node knows the ranges. Checks that each row is then with its owner only.
+    var hasSettledPartitions: Bool {
+        guard let topology = nodes.topology else { return true }
+        guard topology.change == nil else { return false }
+        for machine in machines {
+            guard let loop = machine.process?.loop else { return false }
+            let ownerships = loop.store.ownerships
+            guard ownerships.allSatisfy({ !$0.keepsRows && loop.routing.descriptors.contains($0.descriptor) }),
+                loop.routing.descriptors.map(\.id).sorted() == Array(systemPartitions.dropFirst())
+            else { return false }
+            for own in ownerships.map(\.descriptor) where loop.store.hasRows(outside: own) {
+                fail("\(machine.id) has rows in partition \(own.id) of keys that it does not own")
+            }
+        }
+        return true
+    }
+}
