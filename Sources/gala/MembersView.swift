@@ -38,6 +38,7 @@ struct MembersView: Sendable {
     var underWay: [String] {
         var lines = topology.nodes.flatMap(lines(about:))
         lines += topology.groups.compactMap(move(of:))
+        if let change = topology.change { lines.append(line(about: change)) }
         let moving = topology.groups.filter { group in
             group.source == nil && group.members.contains { ($0.goal == .voter) != ($0.role == .voter) }
         }
@@ -45,6 +46,15 @@ struct MembersView: Sendable {
         let short = underreplicated
         if !short.isEmpty { lines.append("too few working voters in \(Self.text(short))") }
         return lines
+    }
+
+    private func line(about change: PartitionChange) -> String {
+        let (left, right) = (change.left.id, change.right.id)
+        switch change.kind {
+        case .split:
+            let step = topology.group(right) == nil ? "copying the rows of" : "starting"
+            return "partition \(left) splitting: \(step) partition \(right)"
+        }
     }
 
     private func move(of group: GroupRecord) -> String? {

@@ -101,6 +101,19 @@ import Testing
         }
     }
 
+    @Test func aSplitMayNameItsKeyInHexadecimal() async throws {
+        let server = try await TestServer()
+        try await server.test { client async throws in
+            let path = "/v1/cluster/partitions/3/split"
+            for bad in [#"{"at": "107"}"#, #"{"at": "+1"}"#, #"{"at": ""}"#, #"{"key": "1070"}"#] {
+                #expect(try await client.send(.post, path, body: bad).status == 422)
+            }
+            #expect(try await client.send(.post, path, body: #"{"at": "10Af"}"#).status == 200)
+            #expect(try await client.send(.post, path, body: "{}").status == 200)
+            #expect(server.cluster.state.withLockedValue { $0.orders } == ["split 3 at [16, 175]", "split 3 at []"])
+        }
+    }
+
     @Test func aMoveNamesTwoNodes() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in

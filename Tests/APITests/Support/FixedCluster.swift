@@ -70,6 +70,11 @@ final class FixedCluster: ClusterInspector, ClusterOperator {
         try note("move \(partition) from \(source) to \(target)")
     }
 
+    func split(_ partition: UInt64, at cut: [UInt8]?) async throws(ClusterOperationError) -> PartitionPair {
+        try note("split \(partition) at \(cut ?? [])")
+        return PartitionPair(left: partition, right: 9, boundary: cut ?? [0x10, 0x80, 0])
+    }
+
     private func note(_ order: String) throws(ClusterOperationError) {
         let failure = state.withLockedValue { state -> ClusterOperationError? in
             state.orders.append(order)

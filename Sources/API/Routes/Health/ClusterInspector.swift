@@ -53,6 +53,23 @@ public protocol ClusterOperator: Sendable {
 
     /// Starts to move a partition's replica from one node to another.
     func moveReplica(of partition: UInt64, from source: UInt64, to target: UInt64) async throws(ClusterOperationError)
+
+    /// Starts to split a partition at a key or, if `cut` is nil, in the middle of its data.
+    func split(_ partition: UInt64, at cut: [UInt8]?) async throws(ClusterOperationError) -> PartitionPair
+}
+
+/// The two neighbouring partitions of a split or merge.
+public struct PartitionPair: Hashable, Sendable {
+    public let left: UInt64
+    public let right: UInt64
+    /// The first key of the right one.
+    public let boundary: [UInt8]
+
+    public init(left: UInt64, right: UInt64, boundary: [UInt8]) {
+        self.left = left
+        self.right = right
+        self.boundary = boundary
+    }
 }
 
 /// A node that has been given a number, and what it needs to know in order to start.

@@ -170,7 +170,7 @@ struct OperatorOperations: RouteGroup {
         )
         replace.texts = ["id": .string(pattern: "^[0-9]{1,20}$", words: "number")]
         return [
-            join, replace, move,
+            join, replace, move, split,
             command("/v1/cluster/nodes/{id}/decommission", "Starts to move a node's replicas away. It is then gone."),
             command("/v1/cluster/nodes/{id}/recommission", "Cancels the decommissioning of a node that is not gone."),
         ]
@@ -188,6 +188,39 @@ struct OperatorOperations: RouteGroup {
                 .object([.init(name: "from", value: .string("1")), .init(name: "to", value: .string("4"))])
             )
         }
+        return operation
+    }
+
+    private var split: Operation {
+        var operation = partitionChange("/v1/cluster/partitions/{id}/split", "Starts to split a partition in two.")
+        operation.body = Operation.BodyDescription(bytesLimit: ClusterRoutes.bodyBytesLimit, isRequired: false) {
+            let pattern = "^([0-9a-fA-F]{2}){1,\(ClusterRoutes.cutDigits / 2)}$"
+            let key = Schema.string(pattern: pattern, words: "key in hexadecimal").described(
+                "The first key of the new partition. By default, the middle of the data."
+            )
+            return (
+                .object([Schema.Member(name: "at", schema: key, isRequired: false)], isClosed: true),
+                .object([.init(name: "at", value: .string("1070"))])
+            )
+        }
+        return operation
+    }
+
+    private func partitionChange(_ path: String, _ summary: String) -> Operation {
+        let pair = Schema.object([
+            .init(name: "left", schema: .string(), isRequired: true),
+            .init(name: "right", schema: .string(), isRequired: true),
+            .init(
+                name: "at",
+                schema: Schema.string().described("The first key of `right`, in hexadecimal."),
+                isRequired: true
+            ),
+        ])
+        let success = ResponseDescription(status: 200, about: "The two partitions.", schema: pair)
+        var operation = Operation(.post(path), summary, for: .admins, responses: [success])
+        operation.details = "`underWay` in `/v1/cluster` lists the change until it is done."
+        operation.texts = ["id": .string(pattern: "^[0-9]{1,20}$", words: "number")]
+        operation.problems = [Self.refused]
         return operation
     }
 
