@@ -13,8 +13,21 @@ extension Database {
         guard level >= Self.levelOfRestores else {
             throw TransactionError.invalid(FieldError("level", "must be at least \(Self.levelOfRestores)"))
         }
+        while true {
+            let drafts = drafts(of: entries, from: origin, start: start)
+            let ranges = drafts.map { partitionRange(of: $0.primary) }
+            do {
+                return try await commit(drafts)
+            } catch {
+                // A partition that was split meanwhile no longer takes its transaction.
+                guard drafts.map({ partitionRange(of: $0.primary) }) != ranges else { throw error }
+            }
+        }
+    }
+
+    private func commit(_ drafts: [TransactionDraft]) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for (index, draft) in drafts(of: entries, from: origin, start: start).enumerated() {
+            for (index, draft) in drafts.enumerated() {
                 if index >= Self.concurrentRestores { try await group.next() }
                 group.addTask { [backend] in
                     _ = try await backend.commit(draft, backend.attempt(age: nil), patience: .seconds(10))

@@ -2,7 +2,7 @@ package import Raft
 
 /// An operator's change to the partitions. It only changes the records; the leaders then carry it out.
 ///
-/// While it is under way, repeating an order returns the same change.
+/// While it is under way, repeating an order returns the same change. A split at a key may be repeated later too.
 package enum PartitionOrder: Hashable, Sendable {
     /// Splits a partition at a key, which becomes the first one of the new partition. Nil divides its data evenly.
     case split(PartitionID, at: [UInt8]?)
@@ -66,6 +66,7 @@ extension StoreLoop {
             } catch {
                 return reply(.failure(error))
             }
+            guard new != old else { return reply(.success(change)) }
             write(new, replacing: old) { result in
                 switch result {
                 case .decided(.applied): reply(.success(change))
@@ -95,6 +96,9 @@ extension StoreLoop {
         let maxPartitions = options.placement?.maxPartitions ?? 0
         switch order {
         case .split(_, let cut?):
+            if cut == own.range.upper, let right = routing.descriptor(of: cut) {
+                return .ordered(PartitionChange(kind: .split, left: own, right: right))
+            }
             return .ordered(try topology.order(splitting: own, at: cut, maxPartitions: maxPartitions))
         case .split(_, nil):
             guard let survey = survey(of: own) else { return .needsSurvey(own) }

@@ -1,0 +1,200 @@
+import Raft
+import Testing
+
+@testable import KVStore
+@testable import Simulation
+
+@Suite struct SplitTests {
+    private let (parent, child, cut) = (ScriptedCluster.parent, ScriptedCluster.child, ScriptedCluster.cut)
+    private let (left, right) = (ScriptedCluster.leftKey, ScriptedCluster.rightKey)
+
+    @Test func theChildGetsTheKeysWithTheirHistoryAndTheParentDeletesThem() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let before = try cluster.timestamp()
+        try cluster.put(2, at: [left, right])
+        try cluster.split()
+        cluster.run { (1...3).allSatisfy { cluster.stored(right, in: parent, at: $0) == nil } }
+        #expect(try cluster.loop(2).routing.partition(of: right) == child)
+        let page = try cluster.result(at: 2) {
+            $0.scan(KeySpace.domainKeys, at: before, limit: ScanLimit(), patience: .seconds(5), reply: $1)
+        }
+        #expect(try page.get().entries.map(\.entry.content) == [.bytes([1]), .bytes([1])])
+        try cluster.put(3, at: [left, right], through: 3)
+        #expect(try cluster.get(right) == .bytes([3]))
+        cluster.finish()
+    }
+
+    @Test func ordersThatCannotBeCarriedOutAreRefused() throws {
+        let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.maxPartitions = 3 }
+        #expect(try cluster.order(.split(StoreLoop.metaPartition, at: nil)).refusal?.contains("meta") == true)
+        #expect(try cluster.order(.split(cluster.partition, at: nil)).refusal?.contains("too few keys") == true)
+        for outside: [UInt8] in [[], [KeySpace.operators, 5], [KeySpace.domain], [0xFF]] {
+            #expect(try cluster.order(.split(parent, at: outside)).refusal?.contains("inside") == true)
+        }
+        #expect(try cluster.order(.split(parent, at: right)).refusal?.contains("between buckets") == true)
+        let missing = OrderFailure(outcome: .notFound("there is no partition 9"))
+        #expect(try cluster.order(.split(PartitionID(9), at: nil)) == .failure(missing))
+        try cluster.split()
+        #expect(try cluster.order(.split(parent, at: cut)).get().right.id == child, "it is repeated")
+        #expect(try cluster.order(.split(child, at: nil)).refusal?.contains("maximum of 3") == true)
+    }
+
+    @Test func theParentKeepsItsMembersUntilTheChildHasStarted() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        cluster.join(4)
+        cluster.settle()
+        let voters = try #require(try cluster.topology.group(parent)).wantedVoters.map(\.node)
+        let spare = try #require(cluster.world.machines.map(\.id).first { !voters.contains($0) })
+        // A transaction on both sides of the cut holds the split up.
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        try cluster.prepare([left, right], of: attempt, primary: left)
+        _ = try cluster.order(.split(parent, at: cut)).get()
+        #expect(cluster.order(.move(parent, from: voters[0], to: spare)) == .success(spare))
+        cluster.run(seconds: 3)
+        #expect(cluster.world.leader(of: parent)?.1.configuration.members.map(\.node).sorted() == voters.sorted())
+        _ = try cluster.send(.resolve(attempt.id, anchor: left, .rolledBack), to: parent)
+        cluster.finish()
+        #expect(try cluster.get(right) == .bytes([1]))
+    }
+
+    /// Node 3 never applies the split's entry, and the only other node that has the child is lost.
+    @Test func aSnapshotOfTheParentCarriesTheRowsOfAChildThatHasNotStarted() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        cluster.lead(parent, at: 1)
+        cluster.kill(3)
+        for _ in 0..<12 { try cluster.put(2, at: [right]) }
+        _ = try cluster.order(.split(parent, at: cut)).get()
+        cluster.run { cluster.world.nodes.topology?.group(child) != nil }
+        cluster.kill(2)
+        #expect(cluster[2].engine == nil && cluster.world.leader(of: child) == nil)
+        try cluster[1].engine?.flush()
+        cluster.run(seconds: 1)
+        cluster.start(3)
+        cluster.run { cluster.stored(right, in: child, at: 3) == .bytes([2]) }
+        #expect(try cluster.get(right, through: 3) == .bytes([2]))
+        cluster.finish()
+    }
+
+    @Test func nodesThatLagDoNotMakeTheChildEmpty() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        cluster.lead(parent, at: 1)
+        _ = try cluster.order(.split(parent, at: cut)).get()
+        cluster.run { cluster.facts(of: parent, at: 1)?.handover != nil }
+        // The followers lose their copies, and their parents are from before the split.
+        for node: UInt64 in [2, 3] {
+            cluster.kill(node)
+            cluster.start(node)
+        }
+        cluster.run { cluster.world.nodes.topology?.group(child) != nil }
+        cluster.kill(1)
+        #expect(try cluster.get(right, through: 2) == .bytes([1]))
+        cluster.finish()
+    }
+
+    @Test func aLateSplitDoesNotOverwriteAChildThatCameBySnapshot() throws {
+        let cluster = try ScriptedCluster.withKeys { $0.loop.store.keptEntries = 10_000 }
+        cluster.lead(parent, at: 1)
+        cluster.kill(3)
+        try cluster.split()
+        try cluster.put(2, at: [right])
+        cluster.start(3)
+        let loop = try cluster.loop(3)
+        // Node 3 receives the parent's entries, but applies none until it has the child.
+        cluster.run {
+            loop.store.replicas[parent]?.nextApplication = .max
+            return cluster.stored(right, in: child, at: 3) == .bytes([2])
+        }
+        #expect(cluster.facts(of: parent, at: 3)?.epoch == 1)
+        loop.store.replicas[parent]?.nextApplication = 0
+        cluster.run { cluster.facts(of: parent, at: 3)?.epoch == 2 }
+        cluster.run(seconds: 1)
+        #expect(cluster.stored(right, in: child, at: 3) == .bytes([2]))
+        cluster.finish()
+    }
+
+    @Test func reinstallingTheParentLeavesTheChildsRows() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        cluster.lead(parent, at: 1)
+        try cluster.split()
+        cluster.run { cluster.stored(right, in: child, at: 3) != nil }
+        cluster.kill(3)
+        for _ in 0..<12 { try cluster.put(2, at: [left]) }
+        for node: UInt64 in [1, 2] { try cluster[node].engine?.flush() }
+        cluster.run(seconds: 2)
+        cluster.start(3)
+        cluster.run { cluster.stored(left, in: parent, at: 3) == .bytes([2]) }
+        #expect(cluster.stored(right, in: child, at: 3) == .bytes([1]))
+        cluster.finish()
+    }
+
+    /// Otherwise the commit would name one half only, and its record could be collected before the other has asked.
+    @Test func aParticipantDoesNotSplitBetweenItsPrepareAndItsOutcome() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        let primary = ScriptedCluster.operatorKey
+        try cluster.prepare([primary], of: attempt, primary: primary)
+        try cluster.prepare([left, right], of: attempt, primary: primary)
+        _ = try cluster.order(.split(parent, at: cut)).get()
+        cluster.run(seconds: 2)
+        #expect(cluster.facts(of: parent, at: 1)?.epoch == 1)
+        let time = try cluster.timestamp()
+        let commit = TransactionCommit(
+            epoch: 1,
+            id: attempt.id,
+            primary: primary,
+            timestamp: time,
+            participants: [left]
+        )
+        #expect(try cluster.send(.commit(commit), to: cluster.partition) == .outcome(.committed(time)))
+        #expect(try cluster.send(.resolve(attempt.id, anchor: left, .committed(time)), to: parent) == .outcome(.done))
+        cluster.run { cluster.stored(right, in: child, at: 1) == .bytes([2]) }
+        cluster.finish()
+    }
+
+    @Test func aCommitFollowsItsLocksToTheChild() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        try cluster.prepare([right], of: attempt, primary: right)
+        try cluster.split()
+        let time = try cluster.timestamp()
+        let commit = TransactionCommit(epoch: 1, id: attempt.id, primary: right, timestamp: time, participants: [])
+        #expect(try cluster.send(.commit(commit), to: parent) == .outcome(.committed(time)))
+        #expect(try cluster.get(right) == .bytes([2]))
+        cluster.finish()
+    }
+
+    @Test func aCommitWhoseResponseWasLostIsNotRepeatedAfterASplit() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let (attempt, counter) = (try cluster.loop(1).transactionAttempt(age: nil), right + [0])
+        let request = OneRoundRequest(
+            id: attempt.id,
+            age: attempt.age,
+            mintedAt: try #require(try cluster.loop(1).appliedIndex(of: parent)),
+            epoch: 1,
+            deadline: try cluster.loop(1).clusterTime.advanced(by: .seconds(25)),
+            draft: TransactionDraft(changes: [.init(key: counter, .add(.init(5)))])
+        )
+        let first = try cluster.send(.commitOnce(request), to: parent)
+        try cluster.split()
+        cluster.run { cluster.facts(of: parent, at: 1)?.handover == nil }
+        #expect(try cluster.send(.commitOnce(request), to: parent) == first)
+        #expect(try cluster.send(.decide(attempt.id, primary: counter, mustEnd: true), to: parent) == first)
+        #expect(try cluster.get(counter) == .counter(5))
+        cluster.finish()
+    }
+
+    @Test func aFollowerOfChangesIsWokenByAWriteToTheChild() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        var result: Result<Changes, TransactionError>?
+        let cursor = try cluster.timestamp()
+        try cluster.loop(2).changes(in: [KeySpace.domainKeys], after: cursor, limit: 10, wait: .seconds(50)) {
+            result = $0
+        }
+        cluster.run(seconds: 1)
+        try cluster.split()
+        try cluster.put(2, at: [right])
+        cluster.run(seconds: 1)
+        #expect(try result?.get().entries.map(\.key) == [right])
+        cluster.finish()
+    }
+}
