@@ -62,8 +62,8 @@ enum PartitionCut {
     }
 
     static func check(_ cut: [UInt8], in whole: PartitionDescriptor) throws(OrderFailure) {
-        guard cut.count <= TransactionLimits.keyBytes else {
-            throw .refused("The key is longer than \(TransactionLimits.keyBytes) bytes.")
+        guard cut.count <= CommandLimits.keyBytes else {
+            throw .refused("The key is longer than \(CommandLimits.keyBytes) bytes.")
         }
         guard isInside(cut, whole.range) else {
             throw .refused("The key must lie inside partition \(whole.id), after its first key.")
@@ -73,11 +73,11 @@ enum PartitionCut {
         }
     }
 
-    /// Returns the cut that divides the weight most evenly, or nil if none leaves some on each side.
+    /// Returns the cut that divides the weight most evenly, or nil if none leaves a sixteenth on each side.
     static func even(_ weights: KeyWeights, between unit: Unit) -> [UInt8]? {
         let median = weights.median
         let candidates = (aligned(median.lower, unit) + aligned(median.upper, unit)).filter {
-            isInside($0, weights.range) && weights.lighterSide(of: $0) > 0
+            isInside($0, weights.range) && 16 * weights.lighterSide(of: $0) >= max(1, weights.total)
         }
         return candidates.max { weights.lighterSide(of: $0) < weights.lighterSide(of: $1) }
     }

@@ -6,7 +6,7 @@ struct PartitionSurvey: Hashable, Sendable {
     let epoch: UInt64
     /// An estimate. Large partitions are measured as stored, which is after compression.
     let bytes: Int
-    /// The most even cut between homes; nil if all data is on one side of each.
+    /// The most even cut between homes; nil if nearly all data is on one side of each.
     let homeCut: [UInt8]?
     /// The same between buckets.
     let bucketCut: [UInt8]?

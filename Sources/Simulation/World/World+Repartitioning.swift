@@ -14,7 +14,7 @@ extension World {
     var systemPartitions: [PartitionID] { nodes.topology?.groups.map(\.partition) ?? firstPartitions }
 
     func scheduleRepartitioning() {
-        guard let mix = options.repartitioning else { return }
+        guard let mix = options.repartitioning, !options.isStable else { return }
         every(mix.order) { [unowned self] in giveRandomPartitionOrder() }
         watchOwners()
     }
