@@ -67,6 +67,12 @@ struct Serve: AsyncParsableCommand {
     var placementDeadSeconds: String?
     @Option(help: ArgumentHelp("The rate at which this node sends replicas to others.", valueName: "bytes"))
     var placementBytesPerSecond: String?
+    @Option(help: ArgumentHelp("The number of partitions from which no more are split.", valueName: "count"))
+    var placementMaxPartitions: String?
+    @Option(help: ArgumentHelp("The size at which a partition is split; 0 for never.", valueName: "bytes"))
+    var placementSplitBytes: String?
+    @Option(help: ArgumentHelp("The load at which a partition is split; 0 for never.", valueName: "count"))
+    var placementSplitRequestsPerSecond: String?
     @Option(help: ArgumentHelp("The operator accounts file.", valueName: "file"))
     var securityAccounts: String?
     @Option(help: ArgumentHelp("The token signing keys file.", valueName: "file"))
@@ -196,6 +202,8 @@ struct Serve: AsyncParsableCommand {
             .storeMaxClockStepSeconds: storeMaxClockStepSeconds,
             .dataDirectory: dataDirectory, .nodeZone: nodeZone, .nodeJoin: nodeJoin,
             .placementBytesPerSecond: placementBytesPerSecond,
+            .placementMaxPartitions: placementMaxPartitions, .placementSplitBytes: placementSplitBytes,
+            .placementSplitRequestsPerSecond: placementSplitRequestsPerSecond,
             .placementDeadSeconds: placementDeadSeconds, .storeRetentionSeconds: storeRetentionSeconds,
             .storePartitions: storePartitions, .securityAccounts: securityAccounts,
             .securityTokenKeys: securityTokenKeys, .securityTokenSeconds: securityTokenSeconds, .logLevel: logLevel,

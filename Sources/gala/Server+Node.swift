@@ -115,6 +115,9 @@ extension Configuration {
             )
             configuration.loop.placement = PlacementOptions()
             configuration.loop.placement?.partitions = partitions
+            configuration.loop.placement?.maxPartitions = maxPartitions
+            configuration.loop.placement?.splitBytes = splitBytes
+            configuration.loop.placement?.splitRequestsPerSecond = splitRequestsPerSecond
             configuration.loop.store.snapshotBytesPerTick = Int(
                 Double(placementBytesPerSecond) * (configuration.loop.tick / .seconds(1))
             )

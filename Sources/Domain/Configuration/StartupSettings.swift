@@ -14,7 +14,8 @@ package enum StartupSettings {
                 "cluster.id", "cluster.peers", "node.id", "node.listen", "data.directory", "store.partitions",
                 "store.retentionSeconds", "store.maxClockStepSeconds", "http.listen", "http.connections", "node.zone",
                 "node.join",
-                "placement.bytesPerSecond", "placement.deadSeconds",
+                "placement.bytesPerSecond", "placement.deadSeconds", "placement.maxPartitions", "placement.splitBytes",
+                "placement.splitRequestsPerSecond",
             ],
             reason: "A node needs it before it can read the cluster's configuration."
         ),

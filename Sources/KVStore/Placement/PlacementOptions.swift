@@ -17,6 +17,12 @@ public struct PlacementOptions: Hashable, Sendable {
     public var calmTicks = 100
     /// The number of partitions from which no more are split.
     package var maxPartitions = 1_024
+    /// The size from which a partition is split automatically; zero for never.
+    package var splitBytes = 256 << 20
+    /// The rate of requests from which a partition is split automatically; zero for never.
+    package var splitRequestsPerSecond = 2_000
+    /// The interval at which a leader checks both, and the time for which the rate must have been reached.
+    package var splitTicks = 1_000
     /// How much of a partition is copied in one step of a split, during which the memtable cannot be flushed.
     package var copyBytes = 8 << 20
 

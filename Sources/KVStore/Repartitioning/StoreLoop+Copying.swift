@@ -10,6 +10,8 @@ struct Repartitioning {
     var hasRemovedLeftovers = false
     /// Whether a change of the records is in flight.
     var isWriting = false
+    /// Whether an automatic split is being measured or ordered.
+    var isConsidering = false
     /// Rotates the choice among the nodes that have a partition.
     var lastHolder = 0
 

@@ -7,6 +7,8 @@ struct RepartitionLeadership {
     var drainsUntil = 0
     /// The earliest tick for the next such period.
     var nextDrain = 0
+    var nextSplitCheck = 0
+    var load = LoadSample()
 
     /// Most transactions hold their locks for a few milliseconds. One whose coordinator has died holds them for
     /// seconds, during which the partition should mostly be available.
@@ -26,6 +28,7 @@ extension StoreLoop {
             beginCopy(topology)
             reclaimReleasedRows()
             releaseRows(topology)
+            considerSplits(topology, options)
         }
         continueCopying(options)
         guard let change = topology.change, state != .over else { return }

@@ -5,6 +5,9 @@ struct RepartitionMix {
     /// The mean interval between orders.
     var order: Duration
     var copyBytes: Int
+    /// The limits for automatic splits; zero for none.
+    var splitBytes: Int
+    var splitRequestsPerSecond: Int
 
     /// Returns nil if the seed's partitions never change.
     init?(_ drawn: Chance) {
@@ -12,12 +15,17 @@ struct RepartitionMix {
         guard chance.percent(60) else { return nil }
         order = .milliseconds(chance.from(100...1500))
         copyBytes = chance.pick([300, 4 << 10, 8 << 20])
+        splitBytes = chance.pick([0, 0, 0, 20_000])
+        splitRequestsPerSecond = chance.pick([0, 0, 0, 20])
     }
 
     func adjusting(_ options: PlacementOptions) -> PlacementOptions {
         var options = options
         options.copyBytes = copyBytes
         options.maxPartitions = 14
+        options.splitBytes = splitBytes
+        options.splitRequestsPerSecond = splitRequestsPerSecond
+        options.splitTicks = 100
         return options
     }
 }

@@ -79,4 +79,9 @@ struct Configuration: Equatable {
     var deadSeconds = 300
     /// The limit on the snapshot bytes that the node sends.
     var placementBytesPerSecond = 32 << 20
+    /// The number of partitions from which no more are split.
+    var maxPartitions = 1_024
+    /// The size and the rate of requests from which a partition is split; zero for never.
+    var splitBytes = 256 << 20
+    var splitRequestsPerSecond = 2_000
 }
