@@ -54,6 +54,7 @@ struct MembersView: Sendable {
         case .split:
             let step = topology.group(right) == nil ? "copying the rows of" : "starting"
             return "partition \(left) splitting: \(step) partition \(right)"
+        case .merge: return "partition \(left) merging: copying the rows of partition \(right)"
         }
     }
 

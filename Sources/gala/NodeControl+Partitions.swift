@@ -12,6 +12,10 @@ extension NodeControl {
         try await begin(.split(PartitionID(partition), at: cut))
     }
 
+    func merge(_ partition: UInt64) async throws(ClusterOperationError) -> PartitionPair {
+        try await begin(.merge(PartitionID(partition)))
+    }
+
     private func begin(_ order: PartitionOrder) async throws(ClusterOperationError) -> PartitionPair {
         let result: Result<PartitionChange, OrderFailure>? = try? await node.asking { loop, reply in
             loop.order(order, patienceTicks: Self.partitionOrderTicks, reply: reply)

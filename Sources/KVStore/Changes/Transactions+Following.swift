@@ -80,6 +80,7 @@ extension Transactions {
         watchers.trial += 1
         watches[watch] = watchers
         let trial = watchers.trial
+        if loop.hasMerged(watch.partition) { return handleWatchResponse(.outcome(.done), of: watch, trial) }
         let request = PartitionRequest.watch(watch.range, after: cursor)
         guard let leader = loop.leader(of: watch.partition) else { return watchSoon(watch, trial) }
         if leader == loop.node {

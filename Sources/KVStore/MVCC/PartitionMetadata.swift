@@ -7,6 +7,8 @@ internal import Raft
 ///
 ///     later field 1   the position of the pass over records, if one is under way; from feature level 3 on
 ///     later field 2   the ``Handover`` of a split, until its rows are released
+///     later field 3   the key from which a merge continues
+///     later field 4   empty; present once the partition is fenced
 public struct PartitionMetadata: Hashable, Sendable {
     /// The keys that the partition owns. Nil until assigned, which is equivalent to all keys at epoch 0.
     public internal(set) var descriptor: PartitionDescriptor?
@@ -23,6 +25,10 @@ public struct PartitionMetadata: Hashable, Sendable {
     /// The same for the separate pass over transaction records.
     var recordSweep: [UInt8]?
     var handover: Handover?
+    /// While the rows of the right neighbour arrive, the ``MergePage/from`` of the next page.
+    var intake: [UInt8]?
+    /// Whether the partition has given up all its keys, to be merged into its left neighbour.
+    var isFenced = false
 
     static let version: UInt8 = 1
 
@@ -32,17 +38,18 @@ public struct PartitionMetadata: Hashable, Sendable {
     public var epoch: UInt64 { descriptor?.epoch ?? 0 }
 
     /// Whether the partition has rows of keys that it does not own. Garbage collection must not touch them, and pauses.
-    var isRepartitioning: Bool { handover != nil }
+    var isRepartitioning: Bool { handover != nil || intake != nil || isFenced }
 
     /// Whether the partition owns `key`.
-    public func owns(_ key: [UInt8]) -> Bool { descriptor?.range.contains(key) ?? true }
+    public func owns(_ key: [UInt8]) -> Bool { !isFenced && descriptor?.range.contains(key) ?? true }
 
     func owns(_ key: ArraySlice<UInt8>) -> Bool {
-        key.withUnsafeBytes { key in descriptor?.range.contains(key) ?? true }
+        !isFenced && key.withUnsafeBytes { key in descriptor?.range.contains(key) ?? true }
     }
 
     /// Whether the partition owns all keys in `range`.
     public func owns(_ range: KeyRange) -> Bool {
+        if isFenced { return false }
         guard let own = descriptor?.range else { return true }
         return KeyOrder.compare(own.lower, range.lower) <= 0 && KeyOrder.compare(range.upper, own.upper) <= 0
     }
@@ -65,6 +72,11 @@ public struct PartitionMetadata: Hashable, Sendable {
             bytes.appendNumber(2)
             bytes.appendString(field[...])
         }
+        if let intake {
+            bytes.appendNumber(3)
+            bytes.appendString(intake[...])
+        }
+        if isFenced { bytes += [4, 0] }
         return bytes
     }
 
@@ -76,8 +88,14 @@ public struct PartitionMetadata: Hashable, Sendable {
         reserved = try reader.timestamp("reserved")
         sweep = try reader.flag("sweep") ? try reader.garbageCollectionCursor("sweep").encoded : nil
         descriptor = try reader.flag("descriptor") ? try PartitionDescriptor(from: &reader) : nil
-        var later = reader
-        handover = try later.laterField(2).map { field throws(FieldError) in
+        let start = reader
+        func later(_ number: UInt64) throws(FieldError) -> ArraySlice<UInt8>? {
+            var fields = start
+            return try fields.laterField(number)
+        }
+        intake = try later(3).map { Array($0) }
+        isFenced = try later(4) != nil
+        handover = try later(2).map { field throws(FieldError) in
             var reader = FieldReader(field)
             return try Handover(from: &reader)
         }

@@ -54,6 +54,9 @@ package struct Topology: Hashable, Sendable {
         for record in groups where record != old.group(record.partition) {
             operations.append(.put(key: record.key[...], value: record.encoded[...]))
         }
+        for record in old.groups where group(record.partition) == nil {
+            operations += [.delete(key: record.key[...]), .delete(key: PlacementRecord.key(of: record.partition)[...])]
+        }
         if partitionChanges != old.partitionChanges {
             operations.append(.put(key: PartitionChangeRecord.key[...], value: partitionChanges.encoded[...]))
         }

@@ -11,6 +11,7 @@ internal import Raft
 ///     topology            5  length │ bytes
 ///     confirm clocks      6  earliest │ latest
 ///     survey              7  partition
+///     merge page          8  partition │ length │ bytes
 ///     leading            13  node │ length │ bytes
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
@@ -27,6 +28,8 @@ enum NodeRequest: Hashable, Sendable {
     case confirmClocks(within: ClosedRange<UInt64>)
     /// Measures the node's replica of a partition. The response is a ``PartitionSurvey``, or empty.
     case survey(PartitionID)
+    /// Reads rows of a fenced partition. The response is a ``MergePage``, or empty.
+    case mergePage(PartitionID, from: [UInt8])
 
     /// Announces leaderships to a node without a replica of those partitions.
     case leading(NodeID, NodeUsage)
@@ -50,6 +53,10 @@ enum NodeRequest: Hashable, Sendable {
             bytes.append(6)
             bytes.appendNumber(expected.lowerBound)
             bytes.appendNumber(expected.upperBound)
+        case .mergePage(let partition, let from):
+            bytes.append(8)
+            bytes.appendNumber(partition.rawValue)
+            bytes.appendString(from[...])
         case .survey(let partition):
             bytes.append(7)
             bytes.appendNumber(partition.rawValue)
@@ -83,6 +90,9 @@ enum NodeRequest: Hashable, Sendable {
             guard earliest <= latest else { throw FieldError("latest", "must not be before the earliest time") }
             self = .confirmClocks(within: earliest...latest)
         case 7: self = .survey(PartitionID(try reader.number("partition")))
+        case 8:
+            let partition = PartitionID(try reader.number("partition"))
+            self = .mergePage(partition, from: Array(try reader.string("from", upTo: SnapshotContent.keyBytes)))
         case 13:
             let leader = NodeID(try reader.number("leader"))
             self = .leading(leader, try NodeUsage(encoded: try reader.string("usage", upTo: reader.remaining)))

@@ -39,7 +39,9 @@ public struct PlacementRecord: Hashable, Sendable {
     static let keyPrefix = Array("partition/".utf8)
 
     /// The record's key in the meta partition.
-    var key: [UInt8] { withUnsafeBytes(of: descriptor.id.rawValue.bigEndian) { Self.keyPrefix + $0 } }
+    var key: [UInt8] { Self.key(of: descriptor.id) }
+
+    static func key(of id: PartitionID) -> [UInt8] { withUnsafeBytes(of: id.rawValue.bigEndian) { keyPrefix + $0 } }
 
     func encoded() -> [UInt8] {
         var bytes = [Self.version]

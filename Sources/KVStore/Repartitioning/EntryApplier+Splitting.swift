@@ -7,6 +7,8 @@ extension EntryApplier {
             switch step {
             case .split(let handover, let configurationIndex): split(handover, configurationIndex: configurationIndex)
             case .release(let child): release(to: child)
+            case .fence(let own): fence(own)
+            case .absorb(let page, let own, let whole): try absorb(page, into: own, making: whole)
             }
         let outcome: CommandOutcome = isApplied ? .applied : .conditionFailed(operation: 0)
         return .command(CommandID(0), outcome, firstIndex: state.position.index.next)

@@ -4,18 +4,21 @@ internal import Raft
 package struct PartitionChange: Hashable, Sendable {
     package enum Kind: UInt8, Sendable {
         case split = 1
+        case merge = 2
     }
 
     package let kind: Kind
-    /// The two neighbours that a split makes.
+    /// The two neighbours that a split makes, or that a merge begins with.
     package let left: PartitionDescriptor
     package let right: PartitionDescriptor
 
-    /// The partition that has the keys of both, before a split.
+    /// The partition that has the keys of both, before a split or after a merge.
     var whole: PartitionDescriptor {
         let epoch =
             switch kind {
             case .split: left.epoch - 1
+            // The fence raises the right one's epoch.
+            case .merge: max(left.epoch, right.epoch + 1) + 1
             }
         return PartitionDescriptor(id: left.id, range: KeyRange(left.range.lower, right.range.upper), epoch: epoch)
     }

@@ -6,6 +6,8 @@ internal import Raft
 ///
 ///     split      1  configuration index │ handover
 ///     release    2  child
+///     fence      3  descriptor
+///     absorb     4  descriptor │ merged descriptor │ page
 ///
 /// A step names the state that it expects and is void in any other, so it needs no id and may be proposed repeatedly.
 enum RepartitionStep: Hashable, Sendable {
@@ -13,15 +15,20 @@ enum RepartitionStep: Hashable, Sendable {
     case split(Handover, configurationIndex: LogIndex)
     /// Deletes the rows that were kept for a child.
     case release(PartitionID)
+    /// Gives up all keys, for a merge.
+    case fence(PartitionDescriptor)
+    /// Stores the next rows of the right neighbour, and with the last ones takes over its keys.
+    case absorb(MergePage, into: PartitionDescriptor, making: PartitionDescriptor)
 
     /// Continues the versions of ``Command``.
     static let version: UInt8 = 3
 
-    /// Whether the step leads to more data on the disks.
+    /// Whether the step begins something that needs disk space.
     var needsSpace: Bool {
         switch self {
-        case .split: true
-        case .release: false
+        case .split, .fence: true
+        // Readers wait for the rest of a merge.
+        case .release, .absorb: false
         }
     }
 
@@ -35,6 +42,14 @@ enum RepartitionStep: Hashable, Sendable {
         case .release(let child):
             bytes.append(2)
             bytes.appendNumber(child.rawValue)
+        case .fence(let own):
+            bytes.append(3)
+            try own.encode(into: &bytes)
+        case .absorb(let page, let own, let whole):
+            bytes.append(4)
+            try own.encode(into: &bytes)
+            try whole.encode(into: &bytes)
+            page.encode(into: &bytes)
         }
         return bytes
     }
@@ -47,6 +62,10 @@ enum RepartitionStep: Hashable, Sendable {
             let index = try reader.index("configuration index")
             self = .split(try Handover(from: &reader), configurationIndex: index)
         case 2: self = .release(PartitionID(try reader.number("child")))
+        case 3: self = .fence(try PartitionDescriptor(from: &reader))
+        case 4:
+            let (own, whole) = (try PartitionDescriptor(from: &reader), try PartitionDescriptor(from: &reader))
+            self = .absorb(try MergePage(from: &reader), into: own, making: whole)
         case let kind: throw FieldError("step", "\(kind) is unknown in this version")
         }
         try reader.skipLaterFields()

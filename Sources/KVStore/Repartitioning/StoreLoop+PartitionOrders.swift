@@ -6,10 +6,12 @@ package import Raft
 package enum PartitionOrder: Hashable, Sendable {
     /// Splits a partition at a key, which becomes the first one of the new partition. Nil divides its data evenly.
     case split(PartitionID, at: [UInt8]?)
+    /// Gives a partition the keys of its right neighbour.
+    case merge(PartitionID)
 
     var partition: PartitionID {
         switch self {
-        case .split(let partition, _): partition
+        case .split(let partition, _), .merge(let partition): partition
         }
     }
 
@@ -17,6 +19,7 @@ package enum PartitionOrder: Hashable, Sendable {
         switch self {
         case .split(let partition, let cut):
             change.kind == .split && change.left.id == partition && (cut == nil || cut == change.right.range.lower)
+        case .merge(let partition): change.kind == .merge && change.left.id == partition
         }
     }
 }
@@ -94,12 +97,25 @@ extension StoreLoop {
             throw OrderFailure(outcome: .notFound("there is no partition \(order.partition)"))
         }
         let maxPartitions = options.placement?.maxPartitions ?? 0
+        // Its ranges may not be those that a survey would find.
+        try topology.checkNoChange()
         switch order {
         case .split(_, let cut?):
             if cut == own.range.upper, let right = routing.descriptor(of: cut) {
                 return .ordered(PartitionChange(kind: .split, left: own, right: right))
             }
             return .ordered(try topology.order(splitting: own, at: cut, maxPartitions: maxPartitions))
+        case .merge:
+            guard let right = routing.descriptor(of: own.range.upper) else {
+                throw .refused("Partition \(own.id) has the last keys, so it has no right neighbour.")
+            }
+            guard let bytes = survey(of: right)?.bytes else { return .needsSurvey(right) }
+            guard bytes <= Self.maxMergedBytes else {
+                throw .refused(
+                    "Partition \(right.id) has \(bytes >> 20) MiB, and at most \(Self.maxMergedBytes >> 20) are merged."
+                )
+            }
+            return .ordered(try topology.order(merging: own, right))
         case .split(_, nil):
             guard let survey = survey(of: own) else { return .needsSurvey(own) }
             guard

@@ -7,6 +7,8 @@ struct RepartitionLeadership {
     var drainsUntil = 0
     /// The earliest tick for the next such period.
     var nextDrain = 0
+    /// The earliest tick at which the next page of a merge is requested.
+    var nextFetch = 0
     var nextSplitCheck = 0
     var load = LoadSample()
 
@@ -28,12 +30,14 @@ extension StoreLoop {
             beginCopy(topology)
             reclaimReleasedRows()
             releaseRows(topology)
+            destroyMergedReplica(topology, options)
             considerSplits(topology, options)
         }
         continueCopying(options)
         guard let change = topology.change, state != .over else { return }
         switch change.kind {
         case .split: continueSplit(change, topology)
+        case .merge: continueMerge(change, topology)
         }
     }
 
@@ -117,6 +121,9 @@ extension StoreLoop {
 extension RepartitionStep {
     /// Whether transactions that hold locks can make the step void.
     fileprivate var awaitsTransactions: Bool {
-        if case .split = self { true } else { false }
+        switch self {
+        case .split, .fence: true
+        case .release, .absorb: false
+        }
     }
 }

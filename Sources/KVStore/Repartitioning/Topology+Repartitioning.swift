@@ -1,8 +1,9 @@
 internal import Raft
 
-/// The changes that a split makes to the cluster's records.
+/// The changes that a split or merge makes to the cluster's records.
 ///
-///     ordered ──the parent has applied it──▶ the child has a group and a range ──the child has committed──▶ over
+///     split   ordered ──the parent has applied it──▶ the child has a group and a range ──it has committed──▶ over
+///     merge   ordered ──the left one has absorbed all rows──▶ over; the right one has no records
 extension Topology {
     /// The split or merge that is under way.
     package var change: PartitionChange? { partitionChanges.current }
@@ -44,10 +45,29 @@ extension Topology {
         return change
     }
 
+    /// Records the order to merge two neighbours.
+    mutating func order(
+        merging left: PartitionDescriptor,
+        _ right: PartitionDescriptor
+    ) throws(OrderFailure) -> PartitionChange {
+        try beginChange(of: [left.id, right.id])
+        let change = PartitionChange(kind: .merge, left: left, right: right)
+        partitionChanges.current = change
+        return change
+    }
+
+    mutating func finishMerge(removing right: PartitionID) {
+        groups.removeAll { $0.partition == right }
+        partitionChanges.current = nil
+    }
+
+    func checkNoChange() throws(OrderFailure) {
+        guard let change else { return }
+        throw .refused("A \(change.kind) of partition \(change.left.id) is under way. Try again when it is done.")
+    }
+
     private mutating func beginChange(of partitions: [PartitionID]) throws(OrderFailure) {
-        if let change {
-            throw .refused("A \(change.kind) of partition \(change.left.id) is under way. Try again when it is done.")
-        }
+        try checkNoChange()
         if let moving = partitions.first(where: { group($0)?.isSteady != true }) {
             throw .refused("The replicas of partition \(moving) are changing. Try again when that is done.")
         }

@@ -37,6 +37,15 @@ extension Transactions {
         trySend(next)
     }
 
+    /// Handles a request whose partition no longer exists, and will not respond.
+    func leaveMergedPartition(_ send: LeaderRequest) {
+        if !send.isCertain, case .commitOnce? = try? send.request() {
+            // An earlier copy may have committed. The coordinator asks for its record.
+            return finish(send, .moved(to: nil, mayHappen: true))
+        }
+        reroute(send, epoch: 0)
+    }
+
     /// Whether a prepare must wait, because the leader is letting the transactions with locks end.
     func holdsBack(_ request: PartitionRequest, _ leadership: ServedPartition, _ contents: AppliedContents) -> Bool {
         guard loop.ticks < leadership.repartition.drainsUntil, case .prepare(let prepare) = request else {

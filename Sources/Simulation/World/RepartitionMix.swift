@@ -4,6 +4,8 @@ internal import KVStore
 struct RepartitionMix {
     /// The mean interval between orders.
     var order: Duration
+    /// The percentage of orders that are merges.
+    var mergePercent: Int
     var copyBytes: Int
     /// The limits for automatic splits; zero for none.
     var splitBytes: Int
@@ -17,6 +19,7 @@ struct RepartitionMix {
         copyBytes = chance.pick([300, 4 << 10, 8 << 20])
         splitBytes = chance.pick([0, 0, 0, 20_000])
         splitRequestsPerSecond = chance.pick([0, 0, 0, 20])
+        mergePercent = chance.pick([0, 30, 50, 60])
     }
 
     func adjusting(_ options: PlacementOptions) -> PlacementOptions {

@@ -8,22 +8,25 @@ struct Repartitions {
     var figures: [String: Int] = [:]
 }
 
-/// An operator who splits partitions, and the checks on who owns the keys and their rows.
+/// An operator who splits and merges partitions, and the checks on who owns the keys and their rows.
 extension World {
     /// The partitions that the cluster has records of; empty if there are no transactions.
     var systemPartitions: [PartitionID] { nodes.topology?.groups.map(\.partition) ?? firstPartitions }
 
     func scheduleRepartitioning() {
         guard let mix = options.repartitioning, !options.isStable else { return }
-        every(mix.order) { [unowned self] in giveRandomPartitionOrder() }
+        every(mix.order) { [unowned self] in giveRandomPartitionOrder(mix) }
         watchOwners()
     }
 
-    private func giveRandomPartitionOrder() {
+    private func giveRandomPartitionOrder(_ mix: RepartitionMix) {
 
         let machine = anyMachine()
         let cut = [KeySpace.domain, UInt8(chance.below(256)), UInt8(chance.below(256))]
         guard let partition = machine.process?.loop?.routing.partition(of: cut) else { return }
+        if chance.percent(mix.mergePercent), let known = machine.process?.loop?.routing.descriptors {
+            return order(.merge(chance.pick(known).id), at: machine)
+        }
         order(.split(partition, at: chance.percent(50) ? cut : nil), at: machine)
     }
 

@@ -78,9 +78,12 @@ final class World {
         trace = Trace(scheduler, timelineLength: timelineLength)
         let first = options.transactions == nil ? 1 : 101
         firstPartitions = Self.systemPartitions(options.transactions)
+        // Plain values end with their partition, and only the first one is never merged into another.
+        let merges = !options.isStable && options.repartitioning?.mergePercent ?? 0 > 0
+        let lasting = firstPartitions.dropFirst().prefix(merges ? 1 : .max)
         partitions =
             options.membership == nil
-            ? (0..<options.partitions).map { PartitionID(UInt64(first + $0)) } : Array(firstPartitions.dropFirst())
+            ? (0..<options.partitions).map { PartitionID(UInt64(first + $0)) } : Array(lasting)
         registers = RegisterWorkload(options, partitions, chance.fork())
         workloads = [registers as any Workload] + (options.transactions?.workloads() ?? [])
         self.options = options

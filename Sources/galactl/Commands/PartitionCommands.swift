@@ -4,8 +4,8 @@ import NIOHTTP1
 struct PartitionCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
-        abstract: "List, inspect, move and split partitions.",
-        subcommands: [List.self, Show.self, Compare.self, Move.self, Split.self]
+        abstract: "List, inspect, move, split and merge partitions.",
+        subcommands: [List.self, Show.self, Compare.self, Move.self, Split.self, Merge.self]
     )
 
     struct List: AsyncParsableCommand {

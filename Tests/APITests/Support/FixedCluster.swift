@@ -75,6 +75,11 @@ final class FixedCluster: ClusterInspector, ClusterOperator {
         return PartitionPair(left: partition, right: 9, boundary: cut ?? [0x10, 0x80, 0])
     }
 
+    func merge(_ partition: UInt64) async throws(ClusterOperationError) -> PartitionPair {
+        try note("merge \(partition)")
+        return PartitionPair(left: partition, right: 9, boundary: [0x10, 0x80, 0])
+    }
+
     private func note(_ order: String) throws(ClusterOperationError) {
         let failure = state.withLockedValue { state -> ClusterOperationError? in
             state.orders.append(order)

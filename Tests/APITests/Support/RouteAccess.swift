@@ -174,7 +174,7 @@ enum RouteAccess: Sendable {
         "POST /v1/cluster/upgrade/finalize": .admins, "POST /v1/cluster/nodes": .admins,
         "POST /v1/cluster/nodes/:id/replace": .admins, "POST /v1/cluster/nodes/:id/decommission": .admins,
         "POST /v1/cluster/nodes/:id/recommission": .admins, "POST /v1/cluster/partitions/:id/move": .admins,
-        "POST /v1/cluster/partitions/:id/split": .admins,
+        "POST /v1/cluster/partitions/:id/split": .admins, "POST /v1/cluster/partitions/:id/merge": .admins,
     ]
 
     private static let commonBodies: [String: String] = [

@@ -56,6 +56,9 @@ public protocol ClusterOperator: Sendable {
 
     /// Starts to split a partition at a key or, if `cut` is nil, in the middle of its data.
     func split(_ partition: UInt64, at cut: [UInt8]?) async throws(ClusterOperationError) -> PartitionPair
+
+    /// Starts to give a partition the keys of its right neighbour.
+    func merge(_ partition: UInt64) async throws(ClusterOperationError) -> PartitionPair
 }
 
 /// The two neighbouring partitions of a split or merge.

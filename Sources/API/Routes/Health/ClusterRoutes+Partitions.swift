@@ -17,6 +17,15 @@ extension ClusterRoutes {
         return Self.response(pair)
     }
 
+    /// Returns the two partitions, once the order is recorded.
+    func merge(_ request: Request, _ context: APIContext) async throws -> Response {
+        let partition = try id(context)
+        let pair = try await perform(request) { () throws(ClusterOperationError) in
+            try await cluster.merge(partition)
+        }
+        return Self.response(pair)
+    }
+
     @inline(never) private func splitOrder(
         _ request: Request,
         _ context: APIContext,

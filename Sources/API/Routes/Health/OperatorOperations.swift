@@ -171,6 +171,7 @@ struct OperatorOperations: RouteGroup {
         replace.texts = ["id": .string(pattern: "^[0-9]{1,20}$", words: "number")]
         return [
             join, replace, move, split,
+            partitionChange("/v1/cluster/partitions/{id}/merge", "Starts to merge a partition with the next one."),
             command("/v1/cluster/nodes/{id}/decommission", "Starts to move a node's replicas away. It is then gone."),
             command("/v1/cluster/nodes/{id}/recommission", "Cancels the decommissioning of a node that is not gone."),
         ]

@@ -69,6 +69,10 @@ extension StoreLoop {
             learn(topology)
             reply(NodeResponse.outcome(.done).encoded)
         case .survey(let partition): surveyReplica(of: partition) { reply($0?.encoded ?? []) }
+        case .mergePage(let partition, let from):
+            var bytes: [UInt8] = []
+            mergePage(of: partition, from: from)?.encode(into: &bytes)
+            reply(bytes)
         case .confirmClocks(let expected):
             confirmClocks(within: expected, patienceTicks: patience) { reply(NodeResponse.outcome($0).encoded) }
         case .softState(let message):

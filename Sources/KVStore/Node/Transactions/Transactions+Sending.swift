@@ -123,6 +123,7 @@ extension Transactions {
     func trySend(_ send: LeaderRequest) {
         send.trial += 1
         if send.trial > 1 { counts.retries += 1 }
+        if send.trial > 1, loop.hasMerged(send.partition) { return leaveMergedPartition(send) }
         send.sentTo = nil
         let leader = send.hint ?? loop.leader(of: send.partition)
         send.hint = nil

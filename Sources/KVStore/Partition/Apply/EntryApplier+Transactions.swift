@@ -201,7 +201,11 @@ extension EntryApplier {
         var replaced: [LatestVersion?] = []
         switch fate {
         case .rolledBack:
-            if let record, !record.isPending { return .done }
+            if let record, !record.isPending {
+                // A merge may have brought the record to intents that were on another partition.
+                if record.state == .rolledBack { try release(id, .rolledBack, over: []) }
+                return .done
+            }
             // Record the rollback even without intents, so that a late prepare is refused.
             if try self.record(of: id, at: anchor[...]) == nil || record != nil {
                 let rollback = TransactionRecord(.rolledBack, until: record?.until ?? until)

@@ -81,6 +81,9 @@ struct EntryApplier {
         releaseBatch()
     }
 
+    /// Records that the current entry may write any key and any record.
+    mutating func forgetWrittenKeys() { writtenKeys = WrittenKeys(after: state.position.index.next) }
+
     private mutating func releaseBatch() {
         batch = WriteBatch()
         scratchRow = []

@@ -1,0 +1,93 @@
+import Raft
+import Testing
+
+@testable import KVStore
+@testable import Simulation
+
+extension ScriptedCluster {
+    func merge(_ left: PartitionID) throws {
+        _ = try order(.merge(left)).get()
+        run { world.nodes.topology?.change == nil }
+    }
+}
+
+@Suite struct MergeTests {
+    private let (parent, child) = (ScriptedCluster.parent, ScriptedCluster.child)
+    private let (left, right) = (ScriptedCluster.leftKey, ScriptedCluster.rightKey)
+
+    @Test func keysThatComeBackAreNotServedFromWhatTheLeaderRemembers() throws {
+        let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }
+        let new: [UInt8] = [KeySpace.domain, 0xE0, 0, 1]
+        let range = KeyRange([KeySpace.domain, 0xE0], [KeySpace.domain, 0xE1])
+        func scan() throws -> [[UInt8]] {
+            let now = try cluster.timestamp()
+            return try cluster.result(at: 1) {
+                $0.scan(range, at: now, limit: ScanLimit(), patience: .seconds(5), reply: $1)
+            }.get().entries.map(\.key)
+        }
+        let cursor = try cluster.timestamp()
+        func changes() throws -> [[UInt8]] {
+            try cluster.result(at: 1) { $0.changes(in: [range], after: cursor, limit: 9, wait: .zero, reply: $1) }
+                .get().entries.map(\.key)
+        }
+        #expect(try cluster.get(right) == .bytes([1]) && scan() == [] && changes() == [])
+        try cluster.split()
+        try cluster.put(2, at: [right, new])
+        try cluster.merge(parent)
+        #expect(try cluster.get(right) == .bytes([2]))
+        #expect(try scan() == [new])
+        #expect(try changes() == [new])
+        cluster.finish()
+        #expect(try cluster.loop(2).store.partitions == [StoreLoop.metaPartition, cluster.partition, parent])
+    }
+
+    /// Node 3 misses a merge and the split after it, so its replica covers keys that belong to a third partition.
+    @Test func aSnapshotFromBeforeAMergeDoesNotCoverWhatWasSplitOffAgain() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        try cluster.split()
+        cluster.run { cluster.world.hasSettledPartitions }
+        cluster.kill(3)
+        try cluster.merge(parent)
+        try cluster.put(2, at: [right])
+        try cluster.split()
+        try cluster.put(3, at: [right])
+        cluster.start(3)
+        cluster.run { cluster.stored(right, in: PartitionID(5), at: 3) == .bytes([3]) }
+        #expect(try cluster.get(right, through: 3) == .bytes([3]))
+        cluster.finish()
+    }
+
+    @Test func aPartitionIsNotFencedWhileATransactionHoldsLocksInIt() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        try cluster.prepare([right], of: attempt, primary: right)
+        _ = try cluster.order(.merge(cluster.partition)).get()
+        cluster.run(seconds: 2)
+        let time = try cluster.timestamp()
+        let commit = TransactionCommit(epoch: 1, id: attempt.id, primary: right, timestamp: time, participants: [])
+        #expect(try cluster.send(.commit(commit), to: parent) == .outcome(.committed(time)))
+        cluster.run { cluster.world.hasSettledPartitions }
+        #expect(try cluster.get(right) == .bytes([2]))
+        // The record has come along, and is found by a node that still names the old partition.
+        let question = PartitionRequest.decide(attempt.id, primary: right, mustEnd: true)
+        #expect(try cluster.send(question, to: parent) == .outcome(.committed(time)))
+        cluster.finish()
+    }
+
+    @Test func locksAreReleasedWhenTheRecordOfTheirRollbackArrivesInTheirPartition() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let (attempt, key) = (try cluster.loop(1).transactionAttempt(age: nil), ScriptedCluster.operatorKey)
+        try cluster.prepare([key], of: attempt, primary: right)
+        #expect(
+            try cluster.send(.decide(attempt.id, primary: right, mustEnd: true), to: parent) == .outcome(.rolledBack)
+        )
+        try cluster.merge(cluster.partition)
+        _ = try cluster.send(.resolve(attempt.id, anchor: key, .rolledBack), to: cluster.partition)
+        #expect(try cluster.get(key) == nil)
+        cluster.finish()
+    }
+
+    @Test func theLastPartitionHasNoNeighbour() throws {
+        #expect(try ScriptedCluster(nodes: 1).order(.merge(parent)).refusal?.contains("last keys") == true)
+    }
+}
