@@ -36,11 +36,17 @@ struct Repartitioning {
         }
 
         /// Whether the last round would be short, or further ones would not make it shorter.
-        var isReady: Bool { hasAllRows && (rounds >= Self.maxRounds || !isWorking && changes.count <= Self.fewRows) }
+        func isReady(_ options: PlacementOptions) -> Bool {
+            hasAllRows && (rounds >= Self.maxRounds || !isWorking && changes.count <= options.fewCopiedRows)
+        }
 
-        static let fewRows = 2_000
         private static let maxRounds = 8
     }
+}
+
+extension PlacementOptions {
+    /// The number of changed rows that are left to the last round of a copy. Each takes a read of a block.
+    fileprivate var fewCopiedRows: Int { copyBytes / (4 << 10) }
 }
 
 /// Gives a new partition its first replicas: each node of a voter copies the rows from its own replica of the parent.
@@ -66,11 +72,11 @@ extension StoreLoop {
                 repartitioning.copying = nil
                 repartitioning.copied.append(copying.child.id)
             }
-        } else if copying.changes.count > Repartitioning.Copying.fewRows {
-            // A row that changes during the round is recorded again.
+        } else if copying.changes.count > options.fewCopiedRows, let rows = try? engine.snapshot() {
+            // Not the engine itself, from which the parent may release the rows during the round.
             let changed = copying.changes.take()
-            work(on: copying) { [engine] () throws(StateMachineError) in
-                try callEngine { () throws(EngineError) in try copy.copy(changed, from: engine) }
+            work(on: copying) { () throws(StateMachineError) in
+                try callEngine { () throws(EngineError) in try copy.copy(changed, from: rows) }
             } then: {
                 copying.rounds += 1
             }

@@ -36,12 +36,12 @@ extension StoreLoop {
         continueCopying(options)
         guard let change = topology.change, state != .over else { return }
         switch change.kind {
-        case .split: continueSplit(change, topology)
+        case .split: continueSplit(change, topology, options)
         case .merge: continueMerge(change, topology)
         }
     }
 
-    private func continueSplit(_ change: PartitionChange, _ topology: Topology) {
+    private func continueSplit(_ change: PartitionChange, _ topology: Topology, _ options: PlacementOptions) {
         if topology.group(change.right.id) != nil {
             guard transactions.served[change.right.id] != nil,
                 store.appliedPosition(of: change.right.id)?.index ?? .zero > Handover.start.index
@@ -55,7 +55,7 @@ extension StoreLoop {
         }
         let configuration = machine.state.configuration
         guard machine.facts.descriptor == change.whole, !configuration.isJoint, let copying = repartitioning.copying,
-            copying.child == change.right, copying.isReady
+            copying.child == change.right, copying.isReady(options)
         else { return }
         if machine.intents.straddles(change.right.range.lower, in: change.whole.range) { return drain(leadership) }
         let handover = Handover(child: change.right, nodes: configuration.voters.map(\.node).sorted())
