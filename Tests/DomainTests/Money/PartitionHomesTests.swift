@@ -46,6 +46,14 @@ import Testing
         #expect(numbers == Array(0..<Home.count))
     }
 
+    @Test func afterASplitOneHalfKeepsTheChosenHome() {
+        let whole = PartitionHomes(of: KeyRange([0x10, 8], [0x10, 88]))
+        let halves = [KeyRange([0x10, 8], [0x10, 36]), KeyRange([0x10, 36], [0x10, 88])].map { PartitionHomes(of: $0) }
+        for bucket in (0xFC00...0xFCFF).map({ Bucket(UInt16($0)) }) {
+            #expect(halves.contains { $0.home(for: bucket) == whole.home(for: bucket) })
+        }
+    }
+
     @Test func rowsStayAtHomeWhereTheyCan() {
         let partition = PartitionHomes(of: KeyRange([0x10, 8], [0x10, 20]))
         #expect(partition.home(for: Bucket(0x0C05)) == Home(3))

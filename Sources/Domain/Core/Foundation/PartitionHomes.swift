@@ -54,9 +54,20 @@ package struct PartitionHomes: Hashable, Sendable {
 
     /// Returns the home in this partition for an entity's rows: its own home if that is here or the set is empty,
     /// otherwise one derived from its bucket, so that all nodes agree.
+    ///
+    /// The choice is by rendezvous hashing: after a split, the half that has the chosen home keeps it.
     package func home(for bucket: Bucket) -> Home {
         let own = Home(of: bucket)
         if numbers.isEmpty || numbers.contains(Int(own.number)) { return own }
-        return Home(UInt8(numbers.lowerBound + Int(bucket.rawValue) % Home.bucketCount % numbers.count))
+        let best = numbers.lazy.map { (score: Self.score(of: $0, for: bucket), number: $0) }.max { $0.score < $1.score }
+        return best.map { Home(UInt8($0.number)) } ?? own
+    }
+
+    /// SplitMix64's mixer. It is a bijection, so no two homes have the same score.
+    private static func score(of home: Int, for bucket: Bucket) -> UInt64 {
+        var hash = UInt64(bucket.rawValue) << 8 | UInt64(home)
+        hash = (hash ^ (hash >> 30)) &* 0xBF58_476D_1CE4_E5B9
+        hash = (hash ^ (hash >> 27)) &* 0x94D0_49BB_1331_11EB
+        return hash ^ (hash >> 31)
     }
 }
