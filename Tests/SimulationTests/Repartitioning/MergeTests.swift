@@ -12,8 +12,10 @@ extension ScriptedCluster {
 }
 
 @Suite struct MergeTests {
-    private let (parent, child) = (ScriptedCluster.parent, ScriptedCluster.child)
-    private let (left, right) = (ScriptedCluster.leftKey, ScriptedCluster.rightKey)
+    private let parent = ScriptedCluster.parent
+    private let child = ScriptedCluster.child
+    private let left = ScriptedCluster.leftKey
+    private let right = ScriptedCluster.rightKey
 
     @Test func keysThatComeBackAreNotServedFromWhatTheLeaderRemembers() throws {
         let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }

@@ -15,7 +15,11 @@ extension ScriptedCluster {
 
     /// Returns a cluster that has the value 1 on each side of ``cut``.
     static func withKeys(nodes: Int = 3, adjust: (inout WorldOptions) -> Void = { _ in }) throws -> ScriptedCluster {
-        let cluster = ScriptedCluster(nodes: nodes, adjust: adjust)
+        let cluster = ScriptedCluster(nodes: nodes) { options in
+            // The only register is then in the first partition, which no merge removes.
+            options.keys = 1
+            adjust(&options)
+        }
         cluster.world.watchOwners()
         try cluster.put(1, at: [leftKey, rightKey])
         return cluster

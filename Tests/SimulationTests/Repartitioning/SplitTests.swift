@@ -5,8 +5,11 @@ import Testing
 @testable import Simulation
 
 @Suite struct SplitTests {
-    private let (parent, child, cut) = (ScriptedCluster.parent, ScriptedCluster.child, ScriptedCluster.cut)
-    private let (left, right) = (ScriptedCluster.leftKey, ScriptedCluster.rightKey)
+    private let parent = ScriptedCluster.parent
+    private let child = ScriptedCluster.child
+    private let cut = ScriptedCluster.cut
+    private let left = ScriptedCluster.leftKey
+    private let right = ScriptedCluster.rightKey
 
     @Test func theChildGetsTheKeysWithTheirHistoryAndTheParentDeletesThem() throws {
         let cluster = try ScriptedCluster.withKeys()
