@@ -22,12 +22,15 @@ struct MemberFile: Hashable {
     /// Set once the log may have lost all trace of a replica: the ids up to which none may be created, by partition.
     /// Generation 0 is ruled out for all partitions.
     var doubted: [ReplicaName]?
+    /// The last recovery that the node has taken part in.
+    var recovery: RecoveryDeclaration?
 
     private static let name = "members"
     private static let newName = "members.new"
     private static let watermarksName = "watermarks"
     private static let version: UInt8 = 1
     private static let maxBytes = 16 << 20
+    private static let recoveryField: UInt64 = 11
 
     subscript(peer: NodeID) -> PeerMemory? {
         get { peers.first { $0.node == peer }?.memory }
@@ -56,6 +59,10 @@ struct MemberFile: Hashable {
         if let topology { bytes.appendString(topology.encoded[...]) }
         bytes.append(doubted == nil ? 0 : 1)
         if let doubted { bytes.appendReplicas(doubted) }
+        if let recovery {
+            bytes.appendNumber(Self.recoveryField)
+            bytes.appendString(recovery.encoded[...])
+        }
         if try directory.list().contains(Self.newName) { try directory.remove(Self.newName) }
         let file = try directory.create(Self.newName)
         try file.write(Self.sealed(bytes), at: 0)
@@ -119,7 +126,7 @@ extension MemberFile {
             topology = try Topology(encoded: try reader.string("topology", upTo: reader.remaining))
         }
         if try reader.flag("has doubts") { doubted = try reader.replicas("doubted replicas") }
-        try reader.skipLaterFields()
+        if let field = try reader.laterField(Self.recoveryField) { recovery = try RecoveryDeclaration(encoded: field) }
     }
 
     private mutating func takeWatermarks(_ bytes: ArraySlice<UInt8>) throws(FieldError) {

@@ -76,7 +76,7 @@ extension StoreLoop {
 
     /// Takes the next steps for the partitions that this node leads. Every step is polled, so none can be lost.
     func leadMembership(_ membership: Membership) {
-        guard membership.decodingError == nil else { return }
+        guard membership.decodingError == nil, !isRecovering else { return }
         let leadsMeta = store.leader(of: Self.metaPartition) == node
         let health = observeHealth(membership)
         guard let old = topology else { return leadsMeta ? writeFirstTopology(health, membership) : () }

@@ -92,7 +92,8 @@ extension StoreLoop {
     func updatePeers() {
         guard let membership else { return }
         let records = topology?.nodes ?? []
-        for id in upgrade.record.lost + records.filter({ $0.state == .gone }).map(\.id)
+        let lost = upgrade.record.lost + (membership.file.recovery?.lost ?? [])
+        for id in lost + records.filter({ $0.state == .gone }).map(\.id)
         where !membership.gone.contains(id) {
             membership.gone.append(id)
             if id == node { return stop(.gone) }

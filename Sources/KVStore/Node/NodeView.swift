@@ -9,6 +9,7 @@ public final class NodeView: @unchecked Sendable {
     /// Never iterated.
     private var led: Set<PartitionID> = []
     private var clock = ClusterClock()
+    private var recoveryTime = Timestamp.zero
 
     /// Creates the view of a node that has not started.
     public init() {}
@@ -25,6 +26,11 @@ public final class NodeView: @unchecked Sendable {
     ///
     /// - Parameter now: The time of the node's monotonic clock.
     public func clusterTime(at now: MonotonicTime) -> Timestamp { lock.withShared { clock.now(now) } }
+
+    /// See ``Database/recoveredAt``.
+    package var recoveredAt: Timestamp { lock.withShared { recoveryTime } }
+
+    func setRecoveredAt(_ time: Timestamp) { lock.withExclusive { recoveryTime = time } }
 
     func set(_ routing: RoutingTable) { lock.withExclusive { self.routing = routing } }
 

@@ -42,8 +42,10 @@ struct ClusterRecord: Hashable, Sendable {
     }
 
     /// The record after a change of the ``Topology``.
-    var revised: ClusterRecord {
-        ClusterRecord(revision: revision + 1, level: level, next: next, laterFields: laterFields)
+    var revised: ClusterRecord { revised(by: 1) }
+
+    func revised(by step: UInt64) -> ClusterRecord {
+        ClusterRecord(revision: revision + step, level: level, next: next, laterFields: laterFields)
     }
 
     /// The nodes that an upgrade does not wait for, because they are gone for good.

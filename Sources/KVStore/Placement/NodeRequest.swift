@@ -11,6 +11,7 @@ internal import Raft
 ///     topology            5  length │ bytes
 ///     confirm clocks      6  earliest │ latest
 ///     leading            13  node │ length │ bytes
+///     recovery           17  length │ bytes
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
     case state
@@ -24,6 +25,8 @@ enum NodeRequest: Hashable, Sendable {
     case topology(Topology)
     /// Makes the oracle follow the nodes' clocks if they are within these milliseconds since 1970.
     case confirmClocks(within: ClosedRange<UInt64>)
+    /// Carries a step of a recovery after the loss of a majority.
+    case recovery(RecoveryStep)
 
     /// Announces leaderships to a node without a replica of those partitions.
     case leading(NodeID, NodeUsage)
@@ -54,6 +57,9 @@ enum NodeRequest: Hashable, Sendable {
         case .softState(let message):
             bytes.append(4)
             bytes.appendString(message[...])
+        case .recovery(let step):
+            bytes.append(17)
+            bytes.appendString(step.encoded[...])
         }
         return bytes
     }
@@ -79,6 +85,7 @@ enum NodeRequest: Hashable, Sendable {
         case 13:
             let leader = NodeID(try reader.number("leader"))
             self = .leading(leader, try NodeUsage(encoded: try reader.string("usage", upTo: reader.remaining)))
+        case 17: self = .recovery(try RecoveryStep(encoded: try reader.string("step", upTo: WireLimits.requestBytes)))
         default: throw FieldError("kind", "is unknown in this version")
         }
         try reader.skipLaterFields()

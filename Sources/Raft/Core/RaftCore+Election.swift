@@ -47,7 +47,7 @@ extension RaftCore {
     }
 
     private mutating func preCampaign() {
-        guard mayCampaign, leaseGuardTicks == 0 else { return }
+        guard mayCampaign, leaseGuardTicks == 0, !awaitsTakeover else { return }
         role = .preCandidate
         changeLeader(to: nil)
         votes = VoteTally()

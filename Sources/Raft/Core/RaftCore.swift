@@ -28,7 +28,7 @@ import DequeModule
 /// Violating the contract traps. Messages never trap: invalid ones are counted in ``rejections`` and change nothing.
 ///
 /// The protocol is implemented in `RaftCore+Election`, `+Replication`, `+Following`, `+Membership`, `+Reads`,
-/// `+Transfer`, `+Snapshots`, `+Persistence` and `+Quiescence`.
+/// `+Transfer`, `+Snapshots`, `+Persistence`, `+Quiescence` and `+Takeover`.
 public struct RaftCore: Sendable {
     public let id: NodeID
     /// The Raft group of this replica.

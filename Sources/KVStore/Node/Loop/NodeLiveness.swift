@@ -65,6 +65,9 @@ struct NodeLiveness {
         return true
     }
 
+    /// Returns for how long a peer has been silent, or nil if it is no peer.
+    func ticksSinceHeard(from node: NodeID) -> Int? { index(of: node).map { peers[$0].ticksSinceHeard } }
+
     /// Records a node's incarnation. Returns true if it differs from the previous one.
     mutating func met(_ node: NodeID, incarnation: UInt64) -> Bool {
         guard let index = index(of: node) else { return false }

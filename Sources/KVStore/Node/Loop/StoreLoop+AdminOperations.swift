@@ -70,6 +70,7 @@ extension StoreLoop {
             reply(NodeResponse.outcome(.done).encoded)
         case .confirmClocks(let expected):
             confirmClocks(within: expected, patienceTicks: patience) { reply(NodeResponse.outcome($0).encoded) }
+        case .recovery(let step): serve(step, reply: reply)
         case .softState(let message):
             if softState?.state.merge(message) == true { reply(NodeResponse.outcome(.done).encoded) }
         case .handOver(let partition, let target):

@@ -108,6 +108,7 @@ extension StoreLoop {
             reply()
         case .add(let replica, let configuration): try store.add(replica, initial: configuration)
         case .remove(let replica): try remove(replica)
+        case .survey(let reply): reply(try store.survey())
         case .close:
             // Losing them would only make this node slower to recognize an older copy.
             try? membership?.takeWrite(logLevel: upgrade.log)?.perform(in: logDirectory)

@@ -113,6 +113,7 @@ public final class StoreLoop {
         case destroy(PartitionID, () -> Void)
         case add(ReplicaName, Configuration)
         case remove(ReplicaName)
+        case survey(([ReplicaSurvey]) -> Void)
         case close
     }
 
@@ -184,6 +185,7 @@ public final class StoreLoop {
             state = .over
             return
         }
+        view.setRecoveredAt(timestampFloor)
         if options.placement != nil { readClusterRecord() }
         updatePeers()
         scheduleTick()

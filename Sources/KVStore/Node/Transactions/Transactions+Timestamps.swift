@@ -131,7 +131,9 @@ extension Transactions {
                     return roundFailed()
                 }
                 let now = loop.environment.clock.now
-                carryOutOracle(oracle?.roundEnded(reserved: contents.reservedTimestamps, now: now) ?? [])
+                // After a recovery, the log may lack the limits that earlier oracles used.
+                let reserved = max(contents.reservedTimestamps, loop.timestampFloor)
+                carryOutOracle(oracle?.roundEnded(reserved: reserved, now: now) ?? [])
             }
         } catch {
             roundFailed()

@@ -146,6 +146,12 @@ struct TimestampOracle {
         return .followed(Timestamp(milliseconds: median))
     }
 
+    /// Handles a recovery, after which only timestamps above `floor` may be issued.
+    mutating func step(to floor: Timestamp) {
+        last = max(last, floor)
+        time.step(to: floor.milliseconds)
+    }
+
     // MARK: Minting
 
     private mutating func beginRound() -> [Action] {

@@ -1,0 +1,29 @@
+internal import Raft
+
+/// A backend that knows whether its node has taken part in a recovery.
+package protocol RecoveryWitness {
+    /// See ``Database/recoveredAt``.
+    var recoveredAt: Timestamp { get }
+}
+
+extension Database {
+    /// The time to which the last recovery that this node took part in has stepped; zero if there was none. Everything
+    /// written before the recovery is older, and everything written after it is newer. Reading it is cheap.
+    package var recoveredAt: Timestamp { (backend as? any RecoveryWitness)?.recoveredAt ?? .zero }
+
+    /// See ``StoreLoop/orderRecovery(lost:code:patienceTicks:reply:)``. It needs no partition to have a leader.
+    package func recover(
+        lost: [UInt64],
+        code: String?
+    ) async throws(TransactionError) -> Result<RecoveryReport, OrderFailure> {
+        guard let node = backend as? any LoopTransactionBackend else {
+            return .failure(.refused("This store has no replicas."))
+        }
+        return try await node.transacting(orElse: .unknown) { loop, reply in
+            let patience = loop.ticks(of: .seconds(5))
+            loop.orderRecovery(lost: lost.map { NodeID($0) }, code: code, patienceTicks: patience) {
+                reply(.success($0))
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+internal import Raft
+
+/// What a surviving node has, for a ``RecoveryPlan``.
+struct NodeSurvey: Hashable, Sendable {
+    let node: NodeID
+    /// The revision of its topology.
+    let revision: UInt64
+    /// The latest declaration that it has durably stored.
+    let declaration: RecoveryDeclaration?
+    /// The nodes that are said to be lost, but that it has heard recently.
+    let heard: [NodeID]
+    /// The latest cluster time that it knows of, apart from its logs.
+    let time: Timestamp
+    /// Its calendar clock, in milliseconds since 1970.
+    let clock: UInt64
+    /// Its running replicas.
+    let replicas: [ReplicaSurvey]
+
+    var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.appendNumber(node.rawValue)
+        bytes.appendNumber(revision)
+        bytes.appendOptionalString(declaration?.encoded[...])
+        bytes.appendNodes(heard)
+        bytes.appendTimestamp(time)
+        bytes.appendNumber(clock)
+        bytes.appendNumber(replicas.count)
+        for replica in replicas { replica.encode(into: &bytes) }
+        return bytes
+    }
+}
+
+extension NodeSurvey {
+    init(encoded bytes: [UInt8]) throws(FieldError) {
+        var reader = FieldReader(bytes)
+        node = NodeID(try reader.number("node"))
+        revision = try reader.number("revision")
+        declaration =
+            try reader.flag("has declaration")
+            ? try RecoveryDeclaration(encoded: try reader.string("declaration", upTo: reader.remaining)) : nil
+        heard = try reader.nodes("heard nodes")
+        time = try reader.timestamp("time")
+        clock = try reader.number("clock")
+        var replicas: [ReplicaSurvey] = []
+        for _ in 0..<(try reader.count("replicas", upTo: reader.remaining)) {
+            replicas.append(try ReplicaSurvey(from: &reader))
+        }
+        self.replicas = replicas
+        try reader.skipLaterFields()
+    }
+}
+
+/// The Raft state of one surviving replica.
+struct ReplicaSurvey: Hashable, Sendable {
+    let partition: PartitionID
+    let id: NodeID
+    let term: Term
+    let isLeader: Bool
+    let committed: LogPosition
+    /// The last entry of each term after `committed`, ascending.
+    let termEnds: [LogPosition]
+    /// The latest committed configuration, followed by the later ones in the log. Never empty.
+    let configurations: [Configuration]
+    /// The newest timestamp near the end of the log; zero if there is none.
+    let lastWrite: Timestamp
+
+    var last: LogPosition { termEnds.last ?? committed }
+
+    /// Whether the log has an entry that is committed. One with a later entry of the same term has it (log matching).
+    func contains(committed entry: LogPosition) -> Bool {
+        entry.index <= committed.index || termEnds.contains { $0.term == entry.term && $0.index >= entry.index }
+    }
+
+    func encode(into bytes: inout [UInt8]) {
+        bytes.appendNumber(partition.rawValue)
+        bytes.appendNumber(id.rawValue)
+        bytes.appendNumber(term.rawValue)
+        bytes.append(isLeader ? 1 : 0)
+        bytes.appendNumber(termEnds.count)
+        for position in [committed] + termEnds {
+            bytes.appendNumber(position.term.rawValue)
+            bytes.appendNumber(position.index.rawValue)
+        }
+        bytes.appendNumber(configurations.count)
+        for configuration in configurations { bytes.appendMembers(of: configuration) }
+        bytes.appendTimestamp(lastWrite)
+    }
+}
+
+extension ReplicaSurvey {
+    init(from reader: inout FieldReader) throws(FieldError) {
+        partition = PartitionID(try reader.number("partition"))
+        id = NodeID(try reader.number("replica"))
+        term = try reader.term("term")
+        isLeader = try reader.flag("leads")
+        let terms = try reader.count("terms", upTo: reader.remaining)
+        committed = try reader.position("committed")
+        var termEnds: [LogPosition] = []
+        for _ in 0..<terms { termEnds.append(try reader.position("end of term")) }
+        self.termEnds = termEnds
+        var configurations: [Configuration] = []
+        for _ in 0..<(try reader.count("configurations", upTo: reader.remaining)) {
+            configurations.append(try reader.configuration())
+        }
+        guard !configurations.isEmpty else { throw FieldError("configurations", "must not be empty") }
+        self.configurations = configurations
+        lastWrite = try reader.timestamp("last write")
+    }
+}
