@@ -27,7 +27,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	bench-timers bench-pages bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
-	nodes-trial growth-trial disks-trial resources-trial
+	nodes-trial growth-trial disks-trial resources-trial recovery-trial
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -177,6 +177,9 @@ nodes-trial: programs ## grow a node into three under load, and replace, add and
 
 growth-trial: programs ## grow three nodes into six under load, move a replica, and kill a node for good
 	Tests/EndToEnd/Nodes/growth.py $(OPTIONS)
+
+recovery-trial: programs ## lose two nodes of three for good, and recover with the third
+	Tests/EndToEnd/Nodes/recovery.py
 
 disks-trial: programs ## give one node of three each kind of disk fault under load
 	Tests/EndToEnd/Nodes/disks.py

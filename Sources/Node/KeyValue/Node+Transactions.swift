@@ -54,3 +54,7 @@ extension Node: LoopTransactionBackend {
 
     public func attempt(age: TransactionAge?) -> TransactionAttempt { attempts.next(age: age) }
 }
+
+extension Node: RecoveryWitness {
+    package var recoveredAt: Timestamp { view.recoveredAt }
+}

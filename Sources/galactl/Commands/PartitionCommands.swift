@@ -4,8 +4,8 @@ import NIOHTTP1
 struct PartitionCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
-        abstract: "List, inspect and move partitions.",
-        subcommands: [List.self, Show.self, Compare.self, Move.self]
+        abstract: "List, inspect, move and recover partitions.",
+        subcommands: [List.self, Show.self, Compare.self, Move.self, Recover.self]
     )
 
     struct List: AsyncParsableCommand {

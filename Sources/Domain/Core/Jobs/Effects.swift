@@ -136,6 +136,10 @@ public struct Effects: Sendable {
     /// Returns whether calls may be made. The first check in a new cluster records the cluster's name.
     func areRunning() async throws -> Bool {
         let known = try await setting()
+        guard known.version >= services.database.recoveredAt else {
+            try await holdAfterRecovery()
+            return false
+        }
         guard known.version == .zero else { return known.record.mode == .run }
         return try await services.database.transact { txn in
             let known = try await setting(in: txn)
@@ -151,6 +155,22 @@ public struct Effects: Sendable {
             var setting = try await setting(in: txn).record
             if setting.isCopy { return }
             if setting.mode == .run { setting = try await write(.hold, comment, by: nil, in: txn) }
+            setting.isCopy = true
+            txn.put(setting, at: Self.key)
+        }
+    }
+
+    /// Holds calls, unless the switch has been set since this node's last recovery from the loss of a majority. The data
+    /// then counts as a copy, because the lost nodes may have run jobs that look due again.
+    package func holdAfterRecovery() async throws {
+        _ = try await services.database.transact { txn in
+            guard try await setting(in: txn).version < services.database.recoveredAt else { return }
+            var setting = try await write(
+                .hold,
+                "The cluster has recovered from the loss of a majority.",
+                by: nil,
+                in: txn
+            )
             setting.isCopy = true
             txn.put(setting, at: Self.key)
         }
