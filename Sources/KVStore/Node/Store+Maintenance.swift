@@ -12,6 +12,7 @@ extension Store {
     /// Compacts the replicas' logs.
     public func prepareMaintenance() throws(StoreError) {
         precondition(phase == .idle, "maintenance must run between turns")
+        turnStart = now
         try guarded { () throws(StoreError) in
             let isSpaceShort = shedsWrites || log.liveBytes > options.keptLogBytes
             for id in ids.ids {

@@ -72,7 +72,7 @@ public final class Store {
     /// The writes of the current turn.
     var writes: [(partition: PartitionID, id: PersistID)] = []
     var needsSync = false
-    /// The tick at which the current turn began.
+    /// The tick at which the current turn or maintenance began.
     var turnStart = 0
     /// Whether there is input that ``advance()`` has not processed.
     var isFed = false

@@ -63,6 +63,18 @@ extension RaftCore {
         if activePeer(follower) != nil { wake() }
     }
 
+    /// Wakes a leader whose runtime is stalled and cannot take effects. Returns heartbeats for the followers if they may
+    /// be asleep: their timers must run, or they would never replace it.
+    package mutating func wakeStalled() -> [Envelope] {
+        guard role == .leader else { return [] }
+        wake()
+        guard effects.notices.contains(.woke) else { return [] }
+        return peers.map { peer in
+            let heartbeat = Heartbeat(commit: min(peer.match, log.committed), readRound: .none)
+            return Envelope(partition: partition, from: id, to: peer.id, term: term, message: heartbeat.asMessage)
+        }
+    }
+
     private mutating func sleep() {
         if isQuiet { return }
         isQuiet = true

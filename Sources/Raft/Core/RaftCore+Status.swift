@@ -26,7 +26,7 @@ public struct RaftStatus: Hashable, Sendable {
         /// The last entry known to be stored on the follower.
         public let match: LogIndex
         public let mode: Mode
-        /// Whether the follower has responded since the last quorum check.
+        /// Whether the follower has responded since the last quorum check or, in a quiesced group, is not silent.
         public let isActive: Bool
 
         /// The replication mode of a follower.
@@ -52,7 +52,8 @@ extension RaftCore {
             applied: log.applied,
             transferTarget: transfer?.target,
             followers: peers.map { peer in
-                RaftStatus.Follower(id: peer.id, match: peer.match, mode: peer.mode, isActive: peer.isRecentlyActive)
+                let isActive = isQuiet ? !peer.isSilent : peer.isRecentlyActive
+                return RaftStatus.Follower(id: peer.id, match: peer.match, mode: peer.mode, isActive: isActive)
             }
         )
     }

@@ -16,6 +16,8 @@ extension StoreLoop {
             knownLeaders.forget(node)
         }
         sendKeepalives(to: change.keepalives)
+        let heartbeats = store.wakeGroupsIfStalled()
+        if !heartbeats.isEmpty { environment.network.send(heartbeats) }
         if ticks % options.maintenanceTicks == 0 { maintenanceIsDue = true }
         if isDraining, ticks % Self.drainTicks == 0 { handOver() }
         continueExecutions()

@@ -1,0 +1,76 @@
+import Raft
+import Testing
+
+@testable import KVStore
+@testable import Simulation
+
+/// Idle partitions stop their ticks and heartbeats, and still fail over in time.
+@Suite struct QuiescenceTests {
+    enum Fault: CaseIterable {
+        case crash, silence, stalledDisk
+    }
+
+    /// An idle cluster with the timing of `gala`, and the node that leads its first partition.
+    private func idleCluster(seed: UInt64, quiesceTicks: Int?) throws -> (ScriptedCluster, leader: UInt64) {
+        let cluster = ScriptedCluster(nodes: 3, seed: seed) {
+            $0.clients = 0
+            $0.loop.store.raft.quiesceTicks = quiesceTicks
+            $0.loop.transactions.collection = GarbageCollectionOptions()
+        }
+        cluster.run(seconds: 4 + Double(seed) * 0.03)
+        if quiesceTicks != nil { cluster.run { isAsleep(cluster) } }
+        return (cluster, try #require(cluster.world.leader(of: cluster.partition)).0.node.rawValue)
+    }
+
+    private func isAsleep(_ cluster: ScriptedCluster) -> Bool {
+        cluster.world.machines.allSatisfy { $0.process?.loop?.store.awake.ids == [StoreLoop.metaPartition] }
+    }
+
+    private func failover(after fault: Fault, seed: UInt64, quiesceTicks: Int?) throws -> Duration {
+        let (cluster, old) = try idleCluster(seed: seed, quiesceTicks: quiesceTicks)
+        let others = cluster.world.machines.filter { $0.id != NodeID(old) }
+        switch fault {
+        case .crash:
+            cluster.kill(old)
+            for other in others { cluster.world.breakConnection(of: other, to: NodeID(old)) }
+        case .silence: cluster.isolate(old)
+        case .stalledDisk:
+            cluster[old].diskSlowness = 1_000_000
+            cluster.run {
+                cluster[old].process?.loop?.store.phase != .idle && cluster[old].process?.loop?.state == .busy
+            }
+        }
+        let began = cluster.world.scheduler.now
+        cluster.run { others.contains { $0.process?.loop?.store.leader(of: cluster.partition) == $0.id } }
+        return cluster.world.scheduler.now - began
+    }
+
+    @Test("A quiesced partition fails over as fast as one that is awake", arguments: Fault.allCases)
+    func failoverTime(after fault: Fault) throws {
+        let seeds: ClosedRange<UInt64> = 1...6
+        let awake = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: nil) }
+        let asleep = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: 200) }
+        // The means of random timeouts differ a little, and followers learn of a stall 100 ms late.
+        let allowance = Duration.milliseconds(fault == .stalledDisk ? 250 : 50)
+        let (usual, quiesced) = (awake.reduce(.zero, +) / seeds.count, asleep.reduce(.zero, +) / seeds.count)
+        #expect(quiesced <= usual + allowance, "\(asleep) against \(awake)")
+    }
+
+    @Test("A leader can be drained, however soon after a quorum check its group has quiesced", arguments: 200...204)
+    func draining(quiesceTicks: Int) throws {
+        let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: quiesceTicks)
+        let status = try #require(try cluster.loop(leader).store.status(of: cluster.partition))
+        #expect(status.followers.map(\.isActive) == [true, true])
+        try cluster.loop(leader).isDraining = true
+        cluster.run { cluster.world.leader(of: cluster.partition).map { $0.0.node != NodeID(leader) } ?? false }
+    }
+
+    @Test("The survivor of a quiesced cluster recovers")
+    func recovery() throws {
+        let (cluster, leader) = try idleCluster(seed: 2, quiesceTicks: 200)
+        let lost = [1, 2, 3].filter { $0 != leader }
+        cluster.loseForGood(lost)
+        try cluster.recoverFully(lost, at: leader)
+        cluster.finish()
+    }
+}
