@@ -120,6 +120,8 @@ extension Configuration {
             )
             configuration.loop.store.maxOutgoingSnapshots = 2
             configuration.loop.store.maxIncomingSnapshots = 2
+            // Longer than the intervals at which nodes poll the store, so that those partitions do not flap.
+            configuration.loop.store.raft.quiesceTicks = Int(Duration.seconds(2) / configuration.loop.tick)
             configuration.loop.membership = membership(tick: configuration.loop.tick)
             configuration.loop.transactions.collection.retention = .seconds(retentionSeconds)
             configuration.loop.transactions.maxClockStep = .seconds(maxClockStepSeconds)

@@ -244,7 +244,12 @@ public final class Node: Sendable {
                 options: configuration.loop,
                 view: view
             ) { [logger] notice in
-                logger.info("\(notice.notice)", metadata: ["partition": "\(notice.partition)"])
+                let isRoutine = notice.notice == .quiesced || notice.notice == .woke
+                logger.log(
+                    level: isRoutine ? .debug : .info,
+                    "\(notice.notice)",
+                    metadata: ["partition": "\(notice.partition)"]
+                )
             } onFailure: { [logger, holder, quarantine] error in
                 let isRepairable =
                     if case .log(.damaged) = error {
