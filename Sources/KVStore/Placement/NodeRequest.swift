@@ -13,6 +13,7 @@ internal import Raft
 ///     survey              7  partition
 ///     merge page          8  partition │ length │ bytes
 ///     leading            13  node │ length │ bytes
+///     recovery           17  length │ bytes
 enum NodeRequest: Hashable, Sendable {
     /// Requests the node's state, to decide whether it may be given leaderships.
     case state
@@ -30,6 +31,8 @@ enum NodeRequest: Hashable, Sendable {
     case survey(PartitionID)
     /// Reads rows of a fenced partition. The response is a ``MergePage``, or empty.
     case mergePage(PartitionID, from: [UInt8])
+    /// Carries a step of a recovery after the loss of a majority.
+    case recovery(RecoveryStep)
 
     /// Announces leaderships to a node without a replica of those partitions.
     case leading(NodeID, NodeUsage)
@@ -67,6 +70,9 @@ enum NodeRequest: Hashable, Sendable {
         case .softState(let message):
             bytes.append(4)
             bytes.appendString(message[...])
+        case .recovery(let step):
+            bytes.append(17)
+            bytes.appendString(step.encoded[...])
         }
         return bytes
     }
@@ -96,6 +102,7 @@ enum NodeRequest: Hashable, Sendable {
         case 13:
             let leader = NodeID(try reader.number("leader"))
             self = .leading(leader, try NodeUsage(encoded: try reader.string("usage", upTo: reader.remaining)))
+        case 17: self = .recovery(try RecoveryStep(encoded: try reader.string("step", upTo: WireLimits.requestBytes)))
         default: throw FieldError("kind", "is unknown in this version")
         }
         try reader.skipLaterFields()

@@ -4,8 +4,8 @@ import NIOHTTP1
 struct PartitionCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
-        abstract: "List, inspect, move, split and merge partitions.",
-        subcommands: [List.self, Show.self, Compare.self, Move.self, Split.self, Merge.self]
+        abstract: "List, inspect, move, split, merge and recover partitions.",
+        subcommands: [List.self, Show.self, Compare.self, Move.self, Split.self, Merge.self, Recover.self]
     )
 
     struct List: AsyncParsableCommand {
