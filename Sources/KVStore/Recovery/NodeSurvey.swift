@@ -63,6 +63,8 @@ struct ReplicaSurvey: Hashable, Sendable {
     let configurations: [Configuration]
     /// The newest timestamp near the end of the log; zero if there is none.
     let lastWrite: Timestamp
+    /// The epoch of the key range that the replica has applied; zero if it has none.
+    var epoch: UInt64 = 0
 
     var last: LogPosition { termEnds.last ?? committed }
 
@@ -84,6 +86,7 @@ struct ReplicaSurvey: Hashable, Sendable {
         bytes.appendNumber(configurations.count)
         for configuration in configurations { bytes.appendMembers(of: configuration) }
         bytes.appendTimestamp(lastWrite)
+        bytes.appendNumber(epoch)
     }
 }
 
@@ -105,5 +108,6 @@ extension ReplicaSurvey {
         guard !configurations.isEmpty else { throw FieldError("configurations", "must not be empty") }
         self.configurations = configurations
         lastWrite = try reader.timestamp("last write")
+        epoch = try reader.number("epoch")
     }
 }

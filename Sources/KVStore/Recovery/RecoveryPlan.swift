@@ -36,7 +36,9 @@ struct RecoveryPlan {
         for survey in surveys { try Self.check(survey, topology, lost: lost) }
         pending = surveys.compactMap(\.declaration).filter { $0.lost == lost && !$0.isRecorded(at: topology.revision) }
         // A replica that has left the record is about to be destroyed.
-        let replicas = surveys.flatMap(\.replicas).filter { topology.group($0.partition)?.hasRemoved($0.id) != true }
+        let replicas = surveys.flatMap(\.replicas).filter {
+            !(topology.group($0.partition)?.hasRemoved($0.id) ?? topology.hasHad($0.partition))
+        }
         let groups = Dictionary(grouping: replicas, by: \.partition)
         var orphans: [PartitionID] = []
         for partition in Set(topology.groups.map(\.partition) + groups.keys).sorted() {
@@ -59,6 +61,31 @@ struct RecoveryPlan {
         }
         for id in survey.declaration?.lost ?? [] where !lost.contains(id) && topology.node(id)?.state != .gone {
             throw RecoveryObstacle("An unfinished recovery has declared node \(id) lost. Name it as lost too.")
+        }
+    }
+
+    /// Refuses a recovery that meets a split or merge. The partitions and their records lose different amounts, so
+    /// they could disagree on who owns a key.
+    ///
+    /// - Parameter ranges: The conductor's records of the partitions' ranges.
+    static func checkRanges(
+        _ ranges: [PartitionDescriptor],
+        _ topology: Topology,
+        _ surveys: [NodeSurvey]
+    ) throws(RecoveryObstacle) {
+        var applied: [PartitionID: UInt64] = [:]
+        for replica in surveys.flatMap(\.replicas) {
+            applied[replica.partition] = max(applied[replica.partition] ?? 1, replica.epoch)
+        }
+        let recorded = topology.groups.map(\.partition).filter { $0 != StoreLoop.metaPartition }
+        let isConsistent =
+            topology.change == nil && ranges.map(\.id) == recorded && applied.keys.allSatisfy(topology.hasHad)
+            && ranges.allSatisfy { applied[$0.id] == $0.epoch }
+        guard isConsistent else {
+            throw RecoveryObstacle(
+                "A split or merge was under way, or the survivors have missed a part of one. Start a lost node, or "
+                    + "restore a backup into a new cluster with `galactl backup restore`."
+            )
         }
     }
 

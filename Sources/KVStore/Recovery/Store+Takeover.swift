@@ -19,7 +19,8 @@ extension Store {
                     committed: core.committedPosition,
                     termEnds: core.termHistory.termEnds.filter { $0.index > core.committedIndex },
                     configurations: core.latestConfigurations,
-                    lastWrite: try lastWrite(of: partition, core.termHistory)
+                    lastWrite: try lastWrite(of: partition, core.termHistory),
+                    epoch: machine(of: partition)?.facts.epoch ?? 0
                 )
             )
         }

@@ -67,6 +67,9 @@ extension StoreLoop {
             throw RecoveryObstacle("Node \(missing) does not respond. Start it, or name it as lost too.")
         }
         let plan = try RecoveryPlan(topology, lost: order.lost, surveys)
+        if order.declaration == nil, plan.pending.isEmpty, !plan.takeovers.isEmpty {
+            try RecoveryPlan.checkRanges(placement.records.map(\.descriptor), topology, surveys)
+        }
         guard let declaration = order.declaration ?? confirm(order, plan) else { return }
         let nodes = surveys.map(\.node)
         let undeclared = surveys.filter {
