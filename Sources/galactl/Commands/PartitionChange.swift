@@ -17,8 +17,14 @@ struct PartitionChange: Codable, Equatable {
         isSafeToRetry: Bool,
         _ cluster: ClusterConnection
     ) async throws -> PartitionChange {
-        let response = try await cluster.request(.POST, path, body: body, isSafeToRetry: isSafeToRetry)
-        guard response.status < 400 else { throw Failure.failed(ClusterConnection.problem(response)) }
+        let headers = [("Content-Type", "application/json")]
+        let response = try await cluster.request(
+            .POST,
+            path,
+            headers: headers,
+            body: body,
+            isSafeToRetry: isSafeToRetry
+        )
         guard let change = try? JSONDecoder().decode(PartitionChange.self, from: Data(response.body)) else {
             throw Failure.failed("\(response.endpoint): cannot parse the response; is it a Gala node?")
         }

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Follows "Grow a cluster" of docs/SCALING.md on real processes, under donations, ticket sales and a live feed.
 
-Three nodes grow into six, until each holds about half of the data. A replica is moved by order. A node is then killed
-for good, and its replicas must come back on the others.
+Partitions split as data is written, and three nodes grow into six, until each holds about half of it. The busiest
+partition is split, merged and moved by order. A node is then killed for good, and its replicas must come back on the
+others.
 """
 
 import base64
@@ -74,7 +75,7 @@ class Feed(threading.Thread):
 
 
 def await_calm(cluster):
-    """Waits until nothing has been under way for longer than the interval at which sizes are measured."""
+    """Waits until nothing has been under way for longer than the interval at which leaders check sizes."""
     since = time.monotonic()
 
     def is_calm():
@@ -82,13 +83,27 @@ def await_calm(cluster):
         if view(cluster).get("underWay"):
             since = time.monotonic()
         time.sleep(0.8)
-        return time.monotonic() - since > 6
+        return time.monotonic() - since > 13
 
     wait_for("the moves to end", is_calm, seconds=900)
 
 
+def busiest(cluster):
+    return max(data_partitions(cluster), key=lambda each: each.get("requestsPerSecond", 0))
+
+
+def split_and_merge(cluster):
+    before = busiest(cluster)
+    cluster.must(f"galactl partition split {before['id']}", words="is split")
+    await_calm(cluster)
+    cluster.must(f"galactl partition merge {before['id']}")
+    await_calm(cluster)
+    after = next(each for each in data_partitions(cluster) if each["id"] == before["id"])
+    expect(after["keys"]["upper"] == before["keys"]["upper"], f"{before} has become {after}")
+
+
 def move_by_order(cluster):
-    partition = max(data_partitions(cluster), key=lambda each: each.get("requestsPerSecond", 0))
+    partition = busiest(cluster)
     source = partition["leader"]
     target = next(node for node in sorted(cluster.supervised) if str(node) not in partition["replicas"])
     order = {"move 6 --from 1 --to 4": f"move {partition['id']} --from {source} --to {target}"}
@@ -99,13 +114,19 @@ def move_by_order(cluster):
 
 
 def trial(cluster, options, _):
-    cluster.configure_three(store={"partitions": options.partitions}, placement={"deadSeconds": 10})
+    placement = {"deadSeconds": 10, "splitBytes": (options.mebibytes << 20) // 12}
+    cluster.configure_three(store={"partitions": options.partitions}, placement=placement)
     cluster.start(1, 2, 3, options=["--bootstrap"])
-    fill(cluster, options.mebibytes)
     load = Load(cluster)
     feeds = [Feed(cluster.port + 1, load.cause)]
     with load.step("no change"):
         time.sleep(options.seconds)
+    with load.step("data is written, and partitions split"):
+        fill(cluster, options.mebibytes)
+        await_calm(cluster)
+    count = len(data_partitions(cluster))
+    expect(count > options.partitions, "no partition was split")
+    print(f"{options.partitions} partitions have become {count}", flush=True)
     with load.step("three nodes grow into six"):
         for node in (4, 5, 6):
             cluster.join(node)
@@ -114,6 +135,8 @@ def trial(cluster, options, _):
     print(cluster.must("galactl top"), flush=True)
     found = shares(cluster)
     expect(all(0.38 <= share <= 0.62 for share in found.values()), f"the nodes hold these shares: {found}")
+    with load.step("a partition is split and merged by order"):
+        split_and_merge(cluster)
     with load.step("a replica is moved by order"):
         move_by_order(cluster)
     with load.step("a node is killed for good"):
@@ -134,7 +157,7 @@ def trial(cluster, options, _):
 def add_options(parser):
     parser.add_argument("--seconds", type=int, default=15, help="duration of the load before the first change")
     parser.add_argument("--mebibytes", type=int, default=400, help="size of the data in one copy")
-    parser.add_argument("--partitions", type=int, default=32, help="number of partitions at the start")
+    parser.add_argument("--partitions", type=int, default=12, help="number of partitions at the start")
 
 
 if __name__ == "__main__":
