@@ -90,7 +90,7 @@ struct WorldOptions {
         partitions = 1
         clients = 1
         if !isStable { drawUpgrade(seed: seed) }
-
+        if !isStable { drawRepartitioning(seed: seed) }
     }
 
     private mutating func drawUpgrade(seed: UInt64) {
