@@ -1,9 +1,12 @@
 """Gift options, matching pledges, and what donors do for themselves."""
 
 import concurrent.futures
+import contextlib
 import datetime
 import threading
 import time
+
+from playwright.sync_api import TimeoutError as PlaywrightTimeout
 
 from .browser import expect
 from .checkout import GOOD, enter_card, payer, reach_card_page, wait_for_heading
@@ -190,7 +193,9 @@ def help_themselves(scene, username, script, has_pointer):
         expect(statement.body().startswith(b"%PDF"), "the statement is not a PDF")
         counts["statement"] = walk.take_count()
 
-        # The browser may show the PDF in place of the page.
+        # The browser may show the PDF in place of the page. That navigation would interrupt the next one.
+        with contextlib.suppress(PlaywrightTimeout):
+            page.wait_for_url(opened.value.url, wait_until="commit", timeout=5_000)
         visitor.go("/")
         walk.go("link", "Selma")
         walk.go("link", "Your data")
