@@ -175,7 +175,7 @@ upgrade-trial: programs ## upgrade from the programs in OLD=DIRECTORY under load
 nodes-trial: programs ## grow a node into three under load, and replace, add and remove nodes
 	Tests/EndToEnd/Nodes/nodes.py
 
-growth-trial: programs ## grow three nodes into six under load, move a replica, and kill a node for good
+growth-trial: programs ## grow three nodes into six under load, split, merge and move partitions, and kill a node for good
 	Tests/EndToEnd/Nodes/growth.py $(OPTIONS)
 
 recovery-trial: programs ## lose two nodes of three for good, and recover with the third
