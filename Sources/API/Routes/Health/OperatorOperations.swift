@@ -196,7 +196,7 @@ struct OperatorOperations: RouteGroup {
         var operation = partitionChange("/v1/cluster/partitions/{id}/split", "Starts to split a partition in two.")
         operation.body = Operation.BodyDescription(bytesLimit: ClusterRoutes.bodyBytesLimit, isRequired: false) {
             let pattern = "^([0-9a-fA-F]{2}){1,\(ClusterRoutes.cutDigits / 2)}$"
-            let key = Schema.string(pattern: pattern, words: "key in hexadecimal").described(
+            let key = Schema.string(pattern: pattern, words: "key in hexadecimal").orNull.described(
                 "The first key of the new partition. By default, the middle of the data."
             )
             return (
