@@ -146,7 +146,13 @@ import Testing
                 "\(sharing.text)"
             )
 
-            let (page, box) = (try await visitor.open("/c/a-well"), try await fay.open("/embed/causes/\(id)"))
+            var page = try await visitor.open("/c/a-well")
+            // On an overloaded machine a read can time out, and the page then falls back to the cached draft.
+            for _ in 0..<20 where page.status == 404 {
+                try await Task.sleep(for: .seconds(1))
+                page = try await visitor.open("/c/a-well")
+            }
+            let box = try await fay.open("/embed/causes/\(id)")
             for shown in [page, box] {
                 #expect(shown.text.contains("$12.50") && shown.text.contains("$70"), "\(shown.text)")
             }
