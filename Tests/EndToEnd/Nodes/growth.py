@@ -44,7 +44,8 @@ def fill(cluster, mebibytes):
     def put(number):
         path = f"/v1/kv/{prefixes[number % len(prefixes)]}{base64.b32encode(os.urandom(10)).decode().lower()}"
         value = os.urandom(VALUE_BYTES)
-        wait_for("a write", lambda: cluster.ask(cluster.port + 1 + number % 3, "PUT", path, value, headers)[0] // 100 == 2)
+        port = cluster.port + 1 + number % 3
+        wait_for("a write", lambda: cluster.ask(port, "PUT", path, value, headers)[0] // 100 == 2)
 
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         list(pool.map(put, range((mebibytes << 20) // VALUE_BYTES)))
@@ -113,6 +114,10 @@ def move_by_order(cluster):
     expect(str(target) in replicas and len(replicas) == 3, f"partition {partition['id']} is on {replicas}")
 
 
+def is_rebuilt(cluster, node):
+    return all(len(each["replicas"]) == 3 and node not in each["replicas"] for each in data_partitions(cluster))
+
+
 def trial(cluster, options, _):
     placement = {"deadSeconds": 10, "splitBytes": (options.mebibytes << 20) // 12}
     cluster.configure_three(store={"partitions": options.partitions}, placement=placement)
@@ -141,11 +146,7 @@ def trial(cluster, options, _):
         move_by_order(cluster)
     with load.step("a node is killed for good"):
         cluster.stop(2, kill=True)
-        wait_for(
-            "node 2's replicas to come back elsewhere",
-            lambda: all(len(each["replicas"]) == 3 and "2" not in each["replicas"] for each in data_partitions(cluster)),
-            seconds=600,
-        )
+        wait_for("node 2's replicas to come back elsewhere", lambda: is_rebuilt(cluster, "2"), seconds=600)
         cluster.must("galactl node decommission 2")
         await_calm(cluster)
     print(cluster.must("galactl top"), flush=True)
