@@ -1,6 +1,6 @@
 internal import Raft
 
-/// What other nodes have reported about the partitions that they lead.
+/// A cache of the leaderships that other nodes have reported.
 struct KnownLeaders {
     struct Entry {
         /// Nil once the node has stopped leading, or was lost.

@@ -1,6 +1,6 @@
 internal import Raft
 
-/// What a surviving node has, for a ``RecoveryPlan``.
+/// The state of a surviving node, as input to a ``RecoveryPlan``.
 struct NodeSurvey: Hashable, Sendable {
     let node: NodeID
     /// The revision of its topology.

@@ -1,13 +1,13 @@
 internal import Raft
 
-/// Why a recovery cannot take its next step, and what the operator can do about it.
+/// An error that blocks a recovery. Its text includes the remedy.
 struct RecoveryObstacle: Error, Hashable {
     let text: String
 
     init(_ text: String) { self.text = text }
 }
 
-/// What is left to do for a recovery, judged from one survey of every survivor.
+/// The remaining steps of a recovery, derived from one survey of every survivor.
 ///
 /// The surveys are not taken at one instant, so a judgement may be wrong. That is safe: a takeover happens only if all
 /// replicas are still as surveyed, and one of a group that has a majority loses nothing.
@@ -26,7 +26,7 @@ struct RecoveryPlan {
     private let surveys: [NodeSurvey]
 
     /// How far cluster time steps past the latest time found. An id's lease ends up to a minute after it was granted, a
-    /// commit lies up to a minute after its prepare, and the oracle reserves three seconds ahead.
+    /// commit is up to a minute after its prepare, and the oracle reserves three seconds ahead.
     static let timeMargin = Duration.seconds(70)
 
     init(_ topology: Topology, lost: [NodeID], _ surveys: [NodeSurvey]) throws(RecoveryObstacle) {
@@ -65,7 +65,7 @@ struct RecoveryPlan {
     }
 
     /// Refuses a recovery that meets a split or merge. The partitions and their records lose different amounts, so
-    /// they could disagree on who owns a key.
+    /// they could disagree on the owner of a key.
     ///
     /// - Parameter ranges: The conductor's records of the partitions' ranges.
     static func checkRanges(

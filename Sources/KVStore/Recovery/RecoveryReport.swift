@@ -1,4 +1,4 @@
-/// What a recovery after the loss of a majority would do, or has done.
+/// The plan or the result of a recovery after the loss of a majority.
 package struct RecoveryReport: Hashable, Sendable {
     package enum State: String, Sendable {
         /// This request has changed nothing.
@@ -28,6 +28,6 @@ package struct RecoveryReport: Hashable, Sendable {
     package let survivors: [UInt64]
     /// The partitions that had no majority when the request arrived.
     package let partitions: [Partition]
-    /// What a running recovery waits for.
+    /// The pending step of a running recovery.
     package internal(set) var waitingFor: String?
 }

@@ -4,7 +4,7 @@ package import Raft
 /// partition, but it needs every node that is not lost.
 ///
 ///     survey ──▶ report and code                       without a code, this is all
-///        ├──▶ declare      every survivor stores who is lost, and how far time steps
+///        ├──▶ declare      every survivor stores the lost nodes and the timestamp floor
 ///        ├──▶ promise      every replica of a group without a majority votes for the best one,
 ///        │      └──▶ take over     which then continues alone
 ///        └──▶ record       once all groups have leaders, the topology is made to fit them
@@ -15,7 +15,7 @@ extension StoreLoop {
     /// How long an obstacle must last for an order to be refused, in ticks. Most pass by themselves.
     private static var obstacleTicks: Int { lostTicks + 150 }
 
-    /// Reports what a recovery would do or, given that report's code, carries it out. A failure has changed nothing.
+    /// Returns the plan of a recovery or, given that plan's code, executes it. A failure has changed nothing.
     package func orderRecovery(
         lost: [NodeID],
         code: String?,

@@ -84,7 +84,7 @@ final class ChildCopy {
         return file
     }
 
-    /// Makes the given rows of the parent in the child what they are in `source`.
+    /// Copies the given parent rows from `source` to the child, and deletes those that `source` lacks.
     func copy(_ changed: Set<[UInt8]>, from source: any EngineReader) throws(EngineError) {
         var batch = WriteBatch()
         for key in changed.sorted(by: { KeyOrder.compare($0, $1) < 0 }) {

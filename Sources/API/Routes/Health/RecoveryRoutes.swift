@@ -3,7 +3,7 @@ internal import Domain
 internal import HTTPTypes
 internal import KVStore
 
-/// The route behind `galactl partition recover`. It lies under `/v1/cluster`, which a node serves without a majority.
+/// The route behind `galactl partition recover`. It is under `/v1/cluster`, which a node serves without a majority.
 struct RecoveryRoutes: RouteGroup {
     static let title = "Recovery"
     static let about = """
