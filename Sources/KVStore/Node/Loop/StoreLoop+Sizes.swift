@@ -30,7 +30,8 @@ extension StoreLoop {
         let ranges = store.partitions.filter { store.appliedPosition(of: $0)?.index != .zero }
             .map { (partition: $0, range: PartitionKeys($0).range) }
         var measured: [PartitionID: Int] = [:]
-        environment.executor.perform(on: .engine) { [engine] in
+        // Not on the engine's worker, where it would delay flushes.
+        environment.executor.perform(on: .reader) { [engine] in
             for (partition, range) in ranges { measured[partition] = try? engine.fileBytes(in: range) }
         } completion: { [self] in
             sizes.isMeasuring = false
