@@ -11,14 +11,17 @@ before the response.
   function     the same, as two calls of stored functions
 
 pgbench drives PostgreSQL over its native protocol with prepared statements. The systems alternate, each alone on the
-machine and with new clusters in each round. The table shows medians over the rounds.
+machine and with new clusters in each round. The table shows medians over the rounds. A second table shows the cost of
+one sale to Gala's nodes. To compare builds, name several; they alternate too.
 """
 import argparse
 import json
+import pathlib
 import shutil
 import statistics
 import subprocess
 
+import costs
 import donations
 import peers
 import postgresql
@@ -102,7 +105,13 @@ def main():
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="examples:\n  tickets.py\n  tickets.py --rounds 1 --seconds 5 --clients 64 --no-peer",
     )
-    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), metavar="DIRECTORY", help="directory with gala and galactl")
+    parser.add_argument(
+        "--binaries", nargs="+", default=[str(peers.ROOT / ".build/release")], metavar="DIRECTORY",
+        help="directory with gala and galactl; several builds are compared, starting from data written by the first",
+    )
+    parser.add_argument(
+        "--prepared", type=pathlib.Path, metavar="DIRECTORY", help="keep the cluster and its buyers here, and reuse those of an earlier run",
+    )
     parser.add_argument("--rounds", type=int, default=3, help="rounds per system")
     parser.add_argument("--seconds", type=int, default=10, help="duration of each run")
     parser.add_argument("--clients", type=donations.numbers, default="16,64", help="client counts; one connection per client")
@@ -113,34 +122,42 @@ def main():
     if not shutil.which("wrk"):
         raise peers.Trouble("wrk is not installed: apt-get install wrk")
     options.events = [1]
-    gala = SellingGala(options.binaries, options.buyers, 1, prepared=peers.place() / "prepared-sales" if options.rounds > 1 else None)
+    prepared = (options.prepared or peers.place()) / f"prepared-sales-{options.buyers}-buyers"
+    galas = [SellingGala(place, options.buyers, 1, prepared=prepared) for place in options.binaries]
+    for gala, name in zip(galas, donations.distinct([pathlib.Path(place).resolve().parts for place in options.binaries])):
+        gala.label = f"gala {name}".strip()
     print(peers.describe_machine())
-    print(f"gala {gala.version()}: three nodes, asked through all of them, {options.buyers} buyers")
-    seen, turns, systems = {}, [lambda _: donations.turn_of_gala(gala, options, seen)], ["gala"]
+    print(f"gala {galas[0].version()}: three nodes, asked through all of them, {options.buyers} buyers")
+    labels = [gala.label for gala in galas]
+    seen, forms = {}, [] if options.no_peer else list(FORMS)
+    turns = [lambda _, gala=gala: donations.turn_of_gala(gala, options, seen) for gala in galas]
     if not options.no_peer:
         other = SellingPostgreSQL(1)
         turns.append(lambda is_first: donations.turn_of_postgresql(other, list(FORMS), options, seen, is_first))
-        systems += FORMS
     for turn in range(options.rounds):
         for measure in turns if turn % 2 == 0 else turns[::-1]:
             measure(turn == 0)
-    if gala.prepared:
-        shutil.rmtree(gala.prepared, ignore_errors=True)
+    if not options.prepared:
+        shutil.rmtree(prepared, ignore_errors=True)
     print(f"medians of {options.rounds} runs of {options.seconds} s")
     rows = []
     for clients in options.clients:
-        for system in systems:
+        for system in labels + forms:
             runs = seen[(1, clients, system)]
             rate = statistics.median(run.rate for run in runs)
             ratios = [
-                f"{rate / statistics.median(run.rate for run in seen[(1, clients, form)]):.2f}" if system == "gala" else ""
-                for form in systems[1:]
+                f"{rate / statistics.median(run.rate for run in seen[(1, clients, form)]):.2f}" if system in labels else ""
+                for form in forms
             ]
             rows.append([clients, system, f"{rate:,.0f}", f"{min(run.rate for run in runs):,.0f}", f"{max(run.rate for run in runs):,.0f}",
                          f"{statistics.median(run.p50 for run in runs):.1f}", f"{statistics.median(run.p99 for run in runs):.1f}",
                          sum(run.failures for run in runs), *ratios])
-    names = ["clients", "system", "tickets/s", "slowest", "fastest", "p50 ms", "p99 ms", "failed", *(f"ratio to {form}" for form in systems[1:])]
+    names = ["clients", "system", "tickets/s", "slowest", "fastest", "p50 ms", "p99 ms", "failed", *(f"ratio to {form}" for form in forms)]
     donations.table(names, rows, texts={"system"})
+    print("\nCost of one sale, summed over all nodes unless stated:")
+    columns = [(1, clients, label) for clients in options.clients for label in labels]
+    rows = [[name, *values] for name, values in costs.rows([donations.costs_of(seen[column]) for column in columns])]
+    donations.table(["clients · system", *(f"{clients} · {label}" for _, clients, label in columns)], rows, texts={"clients · system"})
 
 
 if __name__ == "__main__":

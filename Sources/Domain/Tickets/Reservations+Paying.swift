@@ -20,10 +20,7 @@ extension Reservations {
     ) async throws -> IdempotentResult {
         let user = key.caller
         let reservationKey = TicketKeys.reservation(id, of: user)
-        let snapshot = try await services.database.snapshot()
-        guard let found = try await snapshot.record(Reservation.self, at: reservationKey) else {
-            throw DomainError.notFound
-        }
+        let (found, foundAt) = try await payable(id, of: user)
         guard hasSource || found.record.total.amount == 0 else {
             throw DomainError.invalid("/source", "missing", "is required: the places cost \(found.record.total)")
         }
@@ -31,13 +28,13 @@ extension Reservations {
         let ids = try await services.ids.mint(at: homes).sorted()
         var offer = try await offer(of: found.record)
         try await admitWithoutCard(found.record, key.guest, offer)
-        // The first attempt uses the record just read and checks its version. Retries read it again.
+        // The first attempt uses the known record and checks its version. Retries read it again.
         var known: Stored<Reservation>? = found
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.reservationChange, id)) { txn in
             let (stored, now): (Stored<Reservation>, Instant)
             if let first = known {
-                (stored, now) = (first, snapshot.timestamp.instant)
+                (stored, now) = (first, foundAt)
                 txn.check(reservationKey.bytes, .hasVersion(first.version))
                 known = nil
             } else {
@@ -65,6 +62,24 @@ extension Reservations {
                 : DomainError(.conflict, "balance-limit", "The amount exceeds the event's balance limit.")
         }
         return try runResult.concluded()
+    }
+
+    /// Returns a reservation and the time at which to judge its hold.
+    ///
+    /// A refusal checks no version, so a cached record is used only if nothing in it stands in the way of a payment.
+    private func payable(_ id: ReservationID, of user: UserID) async throws -> (Stored<Reservation>, Instant) {
+        let now = try await context.now()
+        if let recent = context.recentHolds.take(id, of: user, at: now),
+            let sales = try await context.offers.offer(of: recent.record.event, insteadOf: nil)?.sales,
+            sales.status == .open, recent.record.hasAnswers(for: sales)
+        {
+            return (recent, now)
+        }
+        let snapshot = try await services.database.snapshot()
+        guard let found = try await snapshot.record(Reservation.self, at: TicketKeys.reservation(id, of: user)) else {
+            throw DomainError.notFound
+        }
+        return (found, snapshot.timestamp.instant)
     }
 
     func offer(of reservation: Reservation, insteadOf stale: Timestamp? = nil) async throws -> Offer {

@@ -6,7 +6,7 @@ internal import KVStore
 /// Holds places for users and sells them.
 ///
 ///     reserve     takes free places for the duration of the hold                one commit without reads
-///     pay         moves the money, issues tickets, cancels the hold's timer     one commit
+///     pay         moves the money, issues tickets, cancels the hold's timer     one commit, usually without reads
 ///     expire      frees the places, by a timer in the user's home               one commit for many holds
 ///
 /// Free places are tracked by one counter per ticket type and one for the event. Both have a floor of zero, so places
@@ -34,6 +34,7 @@ public struct Reservations: Sendable {
         let user = key.caller
         let id = ReservationID(try await services.ids.mint(at: [Home(of: user)])[0])
         var plan = try await self.plan(draft, id, for: user, key.guest, insteadOf: nil)
+        var isFirstPlan = true
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.reservation, id)) { txn in
             let plan = try plan.get()
@@ -46,8 +47,13 @@ public struct Reservations: Sendable {
             // The offer may be stale. That also applies to `limit-reached`: the partition that counts the user's places
             // cannot know that the limit has changed. Plan again with the current offer.
             let version = try? plan.get().offer.version
+            isFirstPlan = false
             plan = try await self.plan(draft, id, for: user, key.guest, insteadOf: version)
             return version == (try? plan.get().offer.version) ? refusal : nil
+        }
+        // After a second plan, the commit may still be that of the first, whose outcome was unknown.
+        if !runResult.isReplay, runResult.subject != nil, isFirstPlan, case .success(let plan) = plan {
+            context.recentHolds.insert(Stored(plan.reservation, version: runResult.at))
         }
         return try runResult.concluded()
     }

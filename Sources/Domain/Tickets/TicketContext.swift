@@ -40,6 +40,7 @@ struct TicketContext: Sendable {
     let secrets: any SecretMaker
     let settings: TicketSettings
     let offers: Offers
+    let recentHolds = RecentHolds()
     let payments: Payments
     let refunds: Refunds
 

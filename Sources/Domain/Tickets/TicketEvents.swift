@@ -5,64 +5,6 @@ internal import DomainNotifications
 internal import DomainPayments
 internal import KVStore
 
-/// Notifies the holder and the organizers' webhooks of a purchase or free registration.
-struct TicketsBought: Job {
-    static let kind = JobKind(33, "tickets-bought")
-    let reservation: ReservationID
-    let holder: UserID
-    var subject: UInt64 { reservation.rawValue }
-    var unknownFields = UnknownFields()
-
-    init(_ reservation: Reservation) {
-        self.reservation = reservation.id
-        holder = reservation.holder
-    }
-
-    init(from reader: inout RecordReader) throws(RecordError) {
-        reservation = try reader.id(1)
-        holder = try reader.id(2)
-    }
-
-    func write(to writer: inout RecordWriter) {
-        writer.id(1, reservation)
-        writer.id(2, holder)
-    }
-
-    static func handler(_ notifier: Notifier) -> JobHandler {
-        JobHandler.commit(TicketsBought.self) { job, run in
-            let key = TicketKeys.reservation(job.reservation, of: job.holder)
-            guard let stored = try await run.snapshot.record(Reservation.self, at: key) else {
-                throw RecordError("reservation \(job.reservation) is missing")
-            }
-            let reservation = stored.record
-            let event = try await run.snapshot.event(reservation.event)
-            let facts = [
-                NoticeArgument("event", .text(event.details.name)), NoticeArgument("total", .money(reservation.total)),
-                NoticeArgument("reservation", .text(reservation.id.description)),
-            ]
-            let notice = try await notifier.notify(
-                .init(
-                    user: reservation.holder,
-                    notice: Notices.tickets,
-                    subject: NoticeSubject("reservation", reservation.id.rawValue),
-                    facts: facts + run.snapshot.places(of: reservation)
-                ),
-                run
-            )
-            let hasSubscriber = try await run.snapshot.hasWebhook(event.organizationID, for: .reservationPaid)
-            let sale = OrganizerNews.Sum(sale: reservation.total, of: event.id)
-            let news = try await OrganizerNews.report([(event.organizationID, sale)], run.group)
-            return { txn in
-                try await notice(txn)
-                try await news(txn)
-                guard hasSubscriber else { return }
-                let payload = ReservationPayload(reservation)
-                try await txn.notifyWebhooks(.reservationPaid, payload, of: event.organizationID, at: run.now)
-            }
-        }
-    }
-}
-
 /// Reports a ticket refund to the buyer, any other holders of the tickets and the organizers' webhooks. The buyer is
 /// not notified of their own chargeback.
 struct TicketsRefunded: Job {
@@ -300,9 +242,8 @@ extension Snapshot {
     }
 
     /// Returns one line per item of a reservation, such as `2 × Runner`.
-    fileprivate func places(of reservation: Reservation) async throws(TransactionError) -> [NoticeArgument] {
-        let keys = reservation.items.map { TicketKeys.type($0.type, of: reservation.event) }
-        let types: [Stored<TicketType>] = try await records(at: keys)
+    func places(of reservation: Reservation) async throws(TransactionError) -> [NoticeArgument] {
+        let types: [Stored<TicketType>] = try await records(at: reservation.typeKeys)
         return zip(reservation.items, types).map { item, type in
             NoticeArgument("places", .text("\(item.quantity) × \(type.record.details.name)"))
         }

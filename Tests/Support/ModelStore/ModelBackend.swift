@@ -90,6 +90,7 @@ public final class ModelBackend: TransactionBackend {
             guard 1...TransactionLimits.operations ~= keys.count else {
                 throw .invalid(FieldError("keys", "must be from 1 to \(TransactionLimits.operations)"))
             }
+            state.reads += 1
             return keys.map { state.entry($0, at: timestamp) }
         }
     }
@@ -133,6 +134,9 @@ public final class ModelBackend: TransactionBackend {
         )
         return true
     }
+
+    /// The number of read requests served, without scans.
+    public var reads: Int { locked { $0.reads } }
 
     /// How many commits came without a task.
     public var directCommits: Int { locked { $0.directCommits } }

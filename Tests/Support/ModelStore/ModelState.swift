@@ -19,6 +19,7 @@ struct ModelState {
     var level = FeatureLevel.newest
     /// Commits that came without a task.
     var directCommits = 0
+    var reads = 0
     var elapsedNanoseconds: UInt64 = 0
     var oldestReadable = Timestamp.zero
     var locks: [[UInt8]: Holder] = [:]

@@ -1,0 +1,101 @@
+internal import DomainCore
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// Notifies the holder and the organizers' webhooks of a purchase or free registration.
+struct TicketsBought: Job {
+    static let kind = JobKind(33, "tickets-bought")
+    let reservation: ReservationID
+    let holder: UserID
+    var subject: UInt64 { reservation.rawValue }
+    var unknownFields = UnknownFields()
+
+    init(_ reservation: Reservation) {
+        self.reservation = reservation.id
+        holder = reservation.holder
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        reservation = try reader.id(1)
+        holder = try reader.id(2)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, reservation)
+        writer.id(2, holder)
+    }
+
+    /// A batch shares its reads, so their number does not grow with the number of purchases.
+    static func handler(_ notifier: Notifier) -> JobHandler {
+        JobHandler.together(TicketsBought.self) { jobs, group in
+            let snapshot = group.snapshot
+            let purchases = try await Purchase.read(jobs, snapshot)
+            let holders = Set(jobs.map(\.holder)).sorted()
+            let keys = Notifier.keys(of: holders)
+            let found = try await snapshot.entries(at: keys)
+            let topic = Notices.tickets.topic
+            let recipients = try await notifier.recipients(holders, keys[...], found[...], of: topic, snapshot)
+            let notices = try await notifier.notify(purchases.map(\.message), recipients, group)
+            let organizations = Set(purchases.map(\.event.organizationID)).sorted()
+            let subscribers = try await snapshot.organizations(organizations, withWebhookFor: .reservationPaid)
+            let sales = purchases.map {
+                ($0.event.organizationID, OrganizerNews.Sum(sale: $0.reservation.total, of: $0.event.id))
+            }
+            let news = try await OrganizerNews.report(sales, group)
+            return { txn in
+                try await notices(txn)
+                try await news(txn)
+                for purchase in purchases where subscribers.contains(purchase.event.organizationID) {
+                    let (payload, organization) = (
+                        ReservationPayload(purchase.reservation), purchase.event.organizationID
+                    )
+                    try await txn.notifyWebhooks(.reservationPaid, payload, of: organization, at: group.now)
+                }
+            }
+        }
+    }
+}
+
+/// A paid reservation with the records that its notification names.
+private struct Purchase: Sendable {
+    let reservation: Reservation
+    let event: Event
+    let places: [NoticeArgument]
+
+    static func read(_ jobs: [TicketsBought], _ snapshot: Snapshot) async throws -> [Purchase] {
+        let reservations: [Stored<Reservation>] =
+            try await snapshot.records(at: jobs.map { TicketKeys.reservation($0.reservation, of: $0.holder) })
+        // One round trip fills the cache with all events and ticket types.
+        let cached = snapshot.remembering()
+        _ = try await cached.entries(
+            at: reservations.flatMap { [EventKeys.event($0.record.event)] + $0.record.typeKeys }
+        )
+        var purchases: [Purchase] = []
+        for reservation in reservations.map(\.record) {
+            let event = try await cached.event(reservation.event)
+            let places = try await cached.places(of: reservation)
+            purchases.append(Purchase(reservation: reservation, event: event, places: places))
+        }
+        return purchases
+    }
+
+    var message: Notifier.Message {
+        let facts = [
+            NoticeArgument("event", .text(event.details.name)), NoticeArgument("total", .money(reservation.total)),
+            NoticeArgument("reservation", .text(reservation.id.description)),
+        ]
+        let subject = NoticeSubject("reservation", reservation.id.rawValue)
+        return Notifier.Message(
+            user: reservation.holder,
+            notice: Notices.tickets,
+            subject: subject,
+            facts: facts + places
+        )
+    }
+}
+
+extension Reservation {
+    /// The keys of the items' ticket types.
+    var typeKeys: [DomainKey] { items.map { TicketKeys.type($0.type, of: event) } }
+}
