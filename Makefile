@@ -27,7 +27,8 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	bench-timers bench-pages bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
-	nodes-trial growth-trial disks-trial resources-trial recovery-trial
+	nodes-trial growth-trial disks-trial resources-trial recovery-trial \
+	bench-crowd
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -303,6 +304,10 @@ bench-dispatch: bench-programs ## benchmark positions and the choice of an assoc
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES=redis-server
 	$(SWIFT_RELEASE) build -c release --product bench-users
 	Benchmarks/HTTP/dispatch.py $(OPTIONS)
+
+bench-crowd: programs ## measure the latency of 1,000 users through a failover, moves of a replica and backups
+	$(SWIFT_RELEASE) build -c release --product bench-users
+	Benchmarks/HTTP/crowd.py $(OPTIONS)
 
 bench-verify: bench-programs ## measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
