@@ -28,7 +28,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
 	nodes-trial growth-trial disks-trial resources-trial recovery-trial \
-	bench-crowd
+	bench-crowd bench-idle
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -308,6 +308,9 @@ bench-dispatch: bench-programs ## benchmark positions and the choice of an assoc
 bench-crowd: programs ## measure the latency of 1,000 users through a failover, moves of a replica and backups
 	$(SWIFT_RELEASE) build -c release --product bench-users
 	Benchmarks/HTTP/crowd.py $(OPTIONS)
+
+bench-idle: programs ## measure the processor time and memory of idle nodes with 5 and with 1,000 partitions
+	Benchmarks/HTTP/idle.py $(OPTIONS)
 
 bench-verify: bench-programs ## measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
