@@ -28,7 +28,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
 	nodes-trial growth-trial disks-trial resources-trial recovery-trial \
-	bench-crowd bench-idle
+	bench-crowd bench-idle bench-limits
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -311,6 +311,10 @@ bench-crowd: programs ## measure the latency of 1,000 users through a failover, 
 
 bench-idle: programs ## measure the processor time and memory of idle nodes with 5 and with 1,000 partitions
 	Benchmarks/HTTP/idle.py $(OPTIONS)
+
+bench-limits: bench-programs ## measure the cost of the timestamp oracle, and of donations in a home that is split
+	$(SWIFT_RELEASE) build -c release --product bench-users
+	Benchmarks/HTTP/limits.py $(OPTIONS)
 
 bench-verify: bench-programs ## measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
