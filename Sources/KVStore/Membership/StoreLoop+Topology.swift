@@ -20,7 +20,7 @@ extension StoreLoop {
         if !store.receiving.isEmpty { prepareIngestion(options) }
         // The plan also depends on sizes, which change all the time.
         if ticks % options.freshTicks < options.lookTicks { membership.idlePlan = nil }
-        leadMembership(membership)
+        if isFullScanDue(options) { leadMembership(membership) }
     }
 
     // MARK: Learning

@@ -1,3 +1,4 @@
+internal import KVStore
 internal import NIOPosix
 internal import Synchronization
 
@@ -43,7 +44,12 @@ public final class PasswordChecks: Sendable {
         let (_, ahead) = waiting.add(1, ordering: .relaxed)
         defer { waiting.subtract(1, ordering: .relaxed) }
         guard ahead <= waitingLimit else { throw Problem.overloaded("Too many logins are in progress.") }
-        guard let value = try await threads.runIfActive(body) else {
+        let value = try await threads.runIfActive {
+            // A hash takes a thousand times as long as other requests, which should not wait for a core meanwhile.
+            NamedThread.lowerPriority()
+            return body()
+        }
+        guard let value else {
             throw Problem.overloaded("There is no memory to check a password.")
         }
         return value

@@ -28,6 +28,7 @@ extension StoreLoop {
         store.nodesWithoutRoom = peers.filter { state(of: $0)?.shedsWrites ?? false }
         store.nodesWithoutReserve = store.nodesWithoutRoom.filter { state(of: $0)?.lacksReserve ?? false }
         store.fullNodes = store.nodesWithoutRoom.filter { state(of: $0)?.isFull ?? false }
+        guard isFullScanDue(options) else { return }
         for transfer in placement.decideBalance(balanceView, at: ticks) {
             // A refusal means that this node is no longer the leader.
             try? store.transferLeadership(of: transfer.partition, to: transfer.target)

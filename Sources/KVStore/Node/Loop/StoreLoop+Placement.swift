@@ -31,10 +31,18 @@ extension StoreLoop {
         writeFirstRecords(placement)
         continueMembership(placement)
         if followsPlacementRecords { makeReplicas(placement) }
-        describePartitions()
+        if isFullScanDue(placement) { describePartitions() }
         continueMeasuring(placement)
         continueBalance(placement)
     }
+
+    /// Whether to run the steps that visit every local replica. Their interval grows with the number of replicas, so that
+    /// their cost does not, except during a split or merge.
+    func isFullScanDue(_ options: PlacementOptions) -> Bool {
+        topology?.change != nil || ticks % (options.lookTicks * (1 + store.replicas.count / Self.replicasPerScan)) == 0
+    }
+
+    private static var replicasPerScan: Int { 128 }
 
     // MARK: Records
 

@@ -125,6 +125,10 @@ extension Transactions {
     func carryOut(_ execution: RunningAttempt, _ event: (inout Coordinator) -> [Coordinator.Action]) {
         for action in event(&execution.coordinator) {
             switch action {
+            case .send(let partition, .settle(let id, let primary)):
+                settlements.append(
+                    Settlement(execution: execution, partition: partition, request: .settle(id, primary: primary))
+                )
             case .send(let partition, let request):
                 // A synchronous response to an earlier action may have ended the attempt.
                 guard !execution.coordinator.isOver else { continue }
@@ -140,6 +144,26 @@ extension Transactions {
             }
         }
     }
+
+    /// A deferred `settle` request. Only garbage collection waits for it.
+    struct Settlement {
+        let execution: RunningAttempt
+        let partition: PartitionID
+        let request: PartitionRequest
+    }
+
+    /// Sends the deferred `settle` requests together, so that they share messages and log syncs.
+    func sendSettlements() {
+        guard !settlements.isEmpty, loop.ticks % Self.settlementTicks == 0 else { return }
+        let due = settlements
+        settlements = []
+        for settlement in due where !settlement.execution.coordinator.isOver {
+            let end = settlement.execution.cleanupDeadlineTick
+            send(settlement.request, to: settlement.partition, until: end, for: .attempt(settlement.execution))
+        }
+    }
+
+    private static var settlementTicks: Int { 10 }
 
     private func count(_ verdict: Coordinator.Outcome, rounds: Int) {
         counts.rounds += rounds

@@ -8,7 +8,8 @@ extension Transactions {
         guard clock.isSet else { return }
         recordHorizon.observe(clock.greatest, at: loop.environment.clock.now, retention: recordRetention)
         let hasSeparatePasses = loop.level >= Self.levelOfSeparatePasses
-        for leadership in led where leadership.partition != StoreLoop.metaPartition {
+        let visited = loop.ticks % Self.quiescentTicks == 0 ? led : loop.store.awake.ids.compactMap { served[$0] }
+        for leadership in visited where leadership.partition != StoreLoop.metaPartition {
             guard let machine = loop.store.machine(of: leadership.partition) else { continue }
             leadership.collection.note(machine.garbage, isPaced: hasSeparatePasses, options.collection)
             if loop.store.lacksSpace(for: .data, in: leadership.partition) {
@@ -20,6 +21,9 @@ extension Transactions {
             if hasSeparatePasses, leadership.collection.records.isDue(at: loop.ticks) { collect(.records, leadership) }
         }
     }
+
+    /// The interval at which quiescent partitions are visited.
+    private static var quiescentTicks: Int { 10 }
 
     private var recordRetention: Duration { options.collection.recordRetention }
 

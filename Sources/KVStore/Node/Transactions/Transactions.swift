@@ -47,6 +47,8 @@ final class Transactions {
     /// No attempt times out before this tick.
     var nextExpiryTick = Int.max
     var lastRunning: UInt64 = 0
+    /// At most one for each running attempt.
+    var settlements: [Settlement] = []
     var lastAttempt: UInt64 = 0
 
     /// Pending change feed calls, by number. Iterate in key order only, for determinism.
@@ -151,6 +153,7 @@ final class Transactions {
         }
         if let actions = oracle?.tick(now: loop.environment.clock.now) { carryOutOracle(actions) }
         continueSends()
+        sendSettlements()
         keepTime()
         expireAttempts()
         continueCollection()
