@@ -196,7 +196,10 @@ let testTools: [Target] = [
     .tool(
         "bench-users",
         in: "Tools/BenchUsers",
-        ["APIKit", "Domain", "EmbeddedNode", "GalaNode", "IDGen", "KVStore", .argumentParser, .logging]
+        [
+            "APIKit", "Domain", "EmbeddedNode", "GalaCertificates", "GalaNode", "IDGen", "KVStore", "Raft",
+            .argumentParser, .logging,
+        ]
     ),
     .tool(
         "crash-trial",
