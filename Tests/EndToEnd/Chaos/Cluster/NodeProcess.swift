@@ -10,6 +10,8 @@ actor NodeProcess {
     private var startedAt = ContinuousClock.now
     /// A process that has just been started does not yet listen to being asked to end.
     private static let timeToListen = Duration.seconds(5)
+    /// Where the lines of the latest process begin in the log.
+    private var logOffsetBytes = 0
     /// Ends that nobody had asked for.
     private(set) var crashes: [String] = []
 
@@ -47,6 +49,7 @@ actor NodeProcess {
             if !Files.exists(clockFile) { try FakeClock.set(clockFile, bySeconds: 0) }
             environment = FakeClock.environment(clockFile)
         }
+        logOffsetBytes = Files.size(of: files.logFile(of: node))
         let started = try Program.start(arguments, output: .file(files.logFile(of: node)), environment: environment)
         id = started
         isPaused = false
@@ -76,7 +79,7 @@ actor NodeProcess {
             // Somebody else may have killed it meanwhile.
             guard self.id == id else { return nil }
             if let end = collect(id, flags: WNOHANG) {
-                let isFine = end == .exit(0) || isYoung && end == .signal(SIGTERM)
+                let isFine = end == .exit(0) || end == .signal(SIGTERM) && (isYoung || !hasServed)
                 if !isFine { crashes.append("node \(node) was asked to end and came to \(end)") }
                 return end
             }
@@ -86,6 +89,12 @@ actor NodeProcess {
         crashes.append("node \(node) did not end within \(patience)")
         kill()
         return .signal(SIGKILL)
+    }
+
+    /// Whether the latest process has finished starting, which takes longer than `timeToListen` on a busy machine.
+    private var hasServed: Bool {
+        let lines = Files.read(files.logFile(of: node))?.dropFirst(logOffsetBytes) ?? []
+        return String(decoding: lines, as: UTF8.self).contains("Serving HTTP.")
     }
 
     // MARK: Pauses
