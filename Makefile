@@ -158,7 +158,7 @@ crash: packages ## test crash recovery with killed processes and simulated power
 	$(SWIFT_RELEASE) build -c release --product crash-trial
 	Tests/EndToEnd/CrashTrial/run.sh
 
-chaos: chaos-programs ## inject process and network faults for TIME seconds (default 60) and check the histories; SEED repeats a run
+chaos: chaos-programs ## inject process and network faults, splits, merges and moves for TIME seconds (default 60) and check the histories; SEED repeats a run
 	.build/release/chaos run --seconds $(TIME) $(if $(SEED),--seed $(SEED))
 
 chaos-all: chaos ## also run the donation, rolling-restart, snapshot and malformed-input scenarios

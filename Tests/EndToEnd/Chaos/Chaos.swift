@@ -4,7 +4,7 @@ import Glibc
 /// Real processes under fire: a cluster of nodes as they are shipped, each in a network of its own, driven over HTTP
 /// alone, while a seed decides what is done to it.
 ///
-///     chaos ── HTTP ──▶ node 1   node 2   node 3        each: its own process, network namespace, data directory
+///     chaos ── HTTP ──▶ node 1   node 2   node 3 …      each: its own process, network namespace, data directory
 ///       │                  └────────┼────────┘
 ///       │                        bridge                 all in one namespace of processes, mounts and networks,
 ///       └── signals, firewall rules, links              which the kernel clears away with the harness

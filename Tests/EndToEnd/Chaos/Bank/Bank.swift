@@ -51,6 +51,9 @@ final class Bank: Sendable {
     /// Keys that differ in their first bytes lie in different partitions.
     private func key(_ account: Int) -> String { "\(String(account % 36, radix: 36))/account-\(account)" }
 
+    /// The keys of a few accounts, which lie between those of others.
+    var sampleKeys: [String] { stride(from: 1, to: min(accounts, 36), by: 6).map(key) }
+
     // MARK: Clients
 
     /// Gives every account its opening balance.
@@ -66,7 +69,7 @@ final class Bank: Sendable {
     }
 
     /// Moves money until it is over. A transfer whose outcome is unknown is sent again under its id, to any node.
-    func move(as client: Int, _ dice: Dice, until isOver: @Sendable () -> Bool) async {
+    func move(as client: Int, _ dice: Dice, pausing pause: Duration = .zero, until isOver: @Sendable () -> Bool) async {
         var dice = dice
         var number = 0
         while !isOver(), !Interruption.isRequested {
@@ -81,6 +84,7 @@ final class Bank: Sendable {
                 callNs: Ledger.now()
             )
             await decide(transfer, &dice, isOver)
+            if pause > .zero { try? await Task.sleep(for: pause) }
         }
     }
 
@@ -93,7 +97,7 @@ final class Bank: Sendable {
         let giveUp = Ledger.now() + 60_000_000_000
         while Ledger.now() < giveUp {
             transfer.sends += 1
-            let answer = await send(body, to: dice.pick(Cluster.nodes))
+            let answer = await send(body, to: dice.pick(cluster.nodes))
             switch answer?.status {
             case 200: transfer.hasCommitted = true
             case 409: transfer.hasCommitted = answer?.text.contains("\"conflict\"") == true ? nil : false
@@ -112,12 +116,12 @@ final class Bank: Sendable {
     }
 
     /// Looks at all accounts at one moment, again and again.
-    func audit(until isOver: @Sendable () -> Bool) async {
+    func audit(pausing pause: Duration = .milliseconds(200), until isOver: @Sendable () -> Bool) async {
         while !isOver(), !Interruption.isRequested {
-            for node in Cluster.nodes {
+            for node in cluster.nodes {
                 if let balances = await balances(from: node) { check(balances, "an audit by node \(node)") }
             }
-            try? await Task.sleep(for: .milliseconds(200))
+            try? await Task.sleep(for: pause)
         }
     }
 
@@ -166,6 +170,9 @@ final class Bank: Sendable {
 
     // MARK: Judgement
 
+    /// What transfers and audits have found so far.
+    var violations: [String] { state.withLock { $0.violations } }
+
     /// Reads every account once more, and compares with what clients were told.
     func judge() async -> Judgement {
         var expected = [Int64](repeating: Self.opening, count: accounts)
@@ -193,7 +200,7 @@ final class Bank: Sendable {
             judgement.p99 = Int(latencies[latencies.count * 99 / 100])
             judgement.longest = Int(latencies[latencies.count - 1])
         }
-        for node in Cluster.nodes {
+        for node in cluster.nodes {
             guard let balances = await balances(from: node) else {
                 judgement.violations.append("node \(node) does not show the accounts at the end")
                 continue

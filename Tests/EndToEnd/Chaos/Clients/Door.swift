@@ -1,4 +1,5 @@
 import AsyncHTTPClient
+import FoundationEssentials
 import Glibc
 import NIOCore
 import NIOHTTP1
@@ -21,6 +22,17 @@ struct Door: Sendable {
             case .neverArrived: "not reached"
             case .unknown(let why): why
             }
+        }
+
+        var isSuccess: Bool {
+            guard case .answer(let answer) = self else { return false }
+            return (200..<300).contains(answer.status)
+        }
+
+        /// The JSON body of a successful response.
+        func decoded<Body: Decodable>(_ type: Body.Type) -> Body? {
+            guard isSuccess, case .answer(let answer) = self else { return nil }
+            return try? JSONDecoder().decode(type, from: Data(answer.body))
         }
     }
 

@@ -36,6 +36,9 @@ final class KeyRing: Sendable {
         return generation == 0 ? nil : Self.name(slot, dice.below(generation))
     }
 
+    /// The first key of each slot, which sorts before the slot's later keys.
+    var firstKeys: [String] { slots.withLock { $0.indices.map { Self.name($0, 0) } } }
+
     /// Every key that was ever used.
     var all: [String] {
         slots.withLock { slots in

@@ -74,7 +74,7 @@ struct RegisterClient {
     @discardableResult
     private mutating func perform(_ operation: RegisterOperation, at node: Int? = nil) async -> Bool {
         let usual = dice.percent(70) ? favourite : nil
-        let node = node ?? usual ?? dice.pick(Cluster.nodes)
+        let node = node ?? usual ?? dice.pick(cluster.nodes)
         let request = request(operation)
         let timeout = dice.milliseconds(300...6_000)
         let callNs = ledger.call()

@@ -1,7 +1,6 @@
-import FoundationEssentials
 import NIOHTTP1
 
-/// A cluster of three real nodes.
+/// A cluster of real nodes.
 struct Cluster: Sendable {
     let files: ClusterFiles
     let processes: [NodeProcess]
@@ -9,14 +8,13 @@ struct Cluster: Sendable {
     let network: Network?
     let door: Door
 
-    static let nodes = Array(ClusterFiles.nodes)
+    var nodes: [Int] { Array(files.nodes) }
 
     /// Makes everything, and starts nothing.
-    init(directory: String, binaries: ClusterFiles.Binaries, place: Enclosure.Place, hasFakeClock: Bool) throws {
-        let files = try ClusterFiles(directory: directory, binaries: binaries, place: place)
+    init(_ files: ClusterFiles, hasFakeClock: Bool) throws {
         self.files = files
-        network = place == .namespaces ? try Network(nodes: ClusterFiles.nodes) : nil
-        processes = ClusterFiles.nodes.map { NodeProcess($0, files, hasFakeClock: hasFakeClock) }
+        network = files.place == .namespaces ? try Network(nodes: files.nodes) : nil
+        processes = files.nodes.map { NodeProcess($0, files, hasFakeClock: hasFakeClock) }
         door = Door(token: files.token)
     }
 
@@ -26,10 +24,36 @@ struct Cluster: Sendable {
 
     /// Starts a new cluster and waits until every node serves.
     func begin() async throws {
-        for process in processes { try await process.start(isFirst: true) }
-        guard await isReady(within: .seconds(60)) else {
-            throw Trouble("the cluster does not come to serve; see \(files.directory)/node1.log")
+        for node in ClusterFiles.founders { try await process(of: node).start(isFirst: true) }
+        for node in nodes {
+            if !ClusterFiles.founders.contains(node) { try await join(node) }
+            guard await isReady(node, within: .seconds(60)) else {
+                throw Trouble("node \(node) does not come to serve; see \(files.logFile(of: node))")
+            }
         }
+    }
+
+    /// The cluster numbers new nodes in ascending order, so the node's files can be written in advance.
+    private func join(_ node: Int) async throws {
+        let body = #"{"address": "\#(files.peerAddress(of: node))", "http": "\#(files.httpAddress(of: node))"}"#
+        var refusal = ""
+        for _ in 0..<20 {
+            let outcome = await door.ask(
+                endpoint(of: 1),
+                .POST,
+                "/v1/cluster/nodes",
+                headers: [("Content-Type", "application/json"), ("Idempotency-Key", "join-\(node)")],
+                body: Array(body.utf8),
+                timeout: .seconds(10)
+            )
+            refusal = outcome.name
+            if case .answer(let answer) = outcome {
+                if answer.status < 300 { return try await process(of: node).start() }
+                refusal += " \(answer.text)"
+            }
+            guard await pause(.milliseconds(500)) else { break }
+        }
+        throw Trouble("node \(node) cannot join: \(refusal)")
     }
 
     /// Ends every process, at once.
@@ -42,7 +66,7 @@ struct Cluster: Sendable {
 
     /// Whether all nodes say within a time that they are ready.
     func isReady(within patience: Duration) async -> Bool {
-        for node in Self.nodes where !(await isReady(node, within: patience)) { return false }
+        for node in nodes where !(await isReady(node, within: patience)) { return false }
         return true
     }
 
@@ -61,45 +85,14 @@ struct Cluster: Sendable {
 
     /// The cluster as a node sees it; nil where it does not say.
     func view(from node: Int) async -> ClusterView? {
-        guard case .answer(let answer) = await door.ask(endpoint(of: node), .GET, "/v1/cluster", timeout: .seconds(1)),
-            answer.status == 200
-        else { return nil }
-        return try? JSONDecoder().decode(ClusterView.self, from: Data(answer.body))
+        await door.ask(endpoint(of: node), .GET, "/v1/cluster", timeout: .seconds(1)).decoded(ClusterView.self)
     }
 
     /// The cluster as the first node that answers sees it.
     func view() async -> ClusterView? {
-        for node in Self.nodes {
+        for node in nodes {
             if let view = await view(from: node), view.partitions.contains(where: { $0.leader != nil }) { return view }
         }
         return nil
     }
-
-    /// The node that leads the most partitions, as far as is known.
-    func leader() async -> Int? { await view()?.busiestLeader }
-}
-
-/// What `GET /v1/cluster` says, as far as the harness needs it.
-struct ClusterView: Decodable, Sendable {
-    struct Partition: Decodable, Sendable {
-        let id: String
-        let leader: String?
-        let committedIndex: String
-        let appliedIndex: String
-
-        var applied: Int { Int(appliedIndex) ?? 0 }
-        var committed: Int { Int(committedIndex) ?? 0 }
-    }
-
-    let partitions: [Partition]
-
-    var busiestLeader: Int? {
-        let leaders = partitions.compactMap { $0.leader.flatMap { Int($0) } }
-        return Cluster.nodes.filter { leaders.contains($0) }.max { one, other in
-            leaders.count { $0 == one } < leaders.count { $0 == other }
-        }
-    }
-
-    /// How far each partition has been applied on the asked node.
-    var applied: [String: Int] { Dictionary(uniqueKeysWithValues: partitions.map { ($0.id, $0.applied) }) }
 }

@@ -1,10 +1,13 @@
 import FoundationEssentials
 
-/// The files of a cluster of three: certificates, an administrator, and a configuration for each node, made by the
+/// The files of a cluster: certificates, an administrator, and a configuration for each node, made by the
 /// tools that operators use.
 struct ClusterFiles {
-    static let nodes = 1...3
+    /// The nodes that bootstrap the cluster. Each partition has as many replicas.
+    static let founders = 1...3
 
+    /// The founders, and the nodes that join them.
+    let nodes: ClosedRange<Int>
     let directory: String
     let binaries: Binaries
     let place: Enclosure.Place
@@ -26,7 +29,8 @@ struct ClusterFiles {
     }
 
     /// Makes all files.
-    init(directory: String, binaries: Binaries, place: Enclosure.Place) throws {
+    init(directory: String, binaries: Binaries, place: Enclosure.Place, nodeCount: Int) throws {
+        nodes = 1...nodeCount
         self.directory = directory
         self.binaries = binaries
         self.place = place
@@ -34,7 +38,7 @@ struct ClusterFiles {
         // Some days old, as they usually are: a clock that is set back must not find them to be of the future.
         let early = FakeClock.isAvailable ? ["faketime", "2 days ago"] : []
         try Program.run(early + [binaries.galactl, "cert", "create-ca", "--directory", security])
-        for node in Self.nodes {
+        for node in nodes {
             let host = place == .namespaces ? ["--host", Network.address(of: node)] : []
             try Program.run(
                 early + [binaries.galactl, "cert", "create-node", "\(node)", "--directory", security] + host
@@ -48,7 +52,7 @@ struct ClusterFiles {
             ]
         )
         token = try Self.token(credentials)
-        for node in Self.nodes { try Files.write([UInt8](configuration(of: node)), to: configurationFile(of: node)) }
+        for node in nodes { try Files.write([UInt8](configuration(of: node)), to: configurationFile(of: node)) }
     }
 
     private static func token(_ path: String) throws -> String {
@@ -69,8 +73,12 @@ struct ClusterFiles {
 
     func peerPort(of node: Int) -> Int { 17_100 + node }
 
+    func peerAddress(of node: Int) -> String { "\(host(of: node)):\(peerPort(of: node))" }
+
+    func httpAddress(of node: Int) -> String { "\(host(of: node)):\(httpPort(of: node))" }
+
     /// Where a node serves HTTP.
-    func endpoint(of node: Int) -> String { "http://\(host(of: node)):\(httpPort(of: node))" }
+    func endpoint(of node: Int) -> String { "http://\(httpAddress(of: node))" }
 
     private struct Settings: Encodable {
         let cluster: Cluster
@@ -90,6 +98,7 @@ struct ClusterFiles {
         struct Node: Encodable {
             let id: Int
             let listen: String
+            let join: Bool?
             let certificate: String
             let key: String
             let authority: String
@@ -105,20 +114,21 @@ struct ClusterFiles {
 
     private func configuration(of node: Int) throws -> Data {
         let security = "\(directory)/security"
-        func peer(_ node: Int) -> String { "\(host(of: node)):\(peerPort(of: node))" }
+        let peers = 1...max(node, Self.founders.upperBound)
         let settings = Settings(
             cluster: .init(
                 id: "chaos",
-                peers: Dictionary(uniqueKeysWithValues: Self.nodes.map { ("\($0)", peer($0)) })
+                peers: Dictionary(uniqueKeysWithValues: peers.map { ("\($0)", peerAddress(of: $0)) })
             ),
             node: .init(
                 id: node,
-                listen: peer(node),
+                listen: peerAddress(of: node),
+                join: Self.founders.contains(node) ? nil : true,
                 certificate: "\(security)/node-\(node).pem",
                 key: "\(security)/node-\(node).key",
                 authority: "\(security)/ca.pem"
             ),
-            http: .init(listen: "\(host(of: node)):\(httpPort(of: node))"),
+            http: .init(listen: httpAddress(of: node)),
             data: ["directory": "\(directory)/data\(node)"],
             security: ["accounts": "\(security)/accounts.json", "tokenKeys": "\(security)/token-keys.json"]
         )

@@ -11,7 +11,7 @@ struct LogScan {
     private static let maxFindings = 20
 
     init(_ files: ClusterFiles) {
-        for node in ClusterFiles.nodes {
+        for node in files.nodes {
             guard let text = Files.readText(files.logFile(of: node)) else { continue }
             for line in text.split(separator: "\n") { take(line, of: node) }
         }

@@ -48,7 +48,7 @@ struct BankCommand: AsyncParsableCommand {
                 group.addTask { await bank.move(as: number, dice) { isOver.isSet } }
             }
             group.addTask { await bank.audit { isOver.isSet } }
-            var lane = FaultLane([.kill, .pause, .restart], cluster, book, dice: dice.fork()) {
+            var lane = FaultLane([.kill, .pause, .restart], cluster, book, keys: bank.sampleKeys, dice: dice.fork()) {
                 ContinuousClock.now >= end
             }
             do {

@@ -33,7 +33,8 @@ final class Load: Sendable {
     var tally: Tally { tallied.withLock { $0 } }
 
     /// Lets clients work for as long as the body runs.
-    func running(clients: Int, nodes: [Int] = Cluster.nodes, _ body: () async throws -> Void) async throws {
+    func running(clients: Int, nodes: [Int]? = nil, _ body: () async throws -> Void) async throws {
+        let nodes = nodes ?? cluster.nodes
         try await withThrowingTaskGroup(of: Void.self) { group in
             for client in 0..<clients { group.addTask { await self.work(client, nodes) } }
             do {

@@ -6,6 +6,10 @@ struct Report {
     let text: String
     let code: ExitCode
 
+    /// A run with fewer committed transfers, or fewer audits, is void.
+    private static let fewestTransfers = 50
+    private static let fewestAudits = 5
+
     init(_ trial: Trial, _ kinds: [FaultKind], _ healing: Trial.Healing, fewestOperations: Int) async {
         let history = trial.ledger.history
         let known = history.entries.count - history.unknownCount
@@ -17,8 +21,13 @@ struct Report {
         violations += scan.findings
         let wasInterrupted = Interruption.isRequested
         if !wasInterrupted { violations += Self.complaints(healing) }
+        let bank = await trial.bank.judge()
+        violations += wasInterrupted ? trial.bank.violations : bank.violations
         var voids = kinds.filter { trial.book.count($0) == 0 }.map { "no fault of the kind “\($0.rawValue)” took hold" }
         if known < fewestOperations { voids.append("only \(known) operations were answered") }
+        if bank.committed < Self.fewestTransfers || bank.audits < Self.fewestAudits {
+            voids.append("only \(bank.committed) transfers were committed, with \(bank.audits) audits")
+        }
 
         var lines = [
             "| fault | times |", "| --- | ---: |",
@@ -26,6 +35,9 @@ struct Report {
         lines += kinds.map { "| \($0.rawValue) | \(trial.book.count($0)) |" }
         lines.append("")
         lines.append("faults       \(trial.book.all.count) of \(kinds.count) kinds")
+        let changes = [FaultKind.split, .merge, .move].map { "\(trial.book.count($0)) \($0.rawValue)s" }
+        lines.append("partitions   \(changes.joined(separator: ", ")) completed on \(trial.cluster.nodes.count) nodes")
+        lines.append("transfers    \(bank.committed) committed, \(bank.refused) refused, \(bank.audits) audits")
         lines.append("operations   \(known) answered, \(history.unknownCount) with an unknown outcome")
         lines.append("keys         \(judgement.keyCount)")
         lines.append(
@@ -48,7 +60,7 @@ struct Report {
         if healing.untilWrite == nil { complaints.append("no write was acknowledged after the last fault") }
         if healing.untilReady == nil { complaints.append("not every node became ready after the last fault") }
         if !healing.isReadable { complaints.append("not every key could be read at the end") }
-        return complaints
+        return complaints + healing.violations
     }
 
     private static func describe(_ gap: Ledger.Gap, _ book: FaultBook) -> String {
@@ -61,6 +73,7 @@ struct Report {
 
     private static func describe(_ healing: Trial.Healing) -> String {
         func text(_ duration: Duration?) -> String { duration.map { "\(Int($0 / .milliseconds(1))) ms" } ?? "never" }
-        return "next write \(text(healing.untilWrite)), all nodes ready \(text(healing.untilReady))"
+        return "next write \(text(healing.untilWrite)), all nodes ready \(text(healing.untilReady)), "
+            + "partitions settled \(text(healing.untilSettled))"
     }
 }

@@ -5,13 +5,15 @@ import Simulation
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract: "Injects seeded faults under client load and checks the histories."
+        abstract: "Injects seeded faults and partition changes under client load, and checks the histories."
     )
 
     @OptionGroup var options: StageOptions
     @Option(help: "Duration of fault injection.")
     var seconds = 60
-    @Option(help: "Number of clients.")
+    @Option(help: "Number of nodes. Those beyond three join the cluster, and replicas move among all.")
+    var nodes = 4
+    @Option(help: "Number of clients of registers.")
     var clients = 12
     @Option(help: "Approximate operations per second, over all clients.")
     var rate = 600
@@ -22,9 +24,11 @@ struct RunCommand: AsyncParsableCommand {
     private static let fewestOperations = 1_000
     private static let keySlots = 10
     private static let usesOfKey = 1_500
+    private static let accounts = 100
 
     func validate() throws {
         guard (5...86_400).contains(seconds) else { throw ValidationError("--seconds must be from 5 to 86400") }
+        guard (3...9).contains(nodes) else { throw ValidationError("--nodes must be from 3 to 9") }
         guard (1...1_000).contains(clients) else { throw ValidationError("--clients must be from 1 to 1000") }
         guard (1...100_000).contains(rate) else { throw ValidationError("--rate must be from 1 to 100000") }
     }
@@ -34,7 +38,7 @@ struct RunCommand: AsyncParsableCommand {
             say("seed \(stage.seed)")
             let hasFakeClock = FakeClock.isAvailable
             if !hasFakeClock { say("libfaketime is not installed: clocks are left alone") }
-            let cluster = try await stage.cluster(hasFakeClock: hasFakeClock)
+            let cluster = try await stage.cluster(nodeCount: nodes, hasFakeClock: hasFakeClock)
             do {
                 let code = try await run(on: cluster, stage, hasFakeClock)
                 await cluster.end()
@@ -47,12 +51,15 @@ struct RunCommand: AsyncParsableCommand {
     }
 
     private func run(on cluster: Cluster, _ stage: StageOptions.Stage, _ hasFakeClock: Bool) async throws -> ExitCode {
-        let kinds = FaultKind.possible(place: stage.place, hasFakeClock: hasFakeClock)
+        let kinds = FaultKind.possible(in: cluster.files, hasFakeClock: hasFakeClock)
+        let bank = Bank(cluster, accounts: Self.accounts)
+        try await bank.open()
         let trial = Trial(
             cluster: cluster,
             ledger: Ledger(),
             book: FaultBook(),
-            ring: KeyRing(slots: Self.keySlots, usesLimit: Self.usesOfKey)
+            ring: KeyRing(slots: Self.keySlots, usesLimit: Self.usesOfKey),
+            bank: bank
         )
         var dice = Dice(seed: stage.seed)
         let meanPause = Duration.microseconds(1_000_000 * clients / rate)
@@ -68,6 +75,7 @@ struct RunCommand: AsyncParsableCommand {
         let lines = trial.ledger.history.jsonLines
         try Files.write(lines, to: "\(stage.directory)/history.jsonl")
         if let history { try Files.write(lines, to: history) }
+        try Files.write(bank.history, to: "\(stage.directory)/transfers.jsonl")
         try Files.write(trial.book.timeline, to: "\(stage.directory)/timeline.txt")
         say(report.text)
         return report.code

@@ -29,12 +29,12 @@ struct SnapshotCommand: AsyncParsableCommand {
     func run() async throws {
         try await options.playOnCluster { cluster, stage in
             var dice = Dice(seed: stage.seed)
-            return try await trial(cluster, away: dice.pick(Cluster.nodes))
+            return try await trial(cluster, away: dice.pick(cluster.nodes))
         }
     }
 
     private func trial(_ cluster: Cluster, away: Int) async throws -> ExitCode {
-        let others = Cluster.nodes.filter { $0 != away }
+        let others = cluster.nodes.filter { $0 != away }
         guard let before = await cluster.view(from: away)?.applied else { throw Trouble("node \(away) says nothing") }
         await cluster.process(of: away).kill()
         let written = try await write(cluster, others, ahead: before)

@@ -23,13 +23,9 @@ struct StageOptions: ParsableArguments {
         let seed: UInt64
 
         /// A new cluster that serves.
-        func cluster(hasFakeClock: Bool = false) async throws -> Cluster {
-            let cluster = try Cluster(
-                directory: directory,
-                binaries: binaries,
-                place: place,
-                hasFakeClock: hasFakeClock
-            )
+        func cluster(nodeCount: Int = ClusterFiles.founders.count, hasFakeClock: Bool = false) async throws -> Cluster {
+            let files = try ClusterFiles(directory: directory, binaries: binaries, place: place, nodeCount: nodeCount)
+            let cluster = try Cluster(files, hasFakeClock: hasFakeClock)
             do {
                 try await cluster.begin()
             } catch {

@@ -6,6 +6,7 @@ struct Trial: Sendable {
     let ledger: Ledger
     let book: FaultBook
     let ring: KeyRing
+    let bank: Bank
 
     /// How the cluster came back after the last fault.
     struct Healing {
@@ -13,12 +14,19 @@ struct Trial: Sendable {
         var untilWrite: Duration?
         /// Until every node said that it is ready; nil if that took too long.
         var untilReady: Duration?
+        /// Until the nodes agreed on the partitions and no change was under way; nil if that took too long.
+        var untilSettled: Duration?
+        /// What is wrong with the partitions and their replicas at the end.
+        var violations: [String] = []
         /// Whether every key could be read at the end, from every node.
         var isReadable = false
     }
 
     private static let patience = Duration.seconds(30)
     private static let calm = Duration.seconds(2)
+    /// Covers a change that a fault has interrupted, and the moves with which the cluster evens out its nodes.
+    private static let settlingPatience = Duration.seconds(120)
+    private static let bankClients = 4
 
     func play(
         _ kinds: [FaultKind],
@@ -37,8 +45,9 @@ struct Trial: Sendable {
                 RegisterClient(cluster, ledger, ring, slots: slots, meanPause: meanPause, dice: dice.fork())
             )
         }
+        let keys = ring.firstKeys + bank.sampleKeys
         let lanes = FaultKind.Lane.allCases.map { lane in
-            FaultLane(kinds.filter { $0.lane == lane }, cluster, book, dice: dice.fork()) {
+            FaultLane(kinds.filter { $0.lane == lane }, cluster, book, keys: keys, dice: dice.fork()) {
                 ContinuousClock.now >= faultsEnd || isQuiet.isSet
             }
         }
@@ -51,6 +60,11 @@ struct Trial: Sendable {
                     await client.run { isOver.isSet }
                 }
             }
+            for client in 0..<Self.bankClients {
+                let dice = dice.fork()
+                group.addTask { await bank.move(as: client, dice, pausing: .milliseconds(50)) { isOver.isSet } }
+            }
+            group.addTask { await bank.audit(pausing: .seconds(1)) { isOver.isSet } }
             do {
                 try await strike(lanes, isQuiet)
                 healing = try await heal()
@@ -63,10 +77,11 @@ struct Trial: Sendable {
             try await group.waitForAll()
         }
         healing.isReadable = true
-        for node in Cluster.nodes where !Interruption.isRequested {
+        for node in cluster.nodes where !Interruption.isRequested {
             let isRead = await reader.readAll(from: node, patience: .seconds(60))
             healing.isReadable = healing.isReadable && isRead
         }
+        healing.violations += await cluster.compareReplicas(within: Self.settlingPatience)
         return healing
     }
 
@@ -105,9 +120,14 @@ struct Trial: Sendable {
             try? await Task.sleep(for: .milliseconds(1))
         }
         if await cluster.isReady(within: Self.patience) { healing.untilReady = .nanoseconds(Ledger.now() - beganNs) }
-        for node in Cluster.nodes {
+        for node in cluster.nodes {
             let path = "/v1/cluster/nodes/\(node)/undrain"
             _ = await cluster.door.ask(cluster.endpoint(of: node), .POST, path, timeout: .seconds(2))
+        }
+        if let obstacle = await cluster.settle(within: Self.settlingPatience) {
+            healing.violations.append("the partitions did not settle after the last fault: \(obstacle)")
+        } else {
+            healing.untilSettled = .nanoseconds(Ledger.now() - beganNs)
         }
         return healing
     }

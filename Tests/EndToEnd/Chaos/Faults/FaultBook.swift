@@ -24,6 +24,11 @@ final class FaultBook: Sendable {
 
     func ended(_ place: Int) { entries.withLock { $0[place].endedNs = Ledger.now() } }
 
+    /// Notes a fault that counts only once it is complete.
+    func completed(_ kind: FaultKind, _ what: String, beganNs: Int64) {
+        entries.withLock { $0.append(Entry(kind: kind, what: what, beganNs: beganNs, endedNs: Ledger.now())) }
+    }
+
     var all: [Entry] { entries.withLock { $0 } }
 
     func count(_ kind: FaultKind) -> Int { all.count { $0.kind == kind } }
@@ -35,7 +40,7 @@ final class FaultBook: Sendable {
 
     /// A line a fault, with seconds since the beginning.
     var timeline: String {
-        all.map { entry in
+        all.sorted { $0.beganNs < $1.beganNs }.map { entry in
             let end = entry.endedNs.map { seconds($0 - beganNs) } ?? "…"
             return "\(seconds(entry.beganNs - beganNs)) to \(end)  \(entry.kind.rawValue): \(entry.what)\n"
         }.joined()

@@ -16,25 +16,32 @@ enum FaultKind: String, CaseIterable, Sendable {
     case loss
     case down = "link down"
     case reset
+    // Of partitions.
+    case split
+    case merge
+    case move
 
     /// What goes on one after the other; different lanes go on side by side.
     enum Lane: CaseIterable {
         case processes
         case networks
+        case partitions
     }
 
     var lane: Lane {
         switch self {
         case .kill, .killAll, .pause, .restart, .rolling, .drain, .transfer, .clock: .processes
         case .isolate, .oneWay, .link, .loss, .down, .reset: .networks
+        case .split, .merge, .move: .partitions
         }
     }
 
     /// Those that are possible here.
-    static func possible(place: Enclosure.Place, hasFakeClock: Bool) -> [FaultKind] {
+    static func possible(in files: ClusterFiles, hasFakeClock: Bool) -> [FaultKind] {
         allCases.filter { kind in
             if kind == .clock { return hasFakeClock }
-            return kind.lane == .processes || place == .namespaces
+            if kind == .move { return files.nodes.count > ClusterFiles.founders.count }
+            return kind.lane != .networks || files.place == .namespaces
         }
     }
 }

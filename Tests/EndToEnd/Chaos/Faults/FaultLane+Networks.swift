@@ -2,7 +2,7 @@ extension FaultLane {
     mutating func harmNetworks(_ kind: FaultKind) async throws {
         guard let network = cluster.network else { return }
         let victim = await victim()
-        let others = Cluster.nodes.filter { $0 != victim }
+        let others = cluster.nodes.filter { $0 != victim }
         let other = dice.pick(others)
         switch kind {
         case .isolate:
@@ -27,7 +27,7 @@ extension FaultLane {
             try await network.setLink(of: victim, isUp: false)
             await noting(kind, "node \(victim)") { await hold(time) }
             try await network.setLink(of: victim, isUp: true)
-        case .kill, .killAll, .pause, .restart, .rolling, .drain, .transfer, .clock:
+        case .kill, .killAll, .pause, .restart, .rolling, .drain, .transfer, .clock, .split, .merge, .move:
             preconditionFailure("this is no fault of networks")
         }
     }

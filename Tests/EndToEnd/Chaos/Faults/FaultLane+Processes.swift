@@ -26,14 +26,15 @@ extension FaultLane {
         case .drain: await drain(victim)
         case .transfer: await transfer()
         case .clock: try await turnClock(of: victim)
-        case .isolate, .oneWay, .link, .loss, .down, .reset: preconditionFailure("this is no fault of processes")
+        case .isolate, .oneWay, .link, .loss, .down, .reset, .split, .merge, .move:
+            preconditionFailure("this is no fault of processes")
         }
     }
 
     /// All at once, as when the power fails.
     private mutating func killAll() async throws {
         let time = dice.milliseconds(0...1_000)
-        try await noting(.killAll, "nodes 1 to \(Cluster.nodes.count)") {
+        try await noting(.killAll, "nodes 1 to \(cluster.nodes.count)") {
             for process in cluster.processes { await process.kill() }
             await hold(time)
             for process in cluster.processes { try await process.start() }
@@ -53,7 +54,7 @@ extension FaultLane {
 
     /// One after the other, each when the one before serves again, or after a while.
     private mutating func roll() async throws {
-        var order = Cluster.nodes
+        var order = cluster.nodes
         dice.shuffle(&order)
         try await noting(.rolling, "nodes \(order.map(String.init).joined(separator: ", "))") {
             for node in order where !isOver() {

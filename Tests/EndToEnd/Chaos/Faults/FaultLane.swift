@@ -5,6 +5,8 @@
 struct FaultLane {
     let cluster: Cluster
     let book: FaultBook
+    /// A sample of the keys that clients use. Faults aim at their partitions.
+    let keys: [StoreKey]
     let isOver: @Sendable () -> Bool
     private let kinds: [FaultKind]
     private var deck: [FaultKind] = []
@@ -14,12 +16,14 @@ struct FaultLane {
         _ kinds: [FaultKind],
         _ cluster: Cluster,
         _ book: FaultBook,
+        keys: [String],
         dice: Dice,
         until isOver: @escaping @Sendable () -> Bool
     ) {
         self.kinds = kinds
         self.cluster = cluster
         self.book = book
+        self.keys = keys.map(StoreKey.init(operatorKey:))
         self.dice = dice
         self.isOver = isOver
     }
@@ -36,6 +40,7 @@ struct FaultLane {
             switch kind.lane {
             case .processes: try await harmProcesses(kind)
             case .networks: try await harmNetworks(kind)
+            case .partitions: await changePartitions(kind)
             }
             if book.count(kind) == times { deck.insert(kind, at: max(0, deck.count - 1)) }
         }
@@ -52,10 +57,13 @@ struct FaultLane {
         try await body()
     }
 
-    /// A node to harm: half of the time one that leads, since that hurts most.
+    /// A node to harm: half of the time one that leads the clients' keys or the meta partition, since that hurts most.
     mutating func victim() async -> Int {
-        let any = dice.pick(Cluster.nodes)
+        let any = dice.pick(cluster.nodes)
         guard dice.percent(50) else { return any }
-        return await cluster.leader() ?? any
+        let key = dice.percent(75) ? dice.pick(keys) : nil
+        guard let view = await cluster.view() else { return any }
+        let partition = key.flatMap(view.partition(holding:)) ?? view.partition(ClusterView.metaPartition)
+        return partition?.leader.flatMap { Int($0) } ?? any
     }
 }

@@ -31,7 +31,7 @@ extension Giving {
         if Set(ids).count != ids.count { complain("two gifts have the same id") }
 
         let raised = gifts.map(\.amount).reduce(0, +)
-        for node in Cluster.nodes {
+        for node in client.cluster.nodes {
             guard let totals = await total(from: node, &dice) else {
                 complain("node \(node) does not show the cause's total")
                 continue

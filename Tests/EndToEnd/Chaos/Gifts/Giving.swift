@@ -125,7 +125,7 @@ final class Giving: Sendable {
         var dice = dice
         while !isOver(), !Interruption.isRequested {
             let floor = state.withLock { $0.answeredAmount }
-            let node = dice.pick(Cluster.nodes)
+            let node = dice.pick(client.cluster.nodes)
             if let total = await total(from: node, &dice)?.raised.amount {
                 state.withLock { state in
                     state.looks += 1

@@ -46,7 +46,7 @@ struct PersistentClient: Sendable {
         if let key { headers.append(("Idempotency-Key", key)) }
         var told = Told()
         let end = ContinuousClock.now + patience
-        var node = node ?? dice.pick(Cluster.nodes)
+        var node = node ?? dice.pick(cluster.nodes)
         var longest = Self.firstPause
         while ContinuousClock.now < end, !Interruption.isRequested {
             told.sends += 1
@@ -63,7 +63,7 @@ struct PersistentClient: Sendable {
                 told.answer = answer
                 return told
             }
-            node = dice.pick(Cluster.nodes)
+            node = dice.pick(cluster.nodes)
             try? await Task.sleep(for: .milliseconds(dice.from(longest / 2...longest)))
             longest = min(longest * 2, Self.longestPause)
         }

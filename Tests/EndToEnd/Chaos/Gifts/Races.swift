@@ -29,7 +29,7 @@ struct Races {
             try await strikes.during(answered: tolds.answered, of: Self.crowd) { [client] in
                 try await inParallel(0..<Self.crowd, atOnce: Self.crowd) { number in
                     var dice = all[number]
-                    let node = Cluster.nodes[number % Cluster.nodes.count]
+                    let node = client.cluster.nodes[number % client.cluster.nodes.count]
                     tolds.note(
                         number,
                         await donor.give(price, to: cause, key: "debit-\(number)", at: node, client, &dice)
@@ -98,7 +98,7 @@ struct Races {
                     .POST,
                     "/v1/users",
                     Donor.body("the-name", Self.password(number), number: number),
-                    at: Cluster.nodes[number % Cluster.nodes.count],
+                    at: client.cluster.nodes[number % client.cluster.nodes.count],
                     key: "name-\(number)",
                     timeout: PersistentClient.passwordTimeout,
                     patience: PersistentClient.passwordPatience,

@@ -47,13 +47,13 @@ struct Strikes {
 
     private mutating func strike() async throws {
         if order.isEmpty {
-            var nodes = Cluster.nodes
+            var nodes = cluster.nodes
             dice.shuffle(&nodes)
-            order = [Cluster.nodes] + nodes.map { [$0] }
+            order = [cluster.nodes] + nodes.map { [$0] }
         }
         let victims = order.removeLast()
         let time = dice.milliseconds(0...2_000)
-        let isAll = victims.count == Cluster.nodes.count
+        let isAll = victims.count == cluster.nodes.count
         let place = book.began(isAll ? .killAll : .kill, "nodes \(victims.map(String.init).joined(separator: ", "))")
         defer { book.ended(place) }
         for node in victims { await cluster.process(of: node).kill() }
