@@ -167,10 +167,11 @@ chaos-all: chaos ## also run the donation, rolling-restart, snapshot and malform
 	.build/release/chaos snapshot
 	.build/release/chaos abuse
 
-upgrade-trial: programs ## upgrade from the programs in OLD=DIRECTORY under load, roll back, and finalize
+upgrade-trial: programs ## upgrade from the programs in OLD=DIRECTORY under load, roll back, finalize, and grow; VIA lists the releases in between
 	@[ -n "$(OLD)" ] || { echo "OLD must name a directory with gala and galactl of an older release" >&2; exit 2; }
 	Tests/EndToEnd/Upgrade/upgrade.py --old "$(OLD)" --new .build/release
 	Tests/EndToEnd/Nodes/upgrades.py --old "$(OLD)"
+	Tests/EndToEnd/Nodes/upgraded_growth.py --old "$(OLD)" $(VIA)
 
 nodes-trial: programs ## grow a node into three under load, and replace, add and remove nodes
 	Tests/EndToEnd/Nodes/nodes.py

@@ -198,17 +198,17 @@ class Cluster:
             time.sleep(0.25)
         raise Violation(f"{path} keeps failing: {failures[-1]}")
 
-    def run(self, command):
+    def run(self, command, programs=None):
         """Runs a shell command, in which `galactl` knows the nodes."""
         if command.startswith("galactl ") and not command.startswith("galactl cert"):
             command += " --endpoint " + ",".join(f"http://127.0.0.1:{port}" for port in list(self.ports.values()))
-        environment = {"PATH": f"{self.programs}:{os.environ['PATH']}", "GALA_TOKEN": self.token}
+        environment = {"PATH": f"{programs or self.programs}:{os.environ['PATH']}", "GALA_TOKEN": self.token}
         return subprocess.run(
             command, shell=True, cwd=self.root, env=environment, capture_output=True, text=True, timeout=300
         )
 
-    def must(self, command, code=0, words=""):
-        result = self.run(command)
+    def must(self, command, code=0, words="", programs=None):
+        result = self.run(command, programs)
         said = result.stdout + result.stderr
         expect(result.returncode == code and words in said, f"{command} exited with {result.returncode}: {said}")
         return result.stdout
@@ -242,16 +242,16 @@ class Cluster:
 
 
 class Load:
-    """Two donors and two ticket buyers, who each send a request every 20 ms."""
+    """Two donors and two ticket buyers, who each send a request every 20 ms. The buyers wait for `sells_tickets`."""
 
-    def __init__(self, cluster):
-        self.cluster = cluster
+    def __init__(self, cluster, sells_tickets=True):
+        self.cluster, self.sells_tickets = cluster, sells_tickets
         self.is_over = threading.Event()
         self.keys = itertools.count()
         self.samples, self.gifts, self.errors = [], [], []
         # The tickets that were sold, by event.
         self.tickets = {}
-        users = [self.sign_up(f"user{number}") for number in range(4)]
+        self.users = users = [self.sign_up(f"user{number}") for number in range(4)]
         self.cause = self.send(users[0], "/v1/events", {"name": "A well", "currency": "USD"})["id"]
         self.organizer, self.sales = users[0], {}
         actions = zip([self.give, self.give, self.buy, self.buy], users, strict=True)
@@ -285,6 +285,8 @@ class Load:
         return {"eventId": event, "items": [{"ticketTypeId": kind, "quantity": 1}]}
 
     def buy(self, user):
+        if not self.sells_tickets:
+            return
         order = self.sales.get(user["Authorization"])
         if not order or len(self.tickets[order["eventId"]]) == PLACES:
             order = self.sales[user["Authorization"]] = self.open_sale()
