@@ -183,13 +183,13 @@ class Cluster:
             except (OSError, http.client.HTTPException) as error:
                 return 0, str(error).encode()
 
-    def post(self, path, body, headers=None):
+    def post(self, path, body, headers=None, timeout=10):
         """Sends a request until it succeeds, each time through another node. Returns the response and the failures."""
         failures, port = [], None
         while len(failures) < 100:
             ports = list(self.ports.values())
             port = random.choice([other for other in ports if other != port] or ports or [self.port + 1])
-            status, response = self.ask(port, "POST", path, body, headers)
+            status, response = self.ask(port, "POST", path, body, headers, timeout)
             if status in (200, 201):
                 return json.loads(response), failures
             is_transient = status in (0, 503, 504) or (status == 409 and b"in-progress" in response)
@@ -261,8 +261,9 @@ class Load:
 
     def sign_up(self, name):
         user = {"username": name, "password": PASSWORD}
-        self.cluster.post("/v1/users", {**user, "name": name, "email": f"{name}@example.org"})
-        headers = {"Authorization": f"Bearer {self.cluster.post('/v1/sessions', user)[0]['accessToken']}"}
+        # A password hash takes long on a busy machine, and a repeated sign-up would find its name taken.
+        self.cluster.post("/v1/users", {**user, "name": name, "email": f"{name}@example.org"}, timeout=90)
+        headers = {"Authorization": f"Bearer {self.cluster.post('/v1/sessions', user, timeout=90)[0]['accessToken']}"}
         self.send(headers, "/v1/wallet/top-ups", {"amount": 90_000_000, "currency": "USD", "source": "tok_ok"})
         return headers
 
