@@ -159,7 +159,7 @@ crash: packages ## test crash recovery with killed processes and simulated power
 	$(SWIFT_RELEASE) build -c release --product crash-trial
 	Tests/EndToEnd/CrashTrial/run.sh
 
-chaos: chaos-programs ## inject process and network faults for TIME seconds (default 60) and check the histories; SEED repeats a run
+chaos: chaos-programs ## inject process and network faults, splits, merges and moves for TIME seconds (default 60) and check the histories; SEED repeats a run
 	.build/release/chaos run --seconds $(TIME) $(if $(SEED),--seed $(SEED))
 
 chaos-all: chaos ## also run the donation, rolling-restart, snapshot and malformed-input scenarios
@@ -168,10 +168,11 @@ chaos-all: chaos ## also run the donation, rolling-restart, snapshot and malform
 	.build/release/chaos snapshot
 	.build/release/chaos abuse
 
-upgrade-trial: programs ## upgrade from the programs in OLD=DIRECTORY under load, roll back, and finalize
+upgrade-trial: programs ## upgrade from the programs in OLD=DIRECTORY under load, roll back, finalize, and grow; VIA lists the releases in between
 	@[ -n "$(OLD)" ] || { echo "OLD must name a directory with gala and galactl of an older release" >&2; exit 2; }
 	Tests/EndToEnd/Upgrade/upgrade.py --old "$(OLD)" --new .build/release
 	Tests/EndToEnd/Nodes/upgrades.py --old "$(OLD)"
+	Tests/EndToEnd/Nodes/upgraded_growth.py --old "$(OLD)" $(VIA)
 
 nodes-trial: programs ## grow a node into three under load, and replace, add and remove nodes
 	Tests/EndToEnd/Nodes/nodes.py

@@ -183,13 +183,13 @@ class Cluster:
             except (OSError, http.client.HTTPException) as error:
                 return 0, str(error).encode()
 
-    def post(self, path, body, headers=None):
+    def post(self, path, body, headers=None, timeout=10):
         """Sends a request until it succeeds, each time through another node. Returns the response and the failures."""
         failures, port = [], None
         while len(failures) < 100:
             ports = list(self.ports.values())
             port = random.choice([other for other in ports if other != port] or ports or [self.port + 1])
-            status, response = self.ask(port, "POST", path, body, headers)
+            status, response = self.ask(port, "POST", path, body, headers, timeout)
             if status in (200, 201):
                 return json.loads(response), failures
             is_transient = status in (0, 503, 504) or (status == 409 and b"in-progress" in response)
@@ -198,17 +198,17 @@ class Cluster:
             time.sleep(0.25)
         raise Violation(f"{path} keeps failing: {failures[-1]}")
 
-    def run(self, command):
+    def run(self, command, programs=None):
         """Runs a shell command, in which `galactl` knows the nodes."""
         if command.startswith("galactl ") and not command.startswith("galactl cert"):
             command += " --endpoint " + ",".join(f"http://127.0.0.1:{port}" for port in list(self.ports.values()))
-        environment = {"PATH": f"{self.programs}:{os.environ['PATH']}", "GALA_TOKEN": self.token}
+        environment = {"PATH": f"{programs or self.programs}:{os.environ['PATH']}", "GALA_TOKEN": self.token}
         return subprocess.run(
             command, shell=True, cwd=self.root, env=environment, capture_output=True, text=True, timeout=300
         )
 
-    def must(self, command, code=0, words=""):
-        result = self.run(command)
+    def must(self, command, code=0, words="", programs=None):
+        result = self.run(command, programs)
         said = result.stdout + result.stderr
         expect(result.returncode == code and words in said, f"{command} exited with {result.returncode}: {said}")
         return result.stdout
@@ -242,16 +242,16 @@ class Cluster:
 
 
 class Load:
-    """Two donors and two ticket buyers, who each send a request every 20 ms."""
+    """Two donors and two ticket buyers, who each send a request every 20 ms. The buyers wait for `sells_tickets`."""
 
-    def __init__(self, cluster):
-        self.cluster = cluster
+    def __init__(self, cluster, sells_tickets=True):
+        self.cluster, self.sells_tickets = cluster, sells_tickets
         self.is_over = threading.Event()
         self.keys = itertools.count()
         self.samples, self.gifts, self.errors = [], [], []
         # The tickets that were sold, by event.
         self.tickets = {}
-        users = [self.sign_up(f"user{number}") for number in range(4)]
+        self.users = users = [self.sign_up(f"user{number}") for number in range(4)]
         self.cause = self.send(users[0], "/v1/events", {"name": "A well", "currency": "USD"})["id"]
         self.organizer, self.sales = users[0], {}
         actions = zip([self.give, self.give, self.buy, self.buy], users, strict=True)
@@ -261,8 +261,9 @@ class Load:
 
     def sign_up(self, name):
         user = {"username": name, "password": PASSWORD}
-        self.cluster.post("/v1/users", {**user, "name": name, "email": f"{name}@example.org"})
-        headers = {"Authorization": f"Bearer {self.cluster.post('/v1/sessions', user)[0]['accessToken']}"}
+        # A password hash takes long on a busy machine, and a repeated sign-up would find its name taken.
+        self.cluster.post("/v1/users", {**user, "name": name, "email": f"{name}@example.org"}, timeout=90)
+        headers = {"Authorization": f"Bearer {self.cluster.post('/v1/sessions', user, timeout=90)[0]['accessToken']}"}
         self.send(headers, "/v1/wallet/top-ups", {"amount": 90_000_000, "currency": "USD", "source": "tok_ok"})
         return headers
 
@@ -285,6 +286,8 @@ class Load:
         return {"eventId": event, "items": [{"ticketTypeId": kind, "quantity": 1}]}
 
     def buy(self, user):
+        if not self.sells_tickets:
+            return
         order = self.sales.get(user["Authorization"])
         if not order or len(self.tickets[order["eventId"]]) == PLACES:
             order = self.sales[user["Authorization"]] = self.open_sale()
