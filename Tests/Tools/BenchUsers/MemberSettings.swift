@@ -26,10 +26,13 @@ struct MemberSettings: Decodable {
 
     private struct Storage: Decodable { let directory: String }
 
+    private struct Placement: Decodable { let splitBytes: Int? }
+
     private let cluster: Cluster
     private let node: Identity
     private let http: HTTP
     private let data: Storage
+    private let placement: Placement?
 
     init(path: String) throws { self = try JSONDecoder().decode(Self.self, from: Data(NodeFile.text(of: path).utf8)) }
 
@@ -57,6 +60,7 @@ struct MemberSettings: Decodable {
             )
         )
         configuration.loop.placement = PlacementOptions()
+        if let bytes = placement?.splitBytes { configuration.loop.placement?.splitBytes = bytes }
         configuration.loop.membership = membership
         return configuration
     }
