@@ -26,7 +26,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	example pages-pictures pages-programs bench-http bench-donations bench-transactions bench-failover bench-profile \
 	bench-timers bench-pages bench-programs demo demo-failover package package-trial deployment bench-tickets stripe-trial \
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
-	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
+	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify bench-population \
 	nodes-trial growth-trial disks-trial resources-trial recovery-trial
 
 help: ## list the targets
@@ -303,6 +303,10 @@ bench-dispatch: bench-programs ## benchmark positions and the choice of an assoc
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES=redis-server
 	$(SWIFT_RELEASE) build -c release --product bench-users
 	Benchmarks/HTTP/dispatch.py $(OPTIONS)
+
+bench-population: programs ## benchmark profile reads and donations with up to ten million users
+	$(SWIFT_RELEASE) build -c release --product bench-users
+	Benchmarks/HTTP/population.py $(OPTIONS)
 
 bench-verify: bench-programs ## measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
