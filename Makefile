@@ -28,7 +28,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 	mail-trial inbound-trial proxy-trial going-live-trial calendar-trial reports-trial import-trial config-trial bench-reports \
 	dispatch-trial channels-trial backup-trial bench-dispatch bench-sustained doctor-trial bench-verify \
 	nodes-trial growth-trial disks-trial resources-trial recovery-trial \
-	bench-crowd bench-idle bench-limits
+	bench-crowd bench-idle bench-limits bench-population
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /make \1	/' | expand -t 22
@@ -316,6 +316,10 @@ bench-idle: programs ## measure the processor time and memory of idle nodes with
 bench-limits: bench-programs ## measure the cost of the timestamp oracle, and of donations in a home that is split
 	$(SWIFT_RELEASE) build -c release --product bench-users
 	Benchmarks/HTTP/limits.py $(OPTIONS)
+
+bench-population: programs ## benchmark profile reads and donations with up to ten million users
+	$(SWIFT_RELEASE) build -c release --product bench-users
+	Benchmarks/HTTP/population.py $(OPTIONS)
 
 bench-verify: bench-programs ## measure galactl verify at up to a million donations
 	Benchmarks/HTTP/verification.py $(OPTIONS)
