@@ -43,19 +43,71 @@ extension ScriptedCluster {
         #expect(try cluster.loop(2).store.partitions == [StoreLoop.metaPartition, cluster.partition, parent])
     }
 
+    /// The merge's rows are still in the follower's write batch when the next entry needs them.
+    @Test func aFollowerSeesTheRowsOfAMergeInTheSameBatchOfEntries() throws {
+        let cluster = try ScriptedCluster.withKeys { options in
+            options.loop.store.keptEntries = 10_000
+            options.loop.placement?.calmTicks = 100_000
+        }
+        let counter = right + [0]
+        cluster.lead(parent, at: 1)
+        try cluster.split()
+        _ = try cluster.send(.commitOnce(cluster.addition(to: counter, in: child, epoch: 2)), to: child)
+        cluster.run { cluster.world.hasSettledPartitions }
+        let follower = try #require(try cluster.loop(3).store.replicas[parent])
+        follower.nextApplication = .max
+        // The follower takes this entry at once, and all later ones together.
+        try cluster.put(2, at: [left])
+        try cluster.merge(parent)
+        let epoch = try #require(cluster.facts(of: parent, at: 1)).epoch
+        _ = try cluster.send(.commitOnce(cluster.addition(to: counter, in: parent, epoch: epoch)), to: parent)
+        cluster.run(seconds: 1)
+        #expect(cluster.facts(of: parent, at: 3)?.epoch == 2)
+        follower.nextApplication = 0
+        cluster.run { cluster.stored(counter, in: parent, at: 3) != nil }
+        cluster.run(seconds: 1)
+        #expect(cluster.stored(counter, in: parent, at: 3) == .counter(10))
+        cluster.finish()
+    }
+
+    /// The partition that remembered the commit is gone when its coordinator hears again. A conflict would make the
+    /// caller add a second time.
+    @Test func aCommitWhoseResponseWasLostIsReportedAfterAMerge() throws {
+        let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }
+        for partition in cluster.world.systemPartitions { cluster.lead(partition, at: 1) }
+        let (coordinator, counter) = (try cluster.loop(3), right + [0])
+        for node: UInt64 in [1, 2] { cluster.world.network.cut(NodeID(node), NodeID(3)) }
+        var result: Result<Timestamp, TransactionError>?
+        let draft = ScriptedCluster.addition(to: counter)
+        coordinator.commit(draft, coordinator.transactionAttempt(age: nil), patience: .seconds(25)) { result = $0 }
+        cluster.run { cluster.stored(counter, in: parent, at: 1) == .counter(5) }
+        try cluster.merge(cluster.partition)
+        cluster.run { (1...2).allSatisfy { cluster.facts(of: parent, at: $0) == nil } }
+        #expect(result == nil)
+        cluster.world.network.healAll()
+        cluster.run { result != nil }
+        #expect(throws: Never.self) { try result?.get() }
+        #expect(try cluster.get(counter) == .counter(5))
+        cluster.finish()
+    }
+
     /// Node 3 misses a merge and the split after it, so its replica covers keys that belong to a third partition.
     @Test func aSnapshotFromBeforeAMergeDoesNotCoverWhatWasSplitOffAgain() throws {
         let cluster = try ScriptedCluster.withKeys()
         try cluster.split()
-        cluster.run { cluster.world.hasSettledPartitions }
+        cluster.run { cluster.world.hasSettledPartitions && cluster.stored(right, in: child, at: 3) != nil }
         cluster.kill(3)
         try cluster.merge(parent)
         try cluster.put(2, at: [right])
         try cluster.split()
         try cluster.put(3, at: [right])
+        // No replica is left from which node 3 could learn of the fence.
+        cluster.run { (1...2).allSatisfy { cluster.facts(of: child, at: $0) == nil } }
         cluster.start(3)
+        #expect(cluster.facts(of: child, at: 3)?.owns(right) == true)
         cluster.run { cluster.stored(right, in: PartitionID(5), at: 3) == .bytes([3]) }
         #expect(try cluster.get(right, through: 3) == .bytes([3]))
+        cluster.run { cluster.facts(of: child, at: 3) == nil }
         cluster.finish()
     }
 

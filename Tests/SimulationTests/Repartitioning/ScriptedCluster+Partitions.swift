@@ -43,6 +43,25 @@ extension ScriptedCluster {
         run { world.nodes.topology?.change == nil }
     }
 
+    /// Splits, but keeps the parent's leader from releasing the child's rows until ``releaseRows()``.
+    func splitKeepingRows() throws {
+        _ = try order(.split(Self.parent, at: Self.cut)).get()
+        run {
+            for loop in world.machines.compactMap(\.process?.loop)
+            where loop.store.machine(of: Self.parent)?.facts.handover != nil {
+                loop.transactions.served[Self.parent]?.repartition.isProposing = true
+            }
+            return world.nodes.topology?.change == nil
+        }
+    }
+
+    func releaseRows() {
+        for machine in world.machines {
+            machine.process?.loop?.transactions.served[Self.parent]?.repartition.isProposing = false
+        }
+        run { world.hasSettledPartitions }
+    }
+
     func put(_ value: UInt8, at keys: [[UInt8]], through node: UInt64 = 1) throws {
         let draft = TransactionDraft(changes: keys.map { .init(key: $0, .put([value])) })
         for _ in 0..<5 {
@@ -96,6 +115,23 @@ extension ScriptedCluster {
             draft: TransactionDraft(changes: keys.map { .init(key: $0, .put([2])) })
         )
         #expect(try send(.prepare(prepare), to: owner.id) == .outcome(.prepared))
+    }
+
+    /// Returns a one-round commit that adds 5 to a counter, as a coordinator would send it to a partition.
+    func addition(to counter: [UInt8], in partition: PartitionID, epoch: UInt64) throws -> OneRoundRequest {
+        let attempt = try loop(1).transactionAttempt(age: nil)
+        return OneRoundRequest(
+            id: attempt.id,
+            age: attempt.age,
+            mintedAt: try #require(try loop(1).appliedIndex(of: partition)),
+            epoch: epoch,
+            deadline: try loop(1).clusterTime.advanced(by: .seconds(25)),
+            draft: Self.addition(to: counter)
+        )
+    }
+
+    static func addition(to counter: [UInt8]) -> TransactionDraft {
+        TransactionDraft(changes: [.init(key: counter, .add(.init(5)))])
     }
 
     func timestamp() throws -> Timestamp {

@@ -94,11 +94,49 @@ import Testing
         cluster.finish()
     }
 
+    /// Nodes 2 and 3 are a majority of the child, and know its record long before they have its rows.
+    @Test func nodesWithSlowCopiesDoNotStartTheChildWithoutItsRows() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        cluster.lead(parent, at: 1)
+        let slow = [try cluster.loop(2), try cluster.loop(3)]
+        // A transaction on both sides of the cut holds the split up until the copies are stalled.
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        try cluster.prepare([left, right], of: attempt, primary: left)
+        _ = try cluster.order(.split(parent, at: cut)).get()
+        cluster.run { slow.allSatisfy { $0.repartitioning.copying?.hasAllRows == true } }
+        for loop in slow { loop.repartitioning.copying?.isWorking = true }
+        _ = try cluster.send(.resolve(attempt.id, anchor: left, .rolledBack), to: parent)
+        cluster.run { cluster.world.nodes.topology?.group(child) != nil }
+        cluster.kill(1)
+        cluster.run(seconds: 5)
+        #expect(slow.allSatisfy { $0.topology?.group(child) != nil })
+        #expect(cluster.world.leader(of: child) == nil)
+        for loop in slow { loop.repartitioning.copying?.isWorking = false }
+        #expect(try cluster.get(right, through: 2) == .bytes([1]))
+        cluster.finish()
+    }
+
+    @Test(arguments: [1, 2] as [UInt64])
+    func aChildSurvivesACrashRightAfterItsLogHasBegun(node: UInt64) throws {
+        let cluster = try ScriptedCluster.withKeys()
+        cluster.lead(parent, at: 1)
+        _ = try cluster.order(.split(parent, at: cut)).get()
+        cluster.run { cluster.facts(of: child, at: node) != nil }
+        cluster.kill(node)
+        cluster.start(node)
+        #expect(cluster.stored(right, in: child, at: node) == .bytes([1]))
+        cluster.finish()
+    }
+
     @Test func aLateSplitDoesNotOverwriteAChildThatCameBySnapshot() throws {
-        let cluster = try ScriptedCluster.withKeys { $0.loop.store.keptEntries = 10_000 }
+        let cluster = try ScriptedCluster.withKeys { options in
+            options.loop.store.keptEntries = 10_000
+            options.loop.placement?.calmTicks = 100_000
+        }
         cluster.lead(parent, at: 1)
         cluster.kill(3)
-        try cluster.split()
+        // Node 3 would otherwise apply the split and the release at once, and have nothing to copy.
+        try cluster.splitKeepingRows()
         try cluster.put(2, at: [right])
         cluster.start(3)
         let loop = try cluster.loop(3)
@@ -111,7 +149,9 @@ import Testing
         loop.store.replicas[parent]?.nextApplication = 0
         cluster.run { cluster.facts(of: parent, at: 3)?.epoch == 2 }
         cluster.run(seconds: 1)
+        #expect(cluster.stored(right, in: parent, at: 3) == .bytes([1]))
         #expect(cluster.stored(right, in: child, at: 3) == .bytes([2]))
+        cluster.releaseRows()
         cluster.finish()
     }
 
@@ -154,6 +194,31 @@ import Testing
         cluster.finish()
     }
 
+    /// Once every participant has confirmed the outcome, the record may be collected. A lock that outlived it would be
+    /// rolled back.
+    @Test func anOutcomeIsNotConfirmedWhileTheChildStillHoldsTheLocks() throws {
+        let cluster = try ScriptedCluster.withKeys()
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        let primary = ScriptedCluster.operatorKey
+        try cluster.prepare([primary], of: attempt, primary: primary)
+        try cluster.prepare([right], of: attempt, primary: primary)
+        try cluster.split()
+        let time = try cluster.timestamp()
+        let commit = TransactionCommit(
+            epoch: 1,
+            id: attempt.id,
+            primary: primary,
+            timestamp: time,
+            participants: [right]
+        )
+        #expect(try cluster.send(.commit(commit), to: cluster.partition) == .outcome(.committed(time)))
+        #expect(try cluster.send(.resolve(attempt.id, anchor: right, .committed(time)), to: parent) == .outcome(.done))
+        let leader = try #require(cluster.world.leader(of: child)?.0.loop)
+        #expect(leader.store.machine(of: child)?.intents.isEmpty == true)
+        #expect(cluster.stored(right, in: child, at: leader.node.rawValue) == .bytes([2]))
+        cluster.finish()
+    }
+
     @Test func aCommitFollowsItsLocksToTheChild() throws {
         let cluster = try ScriptedCluster.withKeys()
         let attempt = try cluster.loop(1).transactionAttempt(age: nil)
@@ -168,20 +233,13 @@ import Testing
 
     @Test func aCommitWhoseResponseWasLostIsNotRepeatedAfterASplit() throws {
         let cluster = try ScriptedCluster.withKeys()
-        let (attempt, counter) = (try cluster.loop(1).transactionAttempt(age: nil), right + [0])
-        let request = OneRoundRequest(
-            id: attempt.id,
-            age: attempt.age,
-            mintedAt: try #require(try cluster.loop(1).appliedIndex(of: parent)),
-            epoch: 1,
-            deadline: try cluster.loop(1).clusterTime.advanced(by: .seconds(25)),
-            draft: TransactionDraft(changes: [.init(key: counter, .add(.init(5)))])
-        )
+        let counter = right + [0]
+        let request = try cluster.addition(to: counter, in: parent, epoch: 1)
         let first = try cluster.send(.commitOnce(request), to: parent)
         try cluster.split()
         cluster.run { cluster.facts(of: parent, at: 1)?.handover == nil }
         #expect(try cluster.send(.commitOnce(request), to: parent) == first)
-        #expect(try cluster.send(.decide(attempt.id, primary: counter, mustEnd: true), to: parent) == first)
+        #expect(try cluster.send(.decide(request.id, primary: counter, mustEnd: true), to: parent) == first)
         #expect(try cluster.get(counter) == .counter(5))
         cluster.finish()
     }
