@@ -68,6 +68,49 @@ import Testing
         #expect(cluster.loads[NodeID(4)] == 8 * Self.gibibyte)
     }
 
+    @Test func noMoveToANodeWithoutRoomBegins() throws {
+        var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 8))
+        try cluster.join(1)
+        cluster.capacity[NodeID(4)] = Self.gibibyte
+        for _ in 0..<20 { cluster.step() }
+        #expect(cluster.copiedBytes == 0)
+        cluster.capacity[NodeID(4)] = 20 * Self.gibibyte
+        cluster.step()
+        #expect(cluster.copiedBytes > 0)
+    }
+
+    @Test func theReplicasOfADeadNodeDoNotGoToANodeWithoutRoom() throws {
+        var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 8))
+        try cluster.join(2)
+        cluster.capacity[NodeID(4)] = Self.gibibyte
+        cluster.settle()
+        let lostBytes = try #require(cluster.loads[NodeID(1)])
+        cluster.health[NodeID(1)] = NodeHealth(isDead: true)
+        cluster.settle()
+        #expect(cluster.copiedBytes == lostBytes)
+        #expect(Set(cluster.loads.keys) == [NodeID(2), NodeID(3), NodeID(5)])
+    }
+
+    /// Zone 0 has two nodes and the others one each, so the zones and an even load are at odds.
+    @Test func rebalancingKeepsAReplicaInEachZone() throws {
+        var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 12), zones: 3)
+        try cluster.join(1, zones: 3)
+        cluster.settle()
+        #expect(cluster.dataGroups.allSatisfy { zones($0, cluster).count == 3 })
+        #expect(cluster.loads[NodeID(4)] == 6 * Self.gibibyte)
+    }
+
+    @Test func theReplicasOfADeadNodeStayInItsZone() throws {
+        var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 12), zones: 3)
+        try cluster.join(3, zones: 3)
+        cluster.settle()
+        let lostBytes = try #require(cluster.loads[NodeID(4)])
+        cluster.health[NodeID(4)] = NodeHealth(isDead: true)
+        cluster.settle()
+        #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
+        #expect(cluster.copiedBytes == lostBytes, "no replica is first put into another zone")
+    }
+
     @Test func aFullNodeGivesReplicasToANewOne() throws {
         var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 40))
         try cluster.join(1)
