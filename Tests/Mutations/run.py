@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs mutation tests: injects defects into the sources, one at a time, and checks that a simulation detects each."""
+"""Runs mutation tests: injects defects into the sources, one at a time, and checks that a simulation or a test detects each."""
 import argparse
 import collections
 import concurrent.futures
@@ -24,6 +24,11 @@ SILENT_SECONDS = 300
 
 # A set is patches, and a simulation that runs seeds, or explores worlds, until one fails.
 Set = collections.namedtuple("Set", "about patches command seeds")
+# In place of a simulation, the sets with this command run the test that each patch names.
+TEST_PRODUCT = "galaPackageTests"
+TESTS = f"{TEST_PRODUCT} --testing-library swift-testing"
+# The status with which Swift Testing exits if no test matches a filter.
+NO_TEST = 69
 SETS = {
     "raft": Set("the consensus core", "*.patch", "raft-harness --steps 2000", 3000),
     "store": Set("the store, its log and its state machine", "Store/*.patch", "galasim run", 2000),
@@ -42,8 +47,16 @@ SETS = {
     "backup": Set("backup and restore", "Backup/*.patch", "galasim run --workload backup", 200),
     "mixed": Set("meetings, support, reports and settings", "Mixed/*.patch", "galasim run --workload mixed", 200),
     "dispatch": Set("dispatch", "Dispatch/*.patch", "galasim run --workload dispatch", 200),
+    "placement": Set("placement of replicas", "Placement/*.patch", TESTS, None),
+    "repartitioning": Set("splits and merges", "Repartitioning/*.patch", TESTS, None),
+    "recovery": Set("recovery after the loss of a majority", "Recovery/*.patch", TESTS, None),
 }
-FAILURE = re.compile(r"^(?:seed )?[a-z0-9-]+ failed: (.*)|(?:Fatal error|Precondition failed|Assertion failed): (.*)", re.M)
+FAILURE = re.compile(
+    r"(?:^(?:seed )?[a-z0-9-]+ failed:|recorded an issue .*?at (?=\w+\.swift:)) ?(.*)"
+    r"|(?:Fatal error|Precondition failed|Assertion failed): (.*)",
+    re.M,
+)
+TEST = re.compile(r"^Test: (\w+/\w+)$", re.M)
 
 Trial = collections.namedtuple("Trial", "set patch")
 Result = collections.namedtuple("Result", "verdict seed rule")
@@ -51,7 +64,19 @@ Result = collections.namedtuple("Result", "verdict seed rule")
 
 def prose(patch):
     """What a patch breaks: the text before the diff, as one line."""
-    return " ".join(patch.read_text().split("\n--- a/")[0].split())
+    return " ".join(TEST.sub("", patch.read_text().split("\n--- a/")[0]).split())
+
+
+def test_of(patch: pathlib.Path) -> str:
+    """The test that a patch must fail, as SUITE/FUNCTION; empty if it names none."""
+    found = TEST.search(patch.read_text())
+    return found[1] if found else ""
+
+
+def is_declared(test: str) -> bool:
+    """Whether the file that is named after a test's suite has its function."""
+    suite, _, function = test.partition("/")
+    return any(f"func {function}(" in path.read_text() for path in (ROOT / "Tests").rglob(f"{suite}.swift"))
 
 
 def trials(sets, names):
@@ -94,8 +119,10 @@ def bring(new, old):
 def build(scratch, products):
     """Builds programs, with assertions, whose messages tell what was violated. Returns what the compiler said if it failed."""
     command = shlex.split(os.environ.get("SWIFT_BUILD", "swift build"))
-    flags = ["-c", "release", "-Xswiftc", "-assert-config", "-Xswiftc", "Debug", "-Xswiftc", "-enable-testing"]
+    optimized = ["-c", "release", "-Xswiftc", "-assert-config", "-Xswiftc", "Debug", "-Xswiftc", "-enable-testing"]
     for product in products:
+        # Optimizing the tests would take much longer than running the few that are needed.
+        flags = ["-debug-info-format", "none"] if product == TEST_PRODUCT else optimized
         result = subprocess.run([*command, *flags, "--product", product], cwd=scratch, capture_output=True, text=True)
         if result.returncode:
             return result.stdout + result.stderr
@@ -131,16 +158,19 @@ def prepare(scratch, patches, products):
         left |= {number: "does not build" for number in bad}
 
 
-def run(scratch, name, number, seeds):
-    """Runs a set's simulation with a mutation, 0 for none, until it fails."""
+def run(scratch, name, number, seeds, tests):
+    """Runs a set's simulation, or else the given tests, with a mutation, 0 for none, until it fails."""
     program, *options = SETS[name].command.split()
+    executable = scratch / ".build/release" / program
+    if SETS[name].command == TESTS:
+        executable = scratch / ".build/debug" / f"{program}.xctest"
+        options += ["--filter", "|".join(rf"\.{test}\(" for test in tests)]
     if SETS[name].seeds:
         options += ["--seeds", f"1..{seeds or SETS[name].seeds}", "--workers", "1", "--announce"]
     environment = os.environ | {combine.VARIABLE: str(number), "SWIFT_BACKTRACE": "enable=no"}
     log = scratch / f"{name}-{number}.log"
     with log.open("wb") as output:
-        process = subprocess.Popen(
-            [scratch / ".build/release" / program, *options], env=environment, stdout=output, stderr=output)
+        process = subprocess.Popen([executable, *options], env=environment, stdout=output, stderr=output)
         status = None
         while status is None and time.time() - log.stat().st_mtime < SILENT_SECONDS:
             try:
@@ -155,6 +185,10 @@ def run(scratch, name, number, seeds):
         return Result("survived", "–", "–")
     begun = re.findall(r"^(?:seed (\d+) begins|exploring (\S+))", text, re.M)
     seed = "".join(begun[-1]) if begun else "–"
+    if SETS[name].command == TESTS:
+        if status == NO_TEST:
+            return Result("left out", "–", "no test matches")
+        seed = tests[0] if number else "–"
     if status is None:
         return Result("caught", seed, "hangs")
     failure = FAILURE.search(text)
@@ -178,8 +212,9 @@ def show(name, results, markdown):
 
 
 def check():
-    """Exits with an error unless each patch applies, describes its defect and, if it belongs to a set, can be combined."""
+    """Exits with an error unless each patch applies, describes its defect and, if it belongs to a set, can be run."""
     combined = {trial.patch for trial in trials(SETS, [])}
+    tested = {trial.patch for trial in trials(SETS, []) if SETS[trial.set].command == TESTS}
     patches = sorted(HERE.rglob("*.patch"))
     errors = [f"the set {name} is empty" for name in SETS if not trials([name], [])]
     for patch in patches:
@@ -187,6 +222,8 @@ def check():
             files = combine.patched(ROOT, patch)
             if "." not in prose(patch) or not files:
                 raise combine.NotABody("must begin with a sentence that describes the defect, followed by a diff")
+            if patch in tested and not is_declared(test_of(patch)):
+                raise combine.NotABody("must name an existing test in a line 'Test: SUITE/FUNCTION'")
             if patch in combined:
                 for old, new in files.values():
                     combine.changes(old, new)
@@ -238,19 +275,21 @@ def main():
         tasks = {}
         # Sets that share a simulation share its run without mutations.
         plain = {SETS[name].command: name for name in reversed(sets)}
+        tests = sorted({test_of(patch) for patch in patches.values()} - {""})
         for name in reversed(plain.values()):
-            tasks[pool.submit(run, options.scratch, name, 0, options.seeds)] = (name, None)
+            tasks[pool.submit(run, options.scratch, name, 0, options.seeds, tests)] = (name, None)
         for trial in wanted:
             number = numbers[trial.patch]
             if number in left:
                 results[trial] = Result("left out", "–", left[number])
                 print(f"{trial.set}: {trial.patch.stem}: {left[number]}", file=sys.stderr, flush=True)
             else:
-                tasks[pool.submit(run, options.scratch, trial.set, number, options.seeds)] = trial
+                tasks[pool.submit(run, options.scratch, trial.set, number, options.seeds, [test_of(trial.patch)])] = trial
         for done, task in enumerate(concurrent.futures.as_completed(tasks), 1):
             place, result = tasks[task], task.result()
             name = place[1].stem if place[1] else "without mutations"
-            print(f"{done} of {len(tasks)}: {place[0]}: {name}: {result.verdict}, seed {result.seed}, {result.rule}",
+            where = "seed" if SETS[place[0]].seeds else "in"
+            print(f"{done} of {len(tasks)}: {place[0]}: {name}: {result.verdict}, {where} {result.seed}, {result.rule}",
                   file=sys.stderr, flush=True)
             results[place] = result
     broken = [name for name in plain.values() if results[(name, None)].verdict != "survived"]
