@@ -48,11 +48,16 @@ def take_load(cluster, load, count):
     print(f"at feature level {current}: {len(load.gifts)} donations and {count_tickets(load)} tickets", flush=True)
 
 
+def can_finalize(cluster, programs):
+    available = json.loads(cluster.must("galactl upgrade status --output json", programs=programs)).get("upgrade")
+    return available and not available["obstacles"]
+
+
 def upgrade(cluster, programs):
     before = level(cluster)
     for node in FOUNDERS:
         switch(cluster, node, programs)
-    wait_for("the upgrade", lambda: "is available" in cluster.must("galactl upgrade status", programs=programs))
+    wait_for("a newer level", lambda: can_finalize(cluster, programs))
     cluster.must("galactl upgrade finalize", programs=programs)
     wait_for("the new level", lambda: level(cluster) > before)
 
