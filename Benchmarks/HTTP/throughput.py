@@ -5,7 +5,7 @@ Three nodes and wrk share the machine. There are 10,000 uniformly chosen keys wi
 on a majority before the response, and every get is linearizable. The systems alternate, each alone on the machine and
 with a new cluster in each round. The table shows medians over the rounds. Requests go to the leader, or with --spread
 to all three nodes. For Gala, the leader is that of the keys' partition; other nodes lead the remaining partitions,
-including the timestamp oracle's.
+including the timestamp oracle's. Processor time is that of all three nodes. To compare builds, name several.
 """
 import argparse
 import json
@@ -16,6 +16,7 @@ import statistics
 import subprocess
 
 import clients
+import costs
 import peers
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -44,12 +45,21 @@ class Figures:
         return float(found.group(1)) * {"us": 0.001, "ms": 1.0, "s": 1000.0, "m": 60000.0}[found.group(2)]
 
 
+def processor_ms(peer):
+    return sum(costs.ticks(f"/proc/{process.pid}/stat") for process in peer.processes.values()) * costs.TICK_MS
+
+
+def label(peer):
+    return getattr(peer, "label", peer.name)
+
+
 def wrk(peer, verb, connections, seconds, spread):
     """One run; spread over all nodes it is three runs at once, each with a third of the connections."""
     nodes = list(peers.NODES) if spread else [peer.server(b"k0000000")]
     share = max(1, connections // len(nodes))
     threads = min(share, 1 if spread else 2)
     arguments = [verb] + ([peer.token] if peer.name == "gala" else [])
+    before = processor_ms(peer)
     running = []
     for node in nodes:
         command = ["wrk", f"-t{threads}", f"-c{share}", f"-d{seconds}s", "--latency", "--timeout", "5s", "-s",
@@ -58,6 +68,7 @@ def wrk(peer, verb, connections, seconds, spread):
     parts = [Figures(process.communicate()[0]) for process in running]
     whole = parts[0]
     whole.rate = sum(part.rate for part in parts)
+    whole.microseconds = 1000 * (processor_ms(peer) - before) / max(1, whole.rate * seconds)
     whole.p50 = statistics.median(part.p50 for part in parts)
     whole.p99 = max(part.p99 for part in parts)
     whole.failures = sum(part.failures for part in parts)
@@ -66,7 +77,8 @@ def wrk(peer, verb, connections, seconds, spread):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with gala and galactl")
+    parser.add_argument("--binaries", nargs="+", default=[str(peers.ROOT / ".build/release")], metavar="DIRECTORY",
+                        help="directory with gala and galactl; several builds are compared")
     parser.add_argument("--rounds", type=int, default=3, help="rounds per system")
     parser.add_argument("--seconds", type=int, default=10, help="duration of each run")
     parser.add_argument("--connections", default="16,64,256", help="numbers of connections")
@@ -81,7 +93,12 @@ def main():
     systems = []
     for name in options.systems.split(","):
         try:
-            systems.append(peers.Gala(options.binaries) if name == "gala" else peers.Etcd())
+            if name != "gala":
+                systems.append(peers.Etcd())
+                continue
+            for place in options.binaries:
+                systems.append(peers.Gala(place))
+                systems[-1].label = f"gala {place}" if len(options.binaries) > 1 else "gala"
         except peers.Trouble as trouble:
             print(f"{name} is left out: {trouble}")
     if not systems:
@@ -100,7 +117,7 @@ def main():
                 for verb in options.verbs.split(","):
                     for connections in map(int, options.connections.split(",")):
                         figures = wrk(peer, verb, connections, options.seconds, options.spread)
-                        seen.setdefault((verb, connections, peer.name), []).append(figures)
+                        seen.setdefault((verb, connections, label(peer)), []).append(figures)
             finally:
                 peer.stop()
     report(options, systems, seen)
@@ -114,12 +131,12 @@ def report(options, systems, seen):
     for verb in options.verbs.split(","):
         for connections in map(int, options.connections.split(",")):
             for peer in systems:
-                key = (verb, connections, peer.name)
+                key = (verb, connections, label(peer))
                 rates = [figures.rate for figures in seen[key]]
                 row = {
-                    "verb": verb, "connections": connections, "system": peer.name, "rate": statistics.median(rates),
+                    "verb": verb, "connections": connections, "system": label(peer), "rate": statistics.median(rates),
                     "slowest": min(rates), "fastest": max(rates), "p50": median(key, "p50"), "p99": median(key, "p99"),
-                    "failures": sum(figures.failures for figures in seen[key]),
+                    "failures": sum(figures.failures for figures in seen[key]), "microseconds": median(key, "microseconds"),
                 }
                 other = (verb, connections, "etcd")
                 if peer.name == "gala" and other in seen:
@@ -130,13 +147,13 @@ def report(options, systems, seen):
         print(json.dumps(rows, indent=1))
         return
     print()
-    print("| work | connections | system | per second | slowest | fastest | p50 ms | p99 ms | failed | rate ÷ etcd's "
+    print("| work | connections | system | per second | slowest | fastest | p50 ms | p99 ms | failed | CPU µs | rate ÷ etcd's "
           "| p99 ÷ etcd's |")
-    print("| --- | ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |")
+    print("| --- | ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |")
     for row in rows:
         ratios = f"{row['ratio']:.2f} | {row['p99ratio']:.2f}" if "ratio" in row else "|"
         print(f"| {row['verb']} 256 B | {row['connections']} | {row['system']} | {row['rate']:,.0f} | {row['slowest']:,.0f} "
-              f"| {row['fastest']:,.0f} | {row['p50']:.1f} | {row['p99']:.1f} | {row['failures']} | {ratios} |")
+              f"| {row['fastest']:,.0f} | {row['p50']:.1f} | {row['p99']:.1f} | {row['failures']} | {row['microseconds']:.0f} | {ratios} |")
 
 
 if __name__ == "__main__":
