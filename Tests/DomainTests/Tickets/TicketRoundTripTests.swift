@@ -100,8 +100,7 @@ import Testing
         #expect(counts[0] == counts[1])
         try await platform.workers.drain()
         let notices = try await platform.notifications.inbox.list(of: user, PageRequest()).items
-        let places = notices.flatMap(\.facts).filter { $0.name == "places" }.map(\.value)
         #expect(Set(notices.map(\.subject)).count == 8)
-        #expect(places.count { $0 == .text("1 × Walker") } == 4 && places.count { $0 == .text("1 × Runner") } == 4)
+        for name in ["Walker", "Runner"] { #expect(notices.count { $0.text.contains("1 × \(name)") } == 4) }
     }
 }
