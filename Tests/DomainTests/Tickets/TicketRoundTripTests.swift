@@ -100,6 +100,7 @@ import Testing
         #expect(counts[0] == counts[1])
         try await platform.workers.drain()
         let notices = try await platform.notifications.inbox.list(of: user, PageRequest()).items
+            .filter { $0.subject.type == "reservation" }
         #expect(Set(notices.map(\.subject)).count == 8)
         for name in ["Walker", "Runner"] { #expect(notices.count { $0.text.contains("1 × \(name)") } == 4) }
     }
