@@ -14,6 +14,13 @@ struct WorldTests {
         }
     }
 
+    /// In the first two, a flush that began on a slow disk delays the creation or removal of a replica. In the last,
+    /// garbage collection never leaves all partitions idle at once.
+    @Test(arguments: [3023, 2768, 4325] as [UInt64])
+    func convergenceAllowsForBackgroundWork(seed: UInt64) {
+        #expect(SimulationRun(seed: seed).violation == nil)
+    }
+
     @Test("The same seed leaves the same trace", arguments: 0..<5)
     func repeats(block: UInt64) {
         for seed in block * 10 + 1001...block * 10 + 1010 {

@@ -45,6 +45,8 @@ final class SimulatedProcess {
 
     var isStopped: Bool { waiting != nil }
     var incarnation: UInt64 { loop?.incarnation ?? 0 }
+    /// The time at which the disk operations that have begun will be complete.
+    var diskIdleTime: MonotonicTime { workerBusyUntil.max() ?? scheduler.now }
 
     /// Starts the store loop from the machine's disks.
     func start(

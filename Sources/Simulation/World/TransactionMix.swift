@@ -28,6 +28,9 @@ struct TransactionMix {
     /// The randomness of the transaction workloads.
     var chance: Chance
 
+    /// Whether garbage collection examines only a few rows at a time.
+    var hasTinyBatches: Bool { garbageCollection.pieceRows < 20 }
+
     /// Returns nil if the seed has no transactions.
     init?(_ drawn: Chance) {
         var chance = drawn

@@ -82,16 +82,26 @@ extension World {
     }
 
     /// True if every partition has one leader and all of its members have applied the whole log.
-    var isConverged: Bool {
-        for partition in allPartitions {
-            guard let (_, status) = leader(of: partition), !status.configuration.isJoint else { return false }
-            for id in status.configuration.members {
-                guard let other = machine(id).process?.loop?.store.status(of: partition),
-                    other.applied == status.last.index, other.leader == status.leader,
-                    other.configuration == status.configuration
-                else { return false }
-                inspect(machine(id), partition)
-            }
+    private var isConverged: Bool { allPartitions.allSatisfy(isConverged) }
+
+    /// Like ``isConverged``, but accepts the partitions one by one if garbage collection has tiny batches. It then keeps
+    /// several of them busy for minutes, so that they are never all idle at once.
+    ///
+    /// - Parameter converged: The partitions that earlier calls have accepted.
+    func hasConverged(_ converged: inout Set<PartitionID>) -> Bool {
+        guard options.transactions?.hasTinyBatches == true else { return isConverged }
+        converged.formUnion(allPartitions.filter { !converged.contains($0) && isConverged($0) })
+        return allPartitions.allSatisfy(converged.contains)
+    }
+
+    private func isConverged(_ partition: PartitionID) -> Bool {
+        guard let (_, status) = leader(of: partition), !status.configuration.isJoint else { return false }
+        for id in status.configuration.members {
+            guard let other = machine(id).process?.loop?.store.status(of: partition),
+                other.applied == status.last.index, other.leader == status.leader,
+                other.configuration == status.configuration
+            else { return false }
+            inspect(machine(id), partition)
         }
         return true
     }
@@ -99,6 +109,7 @@ extension World {
     /// The status of every replica, for failure reports.
     var statusReport: String {
         var lines: [String] = ["", "workloads finished: \(workloads.map(\.isFinished))"]
+        lines.append("settled: level \(isRaised), nodes \(hasSettledNodes), partitions \(hasSettledPartitions)")
         if let topology = nodes.topology {
             lines.append(
                 "revision \(topology.revision), casualty \(nodes.casualty.map { "\($0.machine.id)" } ?? "none")"
@@ -114,6 +125,11 @@ extension World {
             guard let store = machine.process?.loop?.store else {
                 lines.append("\(machine.id): down")
                 continue
+            }
+            let routed = machine.process?.loop?.routing.descriptors.map { "\($0.id) at epoch \($0.epoch)" } ?? []
+            lines.append("\(machine.id) routes to \(routed.joined(separator: ", "))")
+            for ownership in store.ownerships where ownership.keepsRows {
+                lines.append("\(machine.id), partition \(ownership.descriptor.id): keeps the rows of a child")
             }
             for partition in store.partitions {
                 guard let status = store.status(of: partition) else { continue }

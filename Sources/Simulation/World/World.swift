@@ -211,19 +211,22 @@ final class World {
         finishUpgrade()
         for workload in workloads { workload.finish(self) }
         let bound = workloads.map(\.settlingTime).max() ?? .seconds(60)
-        let end = scheduler.now + bound
+        // An operation that began on a slow disk is still a fault, and may last for a minute.
+        let lastFault = machines.compactMap { $0.process?.diskIdleTime }.reduce(scheduler.now, max)
+        let end = lastFault + bound
         var cleanupBegan: MonotonicTime?
+        var converged: Set<PartitionID> = []
         while violation == nil, scheduler.now < end {
             scheduler.run(until: scheduler.now + .milliseconds(100)) { violation != nil }
             guard workloads.allSatisfy({ $0.isFinished }) else { continue }
-            let since = cleanupBegan ?? scheduler.now
+            let since = scheduler.now < lastFault ? scheduler.now : cleanupBegan ?? scheduler.now
             cleanupBegan = since
             if let left = leftBehind {
                 guard scheduler.now - since <= Self.cleanupTime else {
                     return fail("left behind by transactions: \(left)")
                 }
                 slowestCleanup = max(slowestCleanup, scheduler.now - since)
-            } else if isRaised, hasSettledNodes, hasSettledPartitions, isConverged {
+            } else if isRaised, hasSettledNodes, hasSettledPartitions, hasConverged(&converged) {
                 return
             } else if hasServices {
                 // State found by a later check belongs to a new service request, which gets its own cleanup time.

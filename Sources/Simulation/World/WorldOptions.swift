@@ -105,7 +105,7 @@ struct WorldOptions {
         loop.transactions.scannedWrites = mix.scannedWrites
         // Tiny garbage collection batches continue for minutes. If followers learned each commit only with the next
         // entry, they would never catch up.
-        if mix.garbageCollection.pieceRows < 20 { loop.store.raft.announcesCommits = true }
+        if mix.hasTinyBatches { loop.store.raft.announcesCommits = true }
         // Lists grow continuously.
         loop.log.segmentBytes = 64 << 10
         loop.log.batchBytes = 16 << 10
