@@ -213,6 +213,7 @@ class Operator:
         partition = max(led, key=lambda each: each.get("requestsPerSecond", 0))
         target = next(node for node in self.cluster.nodes if str(node) not in partition["replicas"])
         self.cluster.galactl("partition", "move", partition["id"], "--from", partition["leader"], "--to", target)
+        self.cluster.await_calm(0.5)
         return f"partition {partition['id']} with {partition.get('bytes', 0) / 2**20:.1f} MiB flushed"
 
     def back_up(self) -> str:

@@ -67,6 +67,9 @@ extension Topology {
         if let placed = group.member(on: target.id) {
             let isRepeated = placed.goal != .absent && (leaving?.goal != .voter || leaving?.id == group.source)
             if isRepeated, source.id != target.id { return }
+            guard placed.goal != .absent else {
+                throw .refused("Node \(target.id) is removing a replica of partition \(partition). Try again shortly.")
+            }
             throw .refused("Node \(target.id) has a replica of partition \(partition) already.")
         }
         guard let leaving else { throw .refused("Node \(source.id) has no replica of partition \(partition).") }

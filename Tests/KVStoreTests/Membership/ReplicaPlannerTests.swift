@@ -173,5 +173,11 @@ import Testing
             }
         }
         #expect(cluster.topology.isSteady)
+
+        var removing = cluster.topology
+        removing.groups[1].setGoal(.absent, of: NodeID(2))
+        #expect(throws: OrderFailure.refused("Node 2 is removing a replica of partition 2. Try again shortly.")) {
+            try removing.apply(.move(PartitionID(2), from: NodeID(1), to: NodeID(2)), heard: [])
+        }
     }
 }
