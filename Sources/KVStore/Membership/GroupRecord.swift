@@ -43,6 +43,9 @@ package struct GroupRecord: Hashable, Sendable {
     /// Whether every replica is what it should be.
     package var isSteady: Bool { source == nil && members.allSatisfy { $0.goal == $0.role && $0.goal != .absent } }
 
+    /// Whether the source of a move has yet to give its vote to a learner.
+    var isHandingOverVote: Bool { members.contains { $0.id == source && $0.goal == .voter } }
+
     /// The replicas that should vote.
     var wantedVoters: [NodeID] { members.filter { $0.goal == .voter }.map(\.id) }
 

@@ -97,9 +97,9 @@ struct ReplicaPlanner {
         if let source = group.source {
             // A move ends with its source, and is given up if its learner will not catch up.
             let hasEnded = !group.members.contains { $0.id == source && $0.goal != .absent }
-            if hasEnded || group.members.count(where: { $0.id != source && lasts($0) }) < replicas {
-                group.source = nil
-            }
+            let others = group.members.filter { $0.id != source && lasts($0) }
+            let lacksLearner = group.isHandingOverVote && !others.contains { $0.goal == .learner }
+            if hasEnded || lacksLearner || others.count < replicas { group.source = nil }
         }
         let lasting = group.members.filter { $0.id != group.source && lasts($0) }
         var holders = lasting.compactMap { positions[$0.id.node] }
@@ -107,6 +107,8 @@ struct ReplicaPlanner {
             arrive(&group, at: target)
             holders.append(target)
         }
+        // A group with a surplus voter has enough votes without the source, but its move still needs the learner.
+        guard !group.isHandingOverVote else { return }
         guard lasting.count(where: { $0.goal == .voter && $0.role == .voter }) >= replicas else { return }
         for member in group.members where member.goal == .learner && member.role != .voter {
             group.setGoal(.absent, of: member.id)
@@ -180,7 +182,8 @@ struct ReplicaPlanner {
 
     /// Takes one vote from a group that has too many, as those of a cluster that began with four nodes do.
     private mutating func trim(_ group: inout GroupRecord, _ holders: [Int]) {
-        guard let host = holders.map({ (sharingZone(with: $0, holders), hosts[$0].load, $0) }).max(by: <)?.2,
+        let unpinned = holders.filter { group.member(on: hosts[$0].record.id)?.id != group.pinned }
+        guard let host = unpinned.map({ (sharingZone(with: $0, holders), hosts[$0].load, $0) }).max(by: <)?.2,
             let member = group.member(on: hosts[host].record.id)
         else { return }
         group.setGoal(.learner, of: member.id)

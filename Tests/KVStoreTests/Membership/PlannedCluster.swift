@@ -16,9 +16,9 @@ struct PlannedCluster {
 
     static let bytesPerSecond = 32 << 20
 
-    /// Creates three nodes, in the first three zones if there are any.
-    init(sizes: [Int], zones: Int = 0) {
-        let founders = (1...3).map { (id: NodeID($0), address: "host-\($0):1") }
+    /// Creates the founders, which take turns in the zones if there are any.
+    init(sizes: [Int], zones: Int = 0, founders: UInt64 = 3) {
+        let founders = (1...founders).map { (id: NodeID($0), address: "host-\($0):1") }
         let partitions = (0...sizes.count).map { PartitionID(UInt64($0 + 1)) }
         topology = Topology(founders: founders, partitions: partitions, cluster: ClusterRecord(revision: 1, level: 3))
         self.sizes = Dictionary(uniqueKeysWithValues: zip(partitions, [0] + sizes))

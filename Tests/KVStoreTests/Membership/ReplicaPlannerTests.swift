@@ -156,6 +156,25 @@ import Testing
         #expect(try GroupRecord(group.partition, encoded: group.encoded[...]) == group)
     }
 
+    /// Four founders each have a vote, until a plan finds all nodes available and removes the surplus one.
+    @Test(arguments: [true, false])
+    func aMoveInAGroupWithASurplusVoterEnds(targetSurvives: Bool) throws {
+        var cluster = PlannedCluster(sizes: [Self.gibibyte], founders: 4)
+        try cluster.join(1)
+        cluster.health[NodeID(1)]?.isAvailable = false
+        cluster.settle()
+        try #require(cluster.dataGroups.first?.wantedVoters.count == 4)
+        cluster.health[NodeID(1)]?.isAvailable = true
+        try cluster.order(.move(PartitionID(2), from: NodeID(2), to: NodeID(5)))
+        cluster.step(seconds: 1)
+        if !targetSurvives { cluster.health[NodeID(5)] = NodeHealth(isDead: true) }
+        cluster.settle()
+        let group = try #require(cluster.dataGroups.first)
+        #expect(group.isSteady && group.members.count == 3)
+        #expect((group.member(on: NodeID(5)) != nil) == targetSurvives)
+        if targetSurvives { #expect(group.member(on: NodeID(2)) == nil) }
+    }
+
     @Test func aMoveIsRefusedWithItsReason() throws {
         var cluster = PlannedCluster(sizes: [0], zones: 3)
         try cluster.join(2, zones: 3)
