@@ -210,7 +210,8 @@ final class World {
         }
         finishUpgrade()
         for workload in workloads { workload.finish(self) }
-        let bound = workloads.map(\.settlingTime).max() ?? .seconds(60)
+        let workloadTime = workloads.map(\.settlingTime).max() ?? .seconds(60)
+        let bound = workloadTime + (options.repartitioning?.settlingTime ?? .zero)
         // An operation that began on a slow disk is still a fault, and may last for a minute.
         let lastFault = machines.compactMap { $0.process?.diskIdleTime }.reduce(scheduler.now, max)
         let end = lastFault + bound
