@@ -22,9 +22,6 @@ struct RepartitionMix {
         mergePercent = chance.pick([0, 30, 50, 60])
     }
 
-    /// The extra time to converge. With the smallest pages, a series of automatic splits copies for over a minute.
-    var settlingTime: Duration { copyBytes < 1 << 10 && splitBytes > 0 ? .seconds(120) : .zero }
-
     func adjusting(_ options: PlacementOptions) -> PlacementOptions {
         var options = options
         options.copyBytes = copyBytes

@@ -210,8 +210,7 @@ final class World {
         }
         finishUpgrade()
         for workload in workloads { workload.finish(self) }
-        let workloadTime = workloads.map(\.settlingTime).max() ?? .seconds(60)
-        let bound = workloadTime + (options.repartitioning?.settlingTime ?? .zero)
+        let bound = workloads.map(\.settlingTime).max() ?? .seconds(60)
         // An operation that began on a slow disk is still a fault, and may last for a minute.
         let lastFault = machines.compactMap { $0.process?.diskIdleTime }.reduce(scheduler.now, max)
         let end = lastFault + bound
