@@ -14,6 +14,8 @@ struct Repartitioning {
     var isConsidering = false
     /// Rotates the choice among the nodes that have a partition.
     var lastHolder = 0
+    /// Overrides `PlacementOptions.copyBytes` as the size of a page.
+    var pageBytes: Int?
 
     /// The progress of a ``ChildCopy``.
     final class Copying {
@@ -51,15 +53,19 @@ extension PlacementOptions {
 
 /// Gives a new partition its first replicas: each node of a voter copies the rows from its own replica of the parent.
 extension StoreLoop {
+    /// Sets the size of the remaining pages of all copies. The simulator uses it to end a phase of very small pages.
+    package func setCopyPageSize(bytes: Int) { repartitioning.pageBytes = bytes }
+
     func continueCopying(_ options: PlacementOptions) {
         guard let copying = repartitioning.copying else { return }
         if copying.frozen == nil { observeParent(of: copying) }
         guard repartitioning.copying === copying, !copying.isWorking else { return }
         let copy = copying.copy
         if !copying.hasAllRows {
+            let maxBytes = repartitioning.pageBytes ?? options.copyBytes
             var isDone = false
             work(on: copying) { () throws(StateMachineError) in
-                isDone = try callEngine { () throws(EngineError) in try copy.copyRows(maxBytes: options.copyBytes) }
+                isDone = try callEngine { () throws(EngineError) in try copy.copyRows(maxBytes: maxBytes) }
             } then: {
                 copying.hasAllRows = isDone
             }

@@ -217,6 +217,7 @@ final class World {
         var cleanupBegan: MonotonicTime?
         var converged: Set<PartitionID> = []
         while violation == nil, scheduler.now < end {
+            restoreCopyPageSize()
             scheduler.run(until: scheduler.now + .milliseconds(100)) { violation != nil }
             guard workloads.allSatisfy({ $0.isFinished }) else { continue }
             let since = scheduler.now < lastFault ? scheduler.now : cleanupBegan ?? scheduler.now
