@@ -347,6 +347,19 @@ def operators_see_the_cluster(scene):
 
 
 @journey
+def live_updates_keep_the_partition_table_open(scene):
+    """On a phone, the console's table stays open, scrolled and focused while its content is replaced."""
+    with scene.visitor(scene.sample.hana, width=390) as visitor:
+        visitor.go("/console")
+        visitor.page.get_by_text("Show all partitions as a table").click()
+        table = visitor.page.get_by_role("region", name="Partitions", include_hidden=True)
+        table.evaluate("table => { table.focus(); table.scrollLeft = 40; table.dataset.old = ''; }")
+        visitor.page.locator("[data-old]").wait_for(state="detached")
+        state = table.evaluate("table => [table.parentElement.open, table.scrollLeft, table === document.activeElement]")
+        expect(state == [True, 40, True], f"after an update, the table's open state, offset and focus are {state}")
+
+
+@journey
 def odd_texts_show_as_text(scene):
     """What users write is never markup, wherever it appears."""
     s = scene.sample

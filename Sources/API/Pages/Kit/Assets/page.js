@@ -123,6 +123,22 @@ const tellTimes = root => {
 tellTimes(document);
 setInterval(() => tellTimes(document), 30000);
 
+// Replaces an element's content, and keeps the user's place in it: open sections, scrolled tables and the focus.
+function replaceContent(part, html) {
+  const controls = () => Array.from(part.querySelectorAll("summary, a[href], .scroll"));
+  const key = control => [control.tagName, control.href, control.getAttribute("aria-label") ?? control.textContent].join();
+  const states = new Map(controls().map(control => [key(control), {
+    isOpen: control.matches("details[open] > summary"), scrollLeft: control.scrollLeft, hasFocus: control === document.activeElement,
+  }]));
+  part.innerHTML = html;
+  for (const control of controls()) {
+    const state = states.get(key(control));
+    if (state?.isOpen) control.parentElement.open = true;
+    if (state?.scrollLeft) control.scrollLeft = state.scrollLeft;
+    if (state?.hasFocus) control.focus({ preventScroll: true });
+  }
+}
+
 // Live updates: <body data-feed="…"> names a stream of server-sent events. Each event is named after an element,
 // <span data-live="raised">, and carries its new HTML as a JSON string. An event named "go" navigates to another page.
 // Hidden pages disconnect, because browsers limit open streams. If the stream fails, the page shows its last update time.
@@ -134,7 +150,7 @@ if (document.body.dataset.feed) {
     for (const name of new Set(Array.from(document.querySelectorAll("[data-live]"), part => part.dataset.live))) {
       feed.addEventListener(name, event => {
         for (const part of document.querySelectorAll(`[data-live="${name}"]`)) {
-          part.innerHTML = JSON.parse(event.data);
+          replaceContent(part, JSON.parse(event.data));
           tellTimes(part);
         }
         last = new Date();
