@@ -49,6 +49,7 @@ struct ClusterView: Sendable {
         let down = report.nodes.filter { $0.state == .down }.map(\.id)
         let withoutLeader = report.partitions.count { $0.leader == nil }
         let names = down.map { "\($0)" }.joined(separator: " and ")
+        let areReplaced = !report.partitions.contains { $0.replicas.contains(where: down.contains) }
         if withoutLeader > 0 {
             headline = "\(CountText.capital(CountText.of(Int64(withoutLeader), "partition"))) cannot be reached"
             lead = "Pages and programs that need them wait, and lose nothing."
@@ -60,9 +61,16 @@ struct ClusterView: Sendable {
                 : "All \(CountText.number(Int64(report.nodes.count))) nodes answer. If one stops, the others carry on."
         } else {
             headline = "Node \(names) \(down.count == 1 ? "is" : "are") down, users are served"
-            lead = "The others have taken over. Until it is back, no other node may stop."
+            lead =
+                areReplaced
+                ? "Every partition has all its replicas on the other nodes."
+                : "The others have taken over. Until it is back, no other node may stop."
         }
-        let replacement = report.underWay == nil ? "" : " If its disk is lost, run galactl node replace."
+        let remedy =
+            areReplaced
+            ? " If it will not return, run galactl node decommission."
+            : " If its disk is lost, run galactl node replace."
+        let replacement = report.underWay == nil ? "" : remedy
         advice =
             down.isEmpty
             ? nil : "Start node \(names) again with its own command line. It catches up by itself." + replacement
