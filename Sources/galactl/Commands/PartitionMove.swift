@@ -27,6 +27,9 @@ extension PartitionCommands {
         /// moment behind the one that took the order.
         private static let maxIdlePolls = 40
 
+        /// The number of such polls after which a move has ended even though its source holds a replica.
+        private static let settledPolls = 4
+
         func run() async throws {
             try await connection.withCluster { cluster in
                 let body = Array(#"{"from": "\#(from)", "to": "\#(to)"}"#.utf8)
@@ -46,6 +49,11 @@ extension PartitionCommands {
                 let found = view?.partitions.first { $0.id == "\(partition)" }
                 let (voters, learners) = (found?.replicas ?? [], found?.learners ?? [])
                 if voters.contains("\(to)"), !(voters + learners).contains("\(from)") { return }
+                // Rebalancing may give the source a new replica between two polls.
+                let isListed = view?.underWay?.contains {
+                    $0.hasPrefix("partition \(partition) moving from node \(from) ")
+                }
+                if voters.contains("\(to)"), isListed == false, idlePolls >= Self.settledPolls { return }
                 idlePolls = learners.contains { $0 == "\(to)" || $0 == "\(from)" } ? 0 : idlePolls + 1
                 if let line = view?.underWay?.first(where: { $0.hasPrefix("partition \(partition) ") }), line != shown {
                     if connection.output == .table { printError(line) }
