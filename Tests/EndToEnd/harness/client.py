@@ -1,0 +1,82 @@
+"""A user of the HTTP API.
+
+                one attempt    retried on other nodes
+    Response    send           ask
+    JSON of 2xx call           must
+"""
+
+import random
+import time
+
+from .checks import Failed
+
+PASSWORD = "an otter in the bathtub"
+RETRY_SECONDS = 90
+
+
+def profile(name):
+    """Returns the body of a sign-up."""
+    return {"username": name, "password": PASSWORD, "name": name.title(), "email": f"{name}@example.test"}
+
+
+def gift(event, amount, source=None):
+    """Returns the body of a donation; by default, from the wallet."""
+    allocations = [{"eventId": event, "amount": amount}]
+    return {"allocations": allocations, "currency": "USD", "source": source or {"type": "wallet"}}
+
+
+def is_retryable(response):
+    return response.status in (429, 503, 504) or (response.status == 409 and b"request-in-flight" in response.content)
+
+
+class Client:
+    """Safe to share between threads. Without a token, it is a guest."""
+
+    def __init__(self, cluster, token=None):
+        self.cluster, self.token = cluster, token
+        self.id = self.name = self.session = None
+
+    def sign_up(self, name, **members):
+        """Creates a user, and returns their client."""
+        body = profile(name) | members
+        created = self.must("POST", "/v1/users", body, key=f"sign-up-{name}", timeout=90)
+        user = self.sign_in(name, body["password"])
+        user.id = created["id"]
+        return user
+
+    def sign_in(self, name, password=PASSWORD):
+        """Returns a client with a new session."""
+        session = self.must("POST", "/v1/sessions", {"username": name, "password": password}, timeout=90)
+        user = Client(self.cluster, session["accessToken"])
+        user.name, user.session = name, session
+        return user
+
+    def send(self, method, path, body=None, *, token=None, key=None, version=None, headers=None, node=None, **options):
+        """Sends a request once; by default, to the first serving node. Raises OSError if there is no response."""
+        token = token or self.token
+        fields = {"Authorization": token and f"Bearer {token}", "Idempotency-Key": key, "If-Match": version}
+        fields = {name: value for name, value in fields.items() if value} | (headers or {})
+        return self.cluster[node or self.cluster.serving()[0]].send(method, path, body, fields, **options)
+
+    def ask(self, method, path, body=None, *, nodes=None, **options):
+        """Sends a request to one of `nodes`, by default a serving one, and to others until the outcome is known."""
+        failures, node, end = [], None, time.monotonic() + RETRY_SECONDS
+        while time.monotonic() < end:
+            node = random.choice([other for other in nodes or self.cluster.serving() if other != node] or [node])
+            try:
+                response = self.send(method, path, body, node=node, **options)
+            except OSError as error:
+                failures.append(f"node {node}: {error!r}")
+            else:
+                if not is_retryable(response):
+                    response.failures = failures
+                    return response
+                failures.append(f"node {node}: {response}")
+            time.sleep(0.2)
+        raise Failed(f"{method} {path} failed {len(failures)} times; last at {failures[-1]}")
+
+    def call(self, method, path, body=None, **options):
+        return self.send(method, path, body, **options).expect().json
+
+    def must(self, method, path, body=None, **options):
+        return self.ask(method, path, body, **options).expect().json
