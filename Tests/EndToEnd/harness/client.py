@@ -58,8 +58,11 @@ class Client:
         fields = {name: value for name, value in fields.items() if value} | (headers or {})
         return self.cluster[node or self.cluster.serving()[0]].send(method, path, body, fields, **options)
 
-    def ask(self, method, path, body=None, *, nodes=None, **options):
-        """Sends a request to one of `nodes`, by default a serving one, and to others until the outcome is known."""
+    def ask(self, method, path, body=None, *, nodes=None, final=(), **options):
+        """Sends a request to one of `nodes`, by default a serving one, and to others until the outcome is known.
+
+        The statuses in `final` are never retried.
+        """
         failures, node, end = [], None, time.monotonic() + RETRY_SECONDS
         while time.monotonic() < end:
             node = random.choice([other for other in nodes or self.cluster.serving() if other != node] or [node])
@@ -68,7 +71,7 @@ class Client:
             except OSError as error:
                 failures.append(f"node {node}: {error!r}")
             else:
-                if not is_retryable(response):
+                if response.status in final or not is_retryable(response):
                     response.failures = failures
                     return response
                 failures.append(f"node {node}: {response}")

@@ -32,7 +32,7 @@ class Cluster:
         self.security = self.directory / "security"
         self.nodes = {id: Node(self, id) for id in range(1, size + 1)}
         self.operator = Client(self)
-        self.credentials = self.sandbox = self.balancer = None
+        self.credentials = self.sandbox = self.balancer = self.supervisor = None
         host.clusters.append(self)
 
     def __getitem__(self, id):

@@ -2,14 +2,16 @@
 
 import concurrent.futures
 import contextlib
+import http.server
 import os
 import pathlib
 import signal
 import subprocess
+import threading
 import typing
 
 from .checks import Failed, wait_for
-from .ports import is_listening
+from .ports import is_listening, reserve_port
 
 # The parent-death signal is sent when the parent *thread* ends, so one lasting thread starts all processes.
 _parent = concurrent.futures.ThreadPoolExecutor(1)
@@ -114,3 +116,15 @@ class Host(contextlib.AbstractContextManager):
         if process.returncode is not None:
             raise Failed(f"{name} exited with {process.returncode}:\n{tail(log)}")
         return process
+
+    def serve_http(self, handler):
+        """Serves a BaseHTTPRequestHandler in this process, without its request log. Returns the URL."""
+
+        class Quiet(handler):
+            def log_message(self, *_):
+                pass
+
+        server = self.cleanup.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", reserve_port()), Quiet))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.cleanup.callback(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}"

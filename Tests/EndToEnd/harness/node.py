@@ -7,14 +7,14 @@ from .checks import Failed, wait_for
 from .files import merged, write_json
 from .host import tail
 from .ports import reserve_port
-from .transport import request
+from .transport import connect, event_stream, request
 
 
 class Node:
     """Runs `PREFIX PROGRAMS/gala ARGUMENTS` in `directory`. A test may change these attributes between starts."""
 
     def __init__(self, cluster, id):
-        self.host, self.id = cluster.host, id
+        self.cluster, self.host, self.id = cluster, cluster.host, id
         self.prefix = []
         self.programs = cluster.programs
         self.arguments = ["--config", "node.json"]
@@ -32,7 +32,6 @@ class Node:
         self.is_serving = False
         # Orders a test's signals and the supervisor's restarts.
         self.lock = threading.RLock()
-        self.is_supervised = False
 
     @property
     def url(self):
@@ -65,6 +64,8 @@ class Node:
 
     def wait_until_ready(self, probe="/readyz"):
         def responds():
+            if not self.should_run:
+                raise Failed(f"node {self.id} is not running:\n{tail(self.log)}")
             try:
                 return self.send("GET", probe, timeout=5).status == 200
             except OSError:
@@ -108,8 +109,11 @@ class Node:
 
     def expect_no_crash(self):
         with self.lock:
-            if self.should_run and not self.is_supervised and self.process.poll() is not None:
+            if self.should_run and not self.cluster.supervisor and self.process.poll() is not None:
                 raise Failed(f"node {self.id} exited with {self.process.returncode}:\n{tail(self.log)}")
+
+    def events(self, path, headers=None, timeout=60):
+        return event_stream(connect(self.url, timeout, self.tls), path, headers)
 
     def send(self, method, path, body=None, headers=None, **options):
         try:

@@ -71,6 +71,27 @@ def read_events(response, count):
     return content
 
 
+@contextlib.contextmanager
+def event_stream(connection, path, headers=None):
+    """Yields an iterator over server-sent events, each a dictionary of its fields. It ends with the connection."""
+
+    def events(lines):
+        fields = {}
+        with contextlib.suppress(ConnectionError, http.client.HTTPException):
+            for line in lines:
+                name, _, value = line.decode().strip().partition(":")
+                fields[name] = value.strip()
+                if name == "data":
+                    yield dict(fields)
+
+    with contextlib.closing(connection):
+        connection.request("GET", path, headers=headers or {})
+        with connection.getresponse() as response:
+            if response.status != 200:
+                raise ConnectionError(f"GET {path}: {response.status} {response.read()[:500]!r}")
+            yield events(response)
+
+
 def request(method, url, body=None, headers=None, timeout=60, tls=None, **options):
     """An exchange on a connection of its own."""
     path = "/" + url.split("//", 1)[1].partition("/")[2]
