@@ -8,7 +8,7 @@ import sys
 import threading
 import time
 
-from clusters import ROOT, Failed
+from harness import ROOT, Failed, reserve_port
 
 sys.path.append(str(ROOT / "Benchmarks/HTTP"))
 
@@ -75,7 +75,7 @@ def measure_backup(donors, folder):
     cluster = donors.cluster
 
     def node_memory():
-        return f"{max(memory(process.pid, 'VmRSS') for process in cluster.processes.values()):.0f} MiB"
+        return f"{max(memory(node.process.pid, 'VmRSS') for node in cluster):.0f} MiB"
 
     yield "Gala, three nodes, without a backup: " + wrk_latency(donors.wrk(CLIENTS, BASELINE_SECONDS))
     count, before, load = donors.count(), node_memory(), donors.wrk(CLIENTS, 86_400)
@@ -97,7 +97,7 @@ def measure_restore(target, folder):
             loaded = time.monotonic()
     waited = f"; verified and loaded after {loaded - restore.began:.1f} s" if loaded else ""
     yield f"galactl backup restore, {target.name}: {restore.finish()}{waited}"
-    yield f"the first node's peak memory: {memory(target.processes[1].pid, 'VmHWM'):.0f} MiB"
+    yield f"the first node's peak memory: {memory(target.nodes[1].process.pid, 'VmHWM'):.0f} MiB"
 
 
 class Dumped(postgresql.PostgreSQL):
@@ -137,10 +137,10 @@ class Dumped(postgresql.PostgreSQL):
         return latency(len(took) / seconds, took)
 
 
-def measure_postgresql(machine, count):
+def measure_postgresql(count):
     """Yields the lines of the report."""
     server = Dumped(CAUSES)
-    ports = {node: next(machine.ports) for node in (1, 2, 3)}
+    ports = {node: reserve_port() for node in (1, 2, 3)}
     server.port = ports.get
     server.start()
     try:
