@@ -10,9 +10,9 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "Tests/EndToEnd/Pages"))
+sys.path.append(str(ROOT / "Tests/EndToEnd"))
 
-from trial.markup import problems  # noqa: E402
+from Pages.markup import problems  # noqa: E402
 
 SECTION = re.compile(r"\{\{([#^])([^}]+)\}\}(.*?)\{\{/\2\}\}", re.S)
 PARTIAL = re.compile(r"\{\{>([\w-]+)\}\}")

@@ -1,0 +1,135 @@
+"""A treasurer's journeys through gifts, donors, imports and messages, at phone width."""
+
+import csv
+import io
+
+from harness import wait_for
+
+from .sample import Person
+from .steps import PHONE
+
+FILE = """Spenden;;;\r
+Name;E-Mail;Betrag;Datum\r
+Jürgen Müller;jm@example.org;1.250,00;03.04.2025\r
+Bo;;viel;05.06.2025\r
+"""
+
+
+def charity(scene, username):
+    """Returns a treasurer, their organization's id and that of a cause in euros."""
+    treasurer = Person(scene.cluster, username, "Tess")
+    organization = treasurer.post("/v1/organizations", {"name": f"Wells of {username}"})["id"]
+    cause = treasurer.post("/v1/events", {"name": "A deep well", "currency": "EUR", "organizationId": organization})
+    return treasurer, organization, cause["id"]
+
+
+def open_gifts(visitor, organization):
+    visitor.go("/organize")
+    visitor.activate(visitor.page.locator(f'main a[href="/organizations/{organization}/gifts"]').first)
+
+
+def offline(scene, cause):
+    return scene.client.must("GET", f"/v1/events/{cause}/totals")["offline"]["amount"]
+
+
+def record_a_cheque(scene, username, **options):
+    treasurer, organization, cause = charity(scene, username)
+    with scene.visitor(treasurer, width=PHONE, **options) as tess:
+        open_gifts(tess, organization)
+        tess.follow("Record a gift")
+        tess.fill("Amount", "12 50")
+        tess.fill("Name", "Zoë O'Neil <b>")
+        tess.fill("E-mail address", "zoe@example.org")
+        tess.press("Record the gift")
+        assert tess.page.locator("[aria-invalid]").count() == 1, "not only the amount is marked"
+        scene.inspect(tess, "offline-gift-refused")
+        tess.fill("Amount", "120,50")
+        tess.press("Record the gift")
+        tess.sees("The gift is recorded", "€120.50", "Zoë O'Neil <b>")
+        scene.inspect(tess, "offline-gift")
+        receipt = tess.page.get_by_role("link", name="Receipt as PDF").get_attribute("href")
+        assert tess.context.request.get(receipt).body().startswith(b"%PDF"), "the receipt is no PDF"
+        assert offline(scene, cause) == 12_050, "the total lacks the cheque"
+
+        tess.follow("Donors", exact=True)
+        tess.fill("Find a donor", "zoe o’neil")
+        tess.press("Search")
+        scene.inspect(tess, "donors")
+        tess.follow("Zoë O'Neil")
+        tess.sees("zoe@example.org", "€120.50")
+        scene.inspect(tess, "donor")
+
+        tess.follow("Gifts", exact=True)
+        scene.inspect(tess, "received-gifts")
+        export = tess.page.get_by_role("link", name="Export as CSV").get_attribute("href")
+        rows = list(csv.DictReader(io.StringIO(tess.context.request.get(export).body().decode("utf-8-sig"))))
+        assert [(row["Name"], row["Net"]) for row in rows] == [("Zoë O'Neil <b>", "120.50")], f"exported {rows}"
+
+        tess.follow("Details")
+        tess.follow("Void it")
+        scene.inspect(tess, "void-offline-gift")
+        tess.press("Void it")
+        tess.sees("This gift is void")
+        assert offline(scene, cause) == 0, "the void cheque still counts"
+
+
+def test_a_treasurer_records_finds_exports_and_voids_a_cheque(scene):
+    """The cheque counts once, has a receipt, is in the lists and the export, and leaves the total when voided."""
+    record_a_cheque(scene, "treasurer1")
+
+
+def test_a_cheque_needs_neither_scripts_nor_a_mouse(scene):
+    """The same journey works without JavaScript, and with the keyboard alone."""
+    record_a_cheque(scene, "treasurer2", script=False)
+    record_a_cheque(scene, "treasurer3", keyboard=True)
+
+
+def test_a_treasurer_imports_a_german_spreadsheet(scene):
+    """The ambiguous date is asked about, the bad line is named, and the same file is not booked twice."""
+    treasurer, organization, cause = charity(scene, "importer")
+    file = {"name": "Spenden.csv", "mimeType": "text/csv", "buffer": FILE.encode("cp1252")}
+    with scene.visitor(treasurer, width=PHONE) as tess:
+
+        def upload():
+            tess.follow("Import", exact=True)
+            scene.inspect(tess, "gift-imports")
+            tess.page.get_by_label("File").set_input_files(file)
+            tess.press("Show the preview")
+
+        open_gifts(tess, organization)
+        upload()
+        tess.sees("Which day is “03.04.2025” in line 3?", "Line 4")
+        scene.inspect(tess, "gift-import-question")
+        tess.tick("3 April 2025")
+        tess.press("Read the file this way")
+        tess.sees("Jürgen Müller", "€1,250")
+        scene.inspect(tess, "gift-import-preview")
+        tess.press("Import 1 gift")
+        tess.page.get_by_role("heading", name="The import is done").wait_for()
+        scene.inspect(tess, "gift-import")
+        upload()
+        tess.sees("It is not booked twice")
+        assert offline(scene, cause) == 125_000, "the file is not booked once"
+
+
+def test_a_treasurer_thanks_the_donors(scene):
+    """Messages need an admin's approval, and go to the donor who agreed."""
+    treasurer, organization, cause = charity(scene, "thanker")
+    root = f"/v1/organizations/{organization}"
+    for name, agrees in (("yes", True), ("no", False)):
+        donor = {"name": name, "email": f"{name}@example.org", "allowContact": agrees}
+        gift = {"eventId": cause, "amount": 500, "date": "2025-01-01", "method": "cash", "donor": donor}
+        treasurer.post(f"{root}/offline-gifts", gift)
+    with scene.visitor(treasurer, width=PHONE) as tess:
+        open_gifts(tess, organization)
+        tess.follow("Messages", exact=True)
+        tess.sees("after an admin of this site has approved")
+        scene.cluster.operator.must("POST", f"{root}/approve")
+        tess.follow("Messages", exact=True)
+        tess.fill("Subject", "The well is dug")
+        tess.fill("Message", "Thank you!\nIt gives water.")
+        tess.press("Send the message")
+        wait_for(lambda: treasurer.get(f"{root}/messages")["items"][0]["status"] == "sent", "sending")
+        tess.follow("Messages", exact=True)
+        tess.sees("The well is dug", "1 recipient")
+        scene.inspect(tess, "organizer-messages")

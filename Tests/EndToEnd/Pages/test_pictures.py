@@ -1,0 +1,51 @@
+"""Pictures of the pages for the documentation."""
+import io
+
+from PIL import Image
+
+from harness import ROOT
+
+from .test_causes import set_picture
+
+WIDTH = 900
+HALL = ROOT / "cluster/demo/village-hall.webp"
+STORY = """## Why now
+
+The hall has stood since 1931. Last winter we counted **eleven buckets** on the stage.
+
+- $10 buys four tiles
+- $100 pays a roofer for two hours"""
+
+
+def told_cause(sample):
+    """A cause with a picture, a story, its own amounts and some gifts."""
+    details = {
+        "description": "Rain comes in above the stage. With a new roof, the hall stays open this winter.",
+        "story": STORY, "slug": "village-hall", "suggestedAmounts": [1_000, 2_500, 10_000], "goal": 60_000,
+    }
+    cause = sample.event("A new roof for the village hall", **details)
+    set_picture(sample.fay, cause, HALL.read_bytes())
+    for amount in [10_000, 2_500, 25_000, 1_000]:
+        sample.ada.give(cause, amount, card="tok_ok")
+    return cause
+
+
+def test_pictures(scene, options):
+    options.pictures.mkdir(parents=True, exist_ok=True)
+    s = scene.sample
+    hall = told_cause(s)
+    for name, person, path, width, height in [
+        ("start", None, "/", 1280, 800), ("cause", None, f"/causes/{hall}", 1280, 880),
+        ("screen", None, f"/causes/{hall}/screen", 1280, 720), ("story", s.fay, f"/organize/{hall}/story", 390, 780),
+        ("event", None, f"/events/{s.table}", 1280, 880), ("organizer", s.fay, f"/organize/{s.well}", 1280, 880),
+        ("tickets", s.ada, "/me/tickets", 390, 780), ("door", s.gil, f"/events/{s.table}/door", 390, 780),
+        ("cluster", s.hana, "/console", 1280, 800),
+    ]:
+        with scene.visitor(person, width=width) as visitor:
+            visitor.page.set_viewport_size({"width": width, "height": height})
+            visitor.go(path)
+            visitor.page.wait_for_timeout(300)
+            picture = Image.open(io.BytesIO(visitor.page.screenshot())).convert("RGB")
+            if width > WIDTH:
+                picture = picture.resize((WIDTH, WIDTH * height // width), Image.Resampling.LANCZOS)
+            picture.save(options.pictures / f"{name}.webp", quality=80, method=6)

@@ -1,0 +1,123 @@
+"""The support pages, and journeys through them at phone width that follow only links."""
+
+import base64
+
+from .sample import HOSTILE, LONG, Person
+from .steps import PHONE
+
+CASES = "/v1/support/cases"
+PHOTO = base64.b64decode(
+    "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8BQDwAEhQGAhKmMIQAAAABJRU5ErkJggg=="
+)
+
+
+def pages(sample):
+    """A case in which every text is hostile, and a closed one: a name, who looks, and the address."""
+    eve, hana = sample.eve, sample.hana
+    team = {"members": [hana.id], "categories": ["Refunds", LONG]}
+    hana.must("PUT", "/v1/support/teams/money", team)
+    case = eve.post(CASES, {"subject": HOSTILE, "text": HOSTILE, "category": LONG})["id"]
+    hana.post(f"{CASES}/{case}/messages", {"text": HOSTILE, "internal": True})
+    hana.post(f"{CASES}/{case}/messages", {"text": "You gave $50, once.\nThe second line will disappear."})
+    closed = eve.post(CASES, {"subject": "Wrong name on a receipt", "text": "It should be Eve."})["id"]
+    eve.post(f"{CASES}/{closed}/close", {})
+    sample.ada.post(CASES, {"subject": "Ticket does not scan", "text": "The event is on Saturday."})
+    page = f"/support/cases/{case}"
+    return [
+        ("support", eve, "/support"),
+        ("support-empty", sample.gil, "/support"),
+        ("support-new", sample.fay, "/support/new"),
+        ("support-case", eve, page),
+        ("support-closed", eve, f"/support/cases/{closed}"),
+        ("support-queue", hana, "/support"),
+        ("support-desk", hana, page),
+        ("support-history", hana, f"{page}/history"),
+        ("support-agents", hana, "/console/support"),
+        ("support-team", hana, "/console/support/team?team=money"),
+    ]
+
+
+def open_support(visitor):
+    visitor.go("/")
+    visitor.page.get_by_role("link", name="Help", exact=True).click()
+    visitor.page.get_by_role("heading", name="Support").wait_for()
+
+
+def write(visitor, text):
+    visitor.page.get_by_label("Your message").fill(text)
+    visitor.press("Send", exact=True)
+    arrives(visitor, text)
+
+
+def arrives(visitor, text):
+    visitor.page.locator(".talk").get_by_text(text).wait_for()
+
+
+def test_a_support_case_is_raised_discussed_and_closed(scene, hana):
+    """An admin names an agent. A case with a photo is raised; both windows show the chat live, a note only one."""
+    asker, helper = Person(scene.cluster, "asker", "Jo Asker"), Person(scene.cluster, "agent", "Al Agent")
+    with scene.visitor(hana, width=PHONE) as admin:
+        admin.go("/")
+        admin.page.get_by_role("link", name="Cluster", exact=True).click()
+        admin.follow("Support agents and teams")
+        admin.page.get_by_label("User name").fill(helper.username)
+        admin.press("Make an agent")
+        admin.sees("Al Agent")
+    with scene.visitor(asker, width=PHONE) as jo, scene.visitor(helper, width=PHONE) as agent:
+        open_support(jo)
+        jo.follow("Ask for help")
+        jo.page.get_by_label("Subject").fill("My ticket is torn")
+        jo.page.get_by_label("What happened").fill("Will it still scan?")
+        jo.page.get_by_label("Add files").set_input_files(
+            {"name": "ticket.png", "mimeType": "image/png", "buffer": PHOTO}
+        )
+        jo.page.get_by_role("button", name="Send").dblclick()
+        arrives(jo, "Will it still scan?")
+        assert len(asker.get(CASES)["items"]) == 1, "a double click has not raised exactly one case"
+
+        open_support(agent)
+        agent.follow("My ticket is torn")
+        with agent.page.expect_download() as download:
+            agent.page.get_by_role("link", name="ticket.png").click()
+        assert download.value.path().read_bytes() == PHOTO, "the agent's download differs from the upload"
+        agent.press("Take the case")
+        jo.page.get_by_text("with Al Agent").wait_for()
+        agent.page.get_by_label("Internal note").check()
+        write(agent, "The code is intact")
+
+        jo.page.get_by_label("Your message").fill("A draft")
+        write(agent, "Yes, it will.")
+        arrives(jo, "Yes, it will.")
+        assert "intact" not in jo.page.content(), "the requester's page contains an internal note"
+        assert jo.page.get_by_label("Your message").input_value() == "A draft", "an answer has discarded a draft"
+        scene.inspect(jo, "a case with a live answer")
+        write(jo, "Thank you!")
+        arrives(agent, "Thank you!")
+        assert agent.text().count("Yes, it will.") == 1, "a message is shown twice"
+
+        agent.press("Close the case")
+        jo.page.get_by_label("5", exact=True).check()
+        jo.press("Rate this case")
+        jo.sees("Closed", "Rated 5 of 5")
+        agent.page.get_by_text("5 of 5").wait_for()
+        scene.inspect(agent, "a closed case")
+
+
+def test_support_works_without_a_script(scene):
+    """Without JavaScript a case is raised with a file, and its answer shows when the page is opened again."""
+    asker = Person(scene.cluster, "plainasker", "Pat")
+    with scene.visitor(asker, width=PHONE, script=False) as pat:
+        open_support(pat)
+        pat.follow("Ask for help")
+        pat.page.get_by_label("Subject").fill("Only a photo")
+        pat.page.get_by_label("Add files").set_input_files(
+            {"name": "door.png", "mimeType": "image/png", "buffer": PHOTO}
+        )
+        pat.press("Send")
+        pat.sees("Only a photo", "door.png", "New")
+        case = asker.get(CASES)["items"][0]["id"]
+        scene.sample.hana.post(f"{CASES}/{case}/messages", {"text": "What does it show?"})
+        write(pat, "The door.")
+        pat.sees("What does it show?")
+        pat.press("Close the case")
+        pat.sees("Closed", "How did we do?")
