@@ -1,66 +1,59 @@
-#!/usr/bin/env python3
-"""Checks reports on a real three-node cluster, against the ledger and with the programs that open them.
+"""Checks reports against the ledger, and with the programs that open them. See README.md."""
 
-  - While gifts, ticket sales, refunds, chargebacks and payout requests go on in two currencies, each default report
-    ties to the totals and the ledger's transfers at its own timestamp.
-  - LibreOffice Calc evaluates no formula in a CSV file, and reads its texts and amounts unchanged.
-  - pdftotext finds the texts, amounts and page numbers of a PDF file.
-
-Needs libreoffice-calc and poppler-utils. Exit codes: 0, passed; 1, a check failed; 2, the trial could not run.
-"""
-
-import argparse
 import collections
 import concurrent.futures
 import decimal
 import itertools
 import json
-import pathlib
+import random
 import re
-import shutil
 import subprocess
-import sys
-import tempfile
 import threading
 import time
 from xml.etree import ElementTree
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parent.parent / name) for name in ("Upgrade", "TicketSale")]
-from sale import Client, Gateway  # noqa: E402
-from upgrade import NODES, Cluster, Programs, Trouble, Violation, expect, say  # noqa: E402
+import pytest
+from harness import Client, say, wait_for
 
 DEFAULTS = ["donations", "sales", "attendance", "refunds", "statement"]
+KINDS = {"donation", "ticket-sale", "refund", "dispute"}
 CARDS = ["tok_ok"] * 5 + ["tok_refund_late", "tok_refund_fails", "tok_dispute_won", "tok_dispute_lost"]
 FORMULAS = ["=1+1", '=HYPERLINK("https://example.org","x")', "+1+1", "-1+1", "@SUM(1;1)"]
 TEXTS = ["Grüße aus Köln", 'a,"b"', "x;=1+1", "x,=1+1", "first\n=1+1"]
+MESSAGES = FORMULAS + TEXTS + [f"Spende {number}" for number in range(120)]
+QUERY = "select event, amount, message from gifts order by amount"
+ROWS = [
+    ["Frühlingsfest", decimal.Decimal(1250 + number) / 100, "'" + message if message in FORMULAS else message]
+    for number, message in enumerate(MESSAGES)
+]
+
+
+@pytest.fixture(scope="session")
+def settings():
+    return {"tickets": {"paymentSeconds": 1}}
 
 
 class User(Client):
     def __init__(self, cluster, name):
-        super().__init__(cluster, name)
-        self.keys = itertools.count()
+        super().__init__(cluster, Client(cluster).sign_up(name).token)
+        self.random, self.keys = random.Random(name), itertools.count()
 
     def post(self, path, body):
         """Returns the response, or None if a business rule has refused the request."""
-        status, response = self.ask("POST", path, body, f"k{next(self.keys)}")
-        expect(status < 300 or status in (402, 409), f"POST {path} returned {status} {response}")
-        return response if status < 300 else None
+        response = self.ask("POST", path, body, key=f"k{next(self.keys)}")
+        return None if response.status in (402, 409) else response.expect().json
 
     def get(self, path):
-        status, response = self.ask("GET", path)
-        expect(status == 200, f"GET {path} returned {status} {response}")
-        return response
+        return self.must("GET", path)
 
     def report(self, **request):
         """Returns the file of a new report."""
-        report = self.post("/v1/reports", request)
-        deadline = time.monotonic() + 60
-        while report["status"] in ("queued", "running") and time.monotonic() < deadline:
-            time.sleep(0.1)
-            report = self.get(f"/v1/reports/{report['id']}")
-        expect(report["status"] == "ready", f"a report did not become ready: {report}")
-        status, content = self.cluster.ask(1, "GET", f"/v1/reports/{report['id']}/file", headers=self.headers)
-        expect(status == 200 and len(content) == report["bytes"], f"the file of {report} returned {status}")
+        path = "/v1/reports/" + self.post("/v1/reports", request)["id"]
+        wait_for(lambda: self.get(path)["status"] not in ("queued", "running"), "the report ends", 60)
+        report = self.get(path)
+        assert report["status"] == "ready", report
+        content = self.ask("GET", f"{path}/file").expect(200).content
+        assert len(content) == report["bytes"]
         return content
 
 
@@ -104,9 +97,7 @@ def ledger_at(cluster, at):
     cursor = ""
     while cursor is not None:
         path = f"/v1/ledger/transfers?limit=1000&at={at}" + (f"&cursor={cursor}" if cursor else "")
-        status, content = cluster.ask(1, "GET", path, headers={"Authorization": f"Bearer {cluster.token}"})
-        expect(status == 200, f"GET {path} returned {status} {content}")
-        page = json.loads(content)
+        page = cluster.operator.must("GET", path)
         for transfer in page["items"]:
             for side, sign in (("credit", 1), ("debit", -1)):
                 kind = transfer.get("label", transfer["kind"])
@@ -123,7 +114,7 @@ def tie(cluster, organizer, events, name):
     ledger = ledger_at(cluster, at)
 
     def same(what, found, expected):
-        expect(found == expected, f"{name} at {at}: {what} is {found}, but should be {expected}")
+        assert found == expected, f"{name} at {at}: {what} is {found}, but should be {expected}"
 
     def booked(transfers, kinds, states=("posted",)):
         return sum(amount for _, kind, state, amount in transfers if kind in kinds and state in states)
@@ -154,26 +145,28 @@ def tie(cluster, organizer, events, name):
     return all_rows
 
 
-def check_ties(cluster, seconds):
+def test_reports_tie_to_the_ledger_while_money_moves(cluster, options):
     organizer = User(cluster, "organizer")
     events = [organizer.post("/v1/events", {"name": f"Gala {code}", "currency": code}) for code in ("EUR", "JPY")]
     for event in events:
         ticket = {"name": "Seat", "price": 333, "maxPerUser": 100}
         event["type"] = organizer.post(f"/v1/events/{event['id']}/ticket-types", ticket)["id"]
     users = [User(cluster, f"donor-{number}") for number in range(4)]
-    is_over, deadline, reports = threading.Event(), time.monotonic() + seconds, 0
+    is_over, deadline, reports = threading.Event(), time.monotonic() + options.seconds, 0
+    kinds = {}
     with concurrent.futures.ThreadPoolExecutor(len(users)) as pool:
         movers = [pool.submit(move_money, user, organizer, events, is_over) for user in users]
         try:
-            while time.monotonic() < deadline:
+            # A slow host takes longer until every kind of transfer has occurred.
+            while time.monotonic() < deadline + (0 if KINDS <= set(kinds) else 120):
                 rows = {name: tie(cluster, organizer, events, name) for name in DEFAULTS if name != "attendance"}
                 reports += len(rows)
+                kinds = collections.Counter(row["kind"] for row in rows["statement"])
         finally:
             is_over.set()
         for mover in movers:
             mover.result()
-    kinds = collections.Counter(row["kind"] for row in rows["statement"])
-    expect({"donation", "ticket-sale", "refund", "dispute"} <= set(kinds), f"too little has happened: {kinds}")
+    assert KINDS <= set(kinds), f"too little has happened: {kinds}"
     say(f"{reports} reports tied to the ledger while money moved; the last statement has {dict(kinds)}")
 
     # Check-ins cannot be read at a past time, so they are compared at rest.
@@ -182,7 +175,7 @@ def check_ties(cluster, seconds):
         scan for event in events for scan in organizer.get(f"/v1/events/{event['id']}/check-ins?limit=1000")["items"]
     ]
     valid = sorted(scan["ticketId"] for scan in scans if scan["result"] == "valid")
-    expect(admitted and admitted == valid, f"attendance lists {admitted}, but the doors admitted {valid}")
+    assert admitted and admitted == valid, f"attendance lists {admitted}, but the doors admitted {valid}"
     say(f"attendance lists the {len(admitted)} tickets that the doors admitted")
 
 
@@ -208,94 +201,51 @@ def open_in_calc(path, separators):
     ]
 
 
-def check_files(cluster):
+@pytest.fixture(scope="module")
+def organizer(cluster):
+    """Has a gift with each of MESSAGES, and one refund."""
     organizer, donor = User(cluster, "treasurer"), User(cluster, "writer")
     event = organizer.post("/v1/events", {"name": "Frühlingsfest", "currency": "EUR"})["id"]
     donor.post("/v1/wallet/top-ups", {"amount": 900_000, "currency": "EUR", "source": "tok_ok"})
-    messages = FORMULAS + TEXTS + [f"Spende {number}" for number in range(120)]
-    for number, message in enumerate(messages):
+    for number, message in enumerate(MESSAGES):
         body = {"allocations": [{"eventId": event, "amount": 1250 + number}], "currency": "EUR", "message": message}
         gift = donor.post("/v1/donations", {**body, "source": {"type": "wallet"}})
     organizer.post(f"/v1/transactions/{gift['transactions'][0]['id']}/refunds", {"amount": 5})
-    query = "select event, amount, message from gifts order by amount"
+    return organizer
 
+
+def test_calc_reads_csv_unchanged_and_evaluates_no_formula(cluster, organizer):
     control = cluster.directory / "control.csv"
     control.write_text("=1+1\r\n")
-    expect(open_in_calc(control, "44")[0][0][2], "Calc evaluates no formulas at all, so this trial would prove nothing")
+    assert open_in_calc(control, "44")[0][0][2], "Calc evaluates no formulas at all, so this trial would prove nothing"
     path = cluster.directory / "gifts.csv"
-    path.write_bytes(organizer.report(query=query, format="csv"))
-    expected = [
-        ["Frühlingsfest", decimal.Decimal(1250 + number) / 100, "'" + message if message in FORMULAS else message]
-        for number, message in enumerate(messages)
-    ]
+    path.write_bytes(organizer.report(query=QUERY, format="csv"))
     # Calc's import dialog proposes commas, semicolons and tabs together.
     for separators in ("44", "44/59/9"):
         header, *rows = open_in_calc(path, separators)
-        expect([cell[1] for cell in header] == ["event", "amount", "message"], f"Calc reads the header as {header}")
-        expect(not any(cell[2] for row in rows for cell in row), f"Calc has evaluated a formula: {rows}")
+        assert [cell[1] for cell in header] == ["event", "amount", "message"], f"Calc reads the header as {header}"
+        assert not any(cell[2] for row in rows for cell in row), f"Calc has evaluated a formula: {rows}"
         found = [[decimal.Decimal(value) if kind == "float" else value for kind, value, _ in row] for row in rows]
-        expect(found == expected, f"Calc reads {found}")
+        assert found == ROWS, f"Calc reads {found}"
     path.write_bytes(organizer.report(query="select amount from movements where kind = 'refund'", format="csv"))
-    expect(
-        open_in_calc(path, "44")[1:] == [[("float", "-0.05", None)]], "Calc does not read a negative amount as a number"
+    assert open_in_calc(path, "44")[1:] == [[("float", "-0.05", None)]], (
+        "Calc does not read a negative amount as a number"
     )
-    say(f"Calc reads {len(expected)} rows unchanged, and evaluates none of their formulas")
 
+
+def test_pdftotext_finds_every_row_header_and_page_number(cluster, organizer):
     path = cluster.directory / "gifts.pdf"
-    path.write_bytes(organizer.report(query=query, format="pdf"))
+    path.write_bytes(organizer.report(query=QUERY, format="pdf"))
     text = subprocess.run(["pdftotext", "-layout", path, "-"], check=True, capture_output=True, text=True).stdout
     pages = text.split("\f")[:-1]
-    expect(len(pages) > 1, f"{len(messages)} rows fit on {len(pages)} page")
+    assert len(pages) > 1, f"{len(MESSAGES)} rows fit on {len(pages)} page"
     for number, page in enumerate(pages, 1):
-        expect(f"page {number} of {len(pages)}" in page.lower(), f"page {number} is not numbered: {page}")
-        expect(re.search(r"event +amount +message", page), f"page {number} has no header: {page}")
-    for (name, amount, _), message in zip(expected, messages, strict=True):
+        assert f"page {number} of {len(pages)}" in page.lower(), f"page {number} is not numbered: {page}"
+        assert re.search(r"event +amount +message", page), f"page {number} has no header: {page}"
+    for (name, amount, _), message in zip(ROWS, MESSAGES, strict=True):
         line = rf"{name} +{amount:.2f} +{re.escape(message.splitlines()[0])}"
-        expect(re.search(line, text), f"the PDF file lacks {line}")
-    say(f"pdftotext finds the rows on {len(pages)} pages")
+        assert re.search(line, text), f"the PDF file lacks {line}"
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--programs", default=".build/release", metavar="DIR", help="directory with gala and galactl")
-    parser.add_argument(
-        "--port", type=int, default=17700, help="base port: HTTP uses the next three, peer ports are 100 higher"
-    )
-    parser.add_argument("--seconds", type=int, default=20, help="how long money moves")
-    options = parser.parse_args()
-
-    directory = pathlib.Path(tempfile.mkdtemp(prefix="gala-reports-")).resolve()
-    cluster, gateway = Cluster(directory, options.port), None
-    try:
-        programs = Programs("present", options.programs)
-        for tool, package in (("soffice", "libreoffice-calc"), ("pdftotext", "poppler-utils")):
-            if not shutil.which(tool):
-                raise Trouble(f"{tool} is missing: install {package}")
-        cluster.prepare(programs)
-        gateway = Gateway(cluster, programs, options.port + 50)
-        for node in NODES:
-            cluster.start(node, programs, "--bootstrap", *gateway.options)
-        for node in NODES:
-            cluster.wait_until_ready(node)
-        check_ties(cluster, options.seconds)
-        check_files(cluster)
-        code, out, error = cluster.galactl(programs, "verify")
-        expect(code == 0, f"verify exited with {code}: {out}{error}")
-    except Violation as violation:
-        say(f"VIOLATION: {violation}")
-        say(f"logs are in {directory}")
-        return 1
-    except (Trouble, subprocess.SubprocessError) as trouble:
-        print(f"reports: {trouble}", file=sys.stderr)
-        return 2
-    finally:
-        cluster.kill_all()
-        if gateway:
-            gateway.end()
-    shutil.rmtree(directory)
-    say("all checks passed")
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+def test_verify(cluster):
+    cluster.galactl("verify")

@@ -1,13 +1,5 @@
-#!/usr/bin/env python3
-"""Checks that two independent iCalendar libraries read the same occurrences as the API lists. See README.md in this
-folder.
+"""Checks that two independent iCalendar libraries read the same occurrences as the API lists. See README.md."""
 
-EXAMPLE
-  .build/calendar/bin/python Tests/EndToEnd/Calendar/calendars.py --programs .build/release
-"""
-
-import argparse
-import collections
 import dataclasses
 import datetime
 import email
@@ -15,25 +7,20 @@ import email.message
 import email.policy
 import hashlib
 import hmac
-import json
 import pathlib
 import re
-import signal
 import subprocess
-import sys
-import tempfile
 import time
 import urllib.parse
 import zoneinfo
 
 import icalendar
+import pytest
 import recurring_ical_events
+from harness import catalog, random_key, wait_for, write_json
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "Pages"))
-
-from trial.servers import PASSWORD, Site, Trouble, key, secret  # noqa: E402
-
+INBOUND_SECRET = random_key()
 UTC = datetime.UTC
 DAY = datetime.timedelta(days=1)
 YEAR = datetime.date.today().year + 1
@@ -42,15 +29,6 @@ WINDOW = (datetime.datetime(YEAR, 1, 1, tzinfo=UTC), datetime.datetime(YEAR + 4,
 ZONES = ["Europe/Berlin", "America/New_York", "Pacific/Auckland", "Australia/Lord_Howe", "America/Santiago"]
 NAME = 'Rat; "Süd", \\n 会議 ' + "é" * 60
 AGENDA = "1. Budget\nEND:VEVENT\n\n2. Other; more, \\ 😀"
-
-failures = []
-counts = collections.Counter()
-
-
-def check(condition, text):
-    if not condition:
-        failures.append(text)
-        print("FAILED:", text, flush=True)
 
 
 @dataclasses.dataclass
@@ -124,29 +102,17 @@ def without_zone_names(source):
     return re.sub(rb"TZID([=:])([^:\r]+)", rename, source)
 
 
-class Trial:
-    def __init__(self, site, reader, inbound_secret):
-        self.site, self.reader, self.inbound_secret = site, reader, inbound_secret
-        self.token = self.sign_up("olga")
-
-    def sign_up(self, name):
-        login = {"username": name, "password": PASSWORD}
-        self.site.must("POST", "/v1/users", {**login, "name": name.title(), "email": f"{name}@example.org"})
-        return self.site.must("POST", "/v1/sessions", login)["accessToken"]
+class Organizer:
+    def __init__(self, user, reader):
+        self.user, self.cluster, self.reader = user, user.cluster, reader
+        self.meetings = []
 
     def call(self, method, path, body=None):
-        version = (
-            self.site.ask("GET", path.split("/occurrences")[0], token=self.token)[2]["etag"]
-            if method == "PATCH"
-            else None
-        )
-        return self.site.must(method, path, body, token=self.token, version=version)
+        version = self.user.ask("GET", path.split("/occurrences")[0]).headers["ETag"] if method == "PATCH" else None
+        return self.user.must(method, path, body, version=version)
 
-    def download(self, path, token=None):
-        response = self.site.cluster.send(1, "GET", path, {"Authorization": "Bearer " + token} if token else {}, None)
-        if response.status != 200:
-            raise Trouble(f"GET {path}: {response.status} {response.content[:300]}")
-        return response.content
+    def download(self, path):
+        return self.user.ask("GET", path + "/calendar.ics").expect(200).content
 
     def occurrences(self, path):
         query = {"from": WINDOW[0].isoformat(), "to": WINDOW[1].isoformat(), "limit": 200}
@@ -173,6 +139,7 @@ class Trial:
         listed = self.occurrences(path) if case.changes else []
         for position, change in case.changes.items():
             self.call("PATCH", f"{path}/occurrences/{listed[position]['occurrence']}", change)
+        self.meetings.append(path)
         return path
 
     def read_with_libical(self, source, *mode):
@@ -181,7 +148,7 @@ class Trial:
             [self.reader, *window, *mode], input=source, capture_output=True, timeout=120, check=False
         )
         errors = [line for line in result.stderr.decode().replace("\r\n ", "").splitlines() if "X-LIC-ERROR" in line]
-        check(result.returncode == 0, f"libical rejects a file: {errors[:3]}")
+        assert result.returncode == 0, f"libical rejects a file: {errors[:3]}"
         return sorted(
             (uid, int(start), int(end)) for uid, start, end in map(str.split, result.stdout.decode().splitlines())
         )
@@ -196,7 +163,7 @@ class Trial:
         }
         if not has_skipped_time:
             readings["libical"] = self.read_with_libical(source)
-        check(expected, f"{label}: the API lists nothing")
+        assert expected, f"{label}: the API lists nothing"
         for reader, found in readings.items():
             different = sorted(set(found) ^ set(expected))
             shown = [
@@ -206,26 +173,20 @@ class Trial:
                 )
                 for item in different[:4]
             ]
-            check(found == expected, f"{label}: {reader} reads {len(found)} of {len(expected)}; {shown}")
-        counts["files"] += 1
-        counts["occurrences"] += len(expected)
+            assert found == expected, f"{label}: {reader} reads {len(found)} of {len(expected)}; {shown}"
 
     # Mail
 
     def mailed(self, address, kind):
         """Waits for a mail at the sandbox, and returns its calendar part."""
-        for _ in range(600):
-            for item in json.loads(self.site.ask_sandbox("GET", f"/outbox?format=json&to={address}"))["items"]:
-                source = self.site.ask_sandbox("GET", f"/outbox/{item['id']}/source")
-                mail = email.message_from_bytes(source, policy=email.policy.default)
-                if mail["Gala-Notice"] == kind:
-                    part = next(part for part in mail.walk() if part.get_content_type() == "text/calendar")
-                    check(NAME in mail["Subject"], f"the subject is {mail['Subject']}")
-                    method = f"METHOD:{part.get_param('method')}\r\n".encode()
-                    check(method in part.get_payload(decode=True), f"{kind}: the part's method is not the file's")
-                    return part.get_payload(decode=True)
-            time.sleep(0.1)
-        raise Trouble(f"no {kind} has arrived for {address}")
+        mail = wait_for(
+            lambda: [mail for mail in self.cluster.sandbox.mails(address) if mail["Gala-Notice"] == kind],
+            f"{kind} arrives for {address}",
+        )[0]
+        part = next(part for part in mail.walk() if part.get_content_type() == "text/calendar")
+        assert NAME in mail["Subject"]
+        assert f"METHOD:{part.get_param('method')}\r\n".encode() in part.get_payload(decode=True)
+        return part.get_payload(decode=True)
 
     def reply(self, invitation, status):
         """Answers an invitation as a calendar program does."""
@@ -241,110 +202,100 @@ class Trial:
         mail.set_content("Accepted.")
         mail.add_alternative(calendar.to_ical().decode(), subtype="calendar", params={"method": "REPLY"})
         body, now = mail.as_bytes(), str(int(time.time()))
-        digest = hmac.new(self.inbound_secret.encode(), now.encode() + b"." + body, "sha256").hexdigest()
+        digest = hmac.new(INBOUND_SECRET.encode(), now.encode() + b"." + body, "sha256").hexdigest()
         fields = {"Content-Type": "message/rfc822", "Gala-Signature": f"t={now},v1={digest}"}
-        response = self.site.cluster.send(2, "POST", "/v1/inbound", fields, body)
-        check(response.status == 200, f"a reply gets {response.status} {response.content[:200]}")
-
-    # Scenarios
-
-    def run(self):
-        everything = []
-        for number, case in enumerate(case for zone in ZONES for case in cases(zone)):
-            label, guest = f"{case.zone}, {case.label}", f"guest{number}@example.org"
-            path = self.create(case)
-            expected = self.expected(path)
-            everything += expected
-            self.compare(label, self.download(path + "/calendar.ics", self.token), expected, case.has_skipped_time)
-            self.call("POST", path + "/attendees", {"attendees": [{"email": guest, "name": NAME}]})
-            invitation = self.mailed(guest, "meeting-invited")
-            self.compare(label + ", mailed", invitation, expected, case.has_skipped_time)
-            event = icalendar.Calendar.from_ical(invitation).walk("VEVENT")[0]
-            check(
-                (event["SUMMARY"], event["DESCRIPTION"]) == (NAME, AGENDA), f"{label}: texts differ: {event['SUMMARY']}"
-            )
-            if case.label.startswith("weekly"):
-                self.follow(label, path, guest, invitation)
-        feed = urllib.parse.urlsplit(self.call("POST", "/v1/users/me/calendar")["url"]).path
-        paths = sorted({"/v1/meetings/" + uid[8:-5] for uid, _, _ in everything})
-        self.compare(
-            "the feed", self.download(feed), sorted(item for path in paths for item in self.expected(path)), True
-        )
+        self.cluster[2].send("POST", "/v1/inbound", body, fields).expect(200)
 
     def follow(self, label, path, guest, invitation):
         """Answers from the calendar, moves an occurrence, and removes the guest."""
         self.reply(invitation, "ACCEPTED")
         attendee = self.call("GET", path + "/attendees")["items"][0]
-        check(attendee["answer"] == "accepted", f"{label}: after a REPLY, the answer is {attendee['answer']}")
+        assert attendee["answer"] == "accepted", f"{label}: after a REPLY, the answer is {attendee['answer']}"
         occurrence = self.occurrences(path)[20]["occurrence"]
         self.call("PATCH", f"{path}/occurrences/{occurrence}", {"start": occurrence[:11] + "23:30"})
         update = self.mailed(guest, "meeting-changed")
         self.compare(label + ", moved again", update, self.expected(path))
         old, new = (icalendar.Calendar.from_ical(source).walk("VEVENT")[0] for source in (invitation, update))
-        check((new["UID"], new["SEQUENCE"]) == (old["UID"], old["SEQUENCE"] + 1), f"{label}: UID or SEQUENCE is wrong")
-        check(new["ATTENDEE"].params["PARTSTAT"] == "ACCEPTED", f"{label}: the update has lost the answer")
+        assert (new["UID"], new["SEQUENCE"]) == (old["UID"], old["SEQUENCE"] + 1), f"{label}: UID or SEQUENCE is wrong"
+        assert new["ATTENDEE"].params["PARTSTAT"] == "ACCEPTED", f"{label}: the update has lost the answer"
         self.call("DELETE", f"{path}/attendees/{attendee['id']}")
         cancellation = self.mailed(guest, "meeting-cancelled")
         self.read_with_libical(cancellation)
-        check(icalendar.Calendar.from_ical(cancellation)["METHOD"] == "CANCEL", f"{label}: a removal is no CANCEL")
-
-    def run_all_zones(self):
-        """Checks every zone's VTIMEZONE, and lists the zones for which this machine has other rules than the server."""
-        different = []
-        for zone in sorted(zoneinfo.available_timezones() - {"localtime"}):
-            body = {
-                "name": "Zone",
-                "start": f"{YEAR}-01-02T12:00",
-                "timeZone": zone,
-                "recurrence": "FREQ=DAILY;INTERVAL=5",
-            }
-            status, meeting, _ = self.site.ask("POST", "/v1/meetings", body, token=self.token)
-            if status == 422:
-                different.append(zone + " (unknown)")
-                continue
-            path = "/v1/meetings/" + meeting["id"]
-            source, expected = self.download(path + "/calendar.ics", self.token), self.expected(path)
-            renamed = without_zone_names(source)
-            check(self.read_with_libical(renamed) == expected, f"{zone}: libical misreads the VTIMEZONE")
-            # This reader is slow, so it gets only the irregular zones.
-            if b"UNTIL" in source:
-                check(read_with_python(renamed) == expected, f"{zone}: recurring-ical-events misreads the VTIMEZONE")
-            counts["zones"] += 1
-            local = {datetime.datetime.fromtimestamp(item[1], zoneinfo.ZoneInfo(zone)).time() for item in expected}
-            if local != {datetime.time(12)}:
-                different.append(zone)
-        print("zones with other rules on this machine:", ", ".join(different) or "none")
+        assert icalendar.Calendar.from_ical(cancellation)["METHOD"] == "CANCEL", f"{label}: a removal is no CANCEL"
 
 
-def main():
-    # Ends nodes and removes files as Ctrl-C does.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated by a signal"))
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument(
-        "--programs", default=HERE.parents[2] / ".build/release", help="directory with gala and galactl"
-    )
-    parser.add_argument("--all-zones", action="store_true", help="also check the VTIMEZONE of every zone")
-    options = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="gala-calendar-") as name:
-        directory = pathlib.Path(name)
-        reader, inbound_secret = directory / "occurrences", key()
-        subprocess.run(["cc", "-O1", "-Wall", HERE / "occurrences.c", "-lical", "-o", reader], check=True)
-        secret(directory / "inbound.json", {"secrets": [inbound_secret]})
-        site = Site(pathlib.Path(options.programs).resolve(), directory)
-        site.page_files = {"GALA_INBOUND_SECRETS": str(directory / "inbound.json")}
-        try:
-            with site:
-                trial = Trial(site, reader, inbound_secret)
-                trial.run()
-                if options.all_zones:
-                    trial.run_all_zones()
-                verified = site.galactl("verify")
-                check(verified.returncode == 0, f"galactl verify: {verified.stdout}{verified.stderr}")
-        except (OSError, Trouble) as trouble:
-            check(False, str(trouble))
-    print(", ".join(f"{count} {name}" for name, count in counts.items()), f"compared; {len(failures)} failures")
-    sys.exit(1 if failures else 0)
+@pytest.fixture(scope="session")
+def settings(host):
+    secrets = write_json(host.directory / "inbound.json", {"secrets": [INBOUND_SECRET]})
+    return {"inbound": {"secrets": secrets}, "security": {"tokenSeconds": 86_400}}
 
 
-if __name__ == "__main__":
-    main()
+@pytest.fixture(scope="session")
+def organizer(host, client):
+    reader = host.directory / "occurrences"
+    host.run(["cc", "-O1", "-Wall", HERE / "occurrences.c", "-lical", "-o", reader])
+    return Organizer(client.sign_up("olga"), reader)
+
+
+def chosen_cases():
+    """Under --short, each kind of meeting is held in one zone, and the zones take turns."""
+    short = catalog.current()[1].short
+    return [
+        case
+        for turn, zone in enumerate(ZONES)
+        for number, case in enumerate(cases(zone))
+        if not short or number % len(ZONES) == turn
+    ]
+
+
+@pytest.mark.parametrize("case", chosen_cases(), ids=lambda case: f"{case.zone}, {case.label}")
+def test_download_and_invitation(organizer, case):
+    path = organizer.create(case)
+    expected, guest = organizer.expected(path), f"guest{path.rpartition('/')[2]}@example.org"
+    organizer.compare("the download", organizer.download(path), expected, case.has_skipped_time)
+    organizer.call("POST", path + "/attendees", {"attendees": [{"email": guest, "name": NAME}]})
+    invitation = organizer.mailed(guest, "meeting-invited")
+    organizer.compare("the invitation", invitation, expected, case.has_skipped_time)
+    event = icalendar.Calendar.from_ical(invitation).walk("VEVENT")[0]
+    assert (event["SUMMARY"], event["DESCRIPTION"]) == (NAME, AGENDA)
+    if case.label.startswith("weekly"):
+        organizer.follow(case.label, path, guest, invitation)
+
+
+def test_the_feed_has_all_meetings(organizer, client):
+    organizer.create(cases(ZONES[0])[-1])
+    feed = urllib.parse.urlsplit(organizer.call("POST", "/v1/users/me/calendar")["url"]).path
+    expected = sorted(item for path in organizer.meetings for item in organizer.expected(path))
+    organizer.compare("the feed", client.ask("GET", feed).expect(200).content, expected, has_skipped_time=True)
+
+
+@pytest.mark.skipif(not catalog.current()[1].all_zones, reason="needs --all-zones")
+def test_all_zones(organizer):
+    """Checks every zone's VTIMEZONE, and lists the zones for which this machine has other rules than the server."""
+    different = []
+    for zone in sorted(zoneinfo.available_timezones() - {"localtime"}):
+        body = {
+            "name": "Zone",
+            "start": f"{YEAR}-01-02T12:00",
+            "timeZone": zone,
+            "recurrence": "FREQ=DAILY;INTERVAL=5",
+        }
+        response = organizer.user.ask("POST", "/v1/meetings", body)
+        if response.status == 422:
+            different.append(zone + " (unknown)")
+            continue
+        path = "/v1/meetings/" + response.expect().json["id"]
+        source, expected = organizer.download(path), organizer.expected(path)
+        renamed = without_zone_names(source)
+        assert organizer.read_with_libical(renamed) == expected, f"{zone}: libical misreads the VTIMEZONE"
+        # This reader is slow, so it gets only the irregular zones.
+        if b"UNTIL" in source:
+            assert read_with_python(renamed) == expected, f"{zone}: recurring-ical-events misreads the VTIMEZONE"
+        local = {datetime.datetime.fromtimestamp(item[1], zoneinfo.ZoneInfo(zone)).time() for item in expected}
+        if local != {datetime.time(12)}:
+            different.append(zone)
+    print("zones with other rules on this machine:", ", ".join(different) or "none")
+
+
+def test_verify(cluster):
+    cluster.galactl("verify")
