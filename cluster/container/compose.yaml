@@ -1,7 +1,9 @@
 # A cluster of three nodes in containers, for one machine:
 #
-#   make package
-#   docker compose --file cluster/container/compose.yaml up --build --wait
+#   IMAGE=ghcr.io/OWNER/gala:VERSION docker compose --file cluster/container/compose.yaml up --wait
+#
+# After `make package`, `up --build` builds the image instead. All nodes get the variables in settings.env and the files
+# in secrets/, both optional and next to this file.
 #
 # They serve HTTP at 127.0.0.1:7001 to 7003. `docker compose … exec node1 galactl status` asks them; the administrator's
 # name and password are in /etc/gala/admin.json of node1.
@@ -11,7 +13,8 @@
 name: gala
 
 x-node: &node
-  image: gala
+  image: ${IMAGE:-gala}
+  env_file: [{path: settings.env, required: false}]
   restart: unless-stopped
   depends_on:
     setup: {condition: service_completed_successfully}
@@ -27,7 +30,7 @@ x-node: &node
 services:
   # Makes certificates, keys and settings the first time. Only then may nodes begin without data.
   setup:
-    image: gala
+    image: ${IMAGE:-gala}
     build:
       context: ../../.build/package
       dockerfile: ../../cluster/container/Containerfile
@@ -36,6 +39,10 @@ services:
     command:
       - |
         cd /settings
+        for file in /secrets/*; do
+            [ -f "$$file" ] || continue
+            for node in 1 2 3; do install -o gala -g gala -m 600 "$$file" $$node; done
+        done
         if [ -e 3/node.json ]; then
             for node in 1 2 3; do echo FIRST_START= >$$node/first-start; done
             exit
@@ -48,6 +55,7 @@ services:
             chown -R gala:gala $$node
         done
     volumes:
+      - ./secrets:/secrets:ro
       - settings1:/settings/1
       - settings2:/settings/2
       - settings3:/settings/3

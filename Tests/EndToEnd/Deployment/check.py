@@ -2,10 +2,12 @@
 """Checks the deployment files (systemd units, containers, Kubernetes, monitoring, manuals) against the programs.
 
   - every option and setting that they use exists, and docs/CONFIGURATION.md documents every setting;
+  - the secret files of docs/GOING-LIVE.md reach each Kubernetes pod;
   - every metric in the rules, dashboard and manuals is exported by a running node;
   - every alert has a row in docs/TROUBLESHOOTING.md.
 
-Also validates the files with promtool, Docker Compose and Kubernetes if they are installed, and reports skipped checks.
+Also validates the files with promtool, Docker Compose, Kubernetes and actionlint if they are installed, and reports
+skipped checks.
 """
 import argparse
 import functools
@@ -144,12 +146,51 @@ def check_commands(programs):
 
 def check_variables(settings):
     known = {"GALA_" + words(name, "_").upper() for name in settings} | VARIABLES
-    for file in [*CLUSTER.rglob("*.yaml"), *CLUSTER.glob("systemd/*"), CLUSTER / "container/Containerfile"]:
+    for file in [*CLUSTER.rglob("*.yaml"), *CLUSTER.glob("systemd/*"), CLUSTER / "container/Containerfile", ROOT / "docs/INSTALL.md"]:
         for line in file.read_text().splitlines():
             if line.lstrip().startswith("#"):
                 continue
             for name in re.findall(r"\bGALA_[A-Z_]+", line):
                 expect(name in known, f"{file.name}: {name} is not a setting")
+
+
+def files_in_pod(node, secrets):
+    """Runs a pod's init container in a directory, and returns the secret and the mode of each file in /etc/gala."""
+    pod = yaml.safe_load((CLUSTER / "kubernetes/gala/statefulset.yaml").read_text())["spec"]["template"]["spec"]
+    volumes = {volume["name"]: volume for volume in pod["volumes"]}
+    (container,) = pod["initContainers"]
+    with tempfile.TemporaryDirectory() as root:
+        for mount in container["volumeMounts"]:
+            directory = pathlib.Path(root + mount["mountPath"])
+            (directory / "..data").mkdir(parents=True)
+            source = volumes[mount["name"]].get("secret")
+            if not source:
+                continue
+            secret = source["secretName"]
+            expect(secret in secrets or source.get("optional"), f"no pod starts without the secret {secret}")
+            expect("items" not in source, f"pods get only some files of the secret {secret}")
+            # The kubelet links each key to a hidden directory.
+            for name in secrets.get(secret, []):
+                (directory / "..data" / name).write_text(secret)
+                (directory / name).symlink_to(f"..data/{name}")
+        *shell, script = container["command"]
+        script = re.sub(r"(?<=\s)(?=/)", root, script)
+        result = subprocess.run([*shell, script], env={**os.environ, "NODE": str(node)}, capture_output=True, text=True)
+        expect(result.returncode == 0, f"the init container of gala-{node} fails: {result.stderr}")
+        files = pathlib.Path(root, "etc/gala").iterdir()
+        return {file.name: (file.read_text(), file.stat().st_mode & 0o777) for file in files if file.is_file()}
+
+
+def check_secrets_reach_pods():
+    shared = set(re.findall(r"/etc/gala/([\w-]+\.json)", (ROOT / "docs/GOING-LIVE.md").read_text())) - {"node.json"}
+    expect("gateway.json" in shared, f"the secret files of docs/GOING-LIVE.md were not found: {shared}")
+    for count, more in ((3, {}), (7, {"gala-shared": shared})):
+        nodes = range(1, count + 1)
+        secrets = {f"gala-{node}": ["node.json", "node.key"] for node in nodes} | more
+        for node in nodes:
+            expected = {name: (secret, 0o600) for secret in (f"gala-{node}", *more) for name in secrets[secret]}
+            found = files_in_pod(node, secrets)
+            expect(found == expected, f"the pod gala-{node} has the files {found}, not {expected}")
 
 
 def free_port():
@@ -235,6 +276,7 @@ def have_tools_say(programs, metrics):
             (["promtool", "test", "rules", monitoring / "rules-test.yaml"], None),
         ],
         "docker-compose": [(["docker-compose", "--file", CLUSTER / "container/compose.yaml", "config", "--quiet"], None)],
+        "actionlint": [(["actionlint"], None)],
         "kube-apiserver": [([ROOT / "Tests/EndToEnd/Deployment/kubernetes.sh"], None)],
     }
     for tool, commands in checks.items():
@@ -257,6 +299,7 @@ def main():
     check_settings(programs, settings)
     check_commands(programs)
     check_variables(settings)
+    check_secrets_reach_pods()
     metrics = measured(programs)
     check_metrics(metrics)
     have_tools_say(programs, metrics)

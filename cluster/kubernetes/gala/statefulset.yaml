@@ -35,10 +35,17 @@ spec:
           labelSelector:
             matchLabels: {app.kubernetes.io/name: gala}
       initContainers:
-        # The node's own files, as private as it wants them.
+        # A node refuses secret files that its group can read, as it can those of a secret volume.
         - name: settings
           image: gala
-          command: ["/bin/sh", "-euc", "install -m 600 /secrets/$NODE/* /etc/gala/"]
+          command:
+            - /bin/sh
+            - -euc
+            - |
+              for file in /secrets/shared/*; do
+                  if [ -f "$file" ]; then install -m 600 "$file" /etc/gala/; fi
+              done
+              install -m 600 /secrets/$NODE/* /etc/gala/
           env:
             - name: NODE
               valueFrom:
@@ -48,12 +55,21 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: gala-shared, mountPath: /secrets/shared, readOnly: true}
+            - {name: gala-1, mountPath: /secrets/1, readOnly: true}
+            - {name: gala-2, mountPath: /secrets/2, readOnly: true}
+            - {name: gala-3, mountPath: /secrets/3, readOnly: true}
+            - {name: gala-4, mountPath: /secrets/4, readOnly: true}
+            - {name: gala-5, mountPath: /secrets/5, readOnly: true}
+            - {name: gala-6, mountPath: /secrets/6, readOnly: true}
+            - {name: gala-7, mountPath: /secrets/7, readOnly: true}
             - {name: settings, mountPath: /etc/gala}
       containers:
         - name: gala
           image: gala
           args: [--config, /etc/gala/node.json]
+          envFrom:
+            - configMapRef: {name: gala-settings, optional: true}
           ports:
             - {name: http, containerPort: 7001}
             - {name: node, containerPort: 7101}
@@ -81,77 +97,17 @@ spec:
       volumes:
         - name: settings
           emptyDir: {medium: Memory, sizeLimit: 1Mi}
-        - name: secrets
-          projected:
-            sources:
-              - secret:
-                  name: gala-1
-                  items:
-                    - {key: accounts.json, path: 1/accounts.json}
-                    - {key: ca.pem, path: 1/ca.pem}
-                    - {key: node.json, path: 1/node.json}
-                    - {key: node.key, path: 1/node.key}
-                    - {key: node.pem, path: 1/node.pem}
-                    - {key: token-keys.json, path: 1/token-keys.json}
-              - secret:
-                  name: gala-2
-                  items:
-                    - {key: accounts.json, path: 2/accounts.json}
-                    - {key: ca.pem, path: 2/ca.pem}
-                    - {key: node.json, path: 2/node.json}
-                    - {key: node.key, path: 2/node.key}
-                    - {key: node.pem, path: 2/node.pem}
-                    - {key: token-keys.json, path: 2/token-keys.json}
-              - secret:
-                  name: gala-3
-                  items:
-                    - {key: accounts.json, path: 3/accounts.json}
-                    - {key: ca.pem, path: 3/ca.pem}
-                    - {key: node.json, path: 3/node.json}
-                    - {key: node.key, path: 3/node.key}
-                    - {key: node.pem, path: 3/node.pem}
-                    - {key: token-keys.json, path: 3/token-keys.json}
-              # For nodes that join later.
-              - secret:
-                  name: gala-4
-                  optional: true
-                  items:
-                    - {key: accounts.json, path: 4/accounts.json}
-                    - {key: ca.pem, path: 4/ca.pem}
-                    - {key: node.json, path: 4/node.json}
-                    - {key: node.key, path: 4/node.key}
-                    - {key: node.pem, path: 4/node.pem}
-                    - {key: token-keys.json, path: 4/token-keys.json}
-              - secret:
-                  name: gala-5
-                  optional: true
-                  items:
-                    - {key: accounts.json, path: 5/accounts.json}
-                    - {key: ca.pem, path: 5/ca.pem}
-                    - {key: node.json, path: 5/node.json}
-                    - {key: node.key, path: 5/node.key}
-                    - {key: node.pem, path: 5/node.pem}
-                    - {key: token-keys.json, path: 5/token-keys.json}
-              - secret:
-                  name: gala-6
-                  optional: true
-                  items:
-                    - {key: accounts.json, path: 6/accounts.json}
-                    - {key: ca.pem, path: 6/ca.pem}
-                    - {key: node.json, path: 6/node.json}
-                    - {key: node.key, path: 6/node.key}
-                    - {key: node.pem, path: 6/node.pem}
-                    - {key: token-keys.json, path: 6/token-keys.json}
-              - secret:
-                  name: gala-7
-                  optional: true
-                  items:
-                    - {key: accounts.json, path: 7/accounts.json}
-                    - {key: ca.pem, path: 7/ca.pem}
-                    - {key: node.json, path: 7/node.json}
-                    - {key: node.key, path: 7/node.key}
-                    - {key: node.pem, path: 7/node.pem}
-                    - {key: token-keys.json, path: 7/token-keys.json}
+        # Files for all nodes, such as the keys for Stripe, mail and Twilio.
+        - {name: gala-shared, secret: {secretName: gala-shared, optional: true}}
+        # Each node's own files.
+        - {name: gala-1, secret: {secretName: gala-1}}
+        - {name: gala-2, secret: {secretName: gala-2}}
+        - {name: gala-3, secret: {secretName: gala-3}}
+        # For nodes that join later.
+        - {name: gala-4, secret: {secretName: gala-4, optional: true}}
+        - {name: gala-5, secret: {secretName: gala-5, optional: true}}
+        - {name: gala-6, secret: {secretName: gala-6, optional: true}}
+        - {name: gala-7, secret: {secretName: gala-7, optional: true}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
