@@ -14,7 +14,7 @@ Usage: build.sh --programs DIRECTORY --checkouts DIRECTORY --manual PROGRAM --ou
 
 DEBFULLNAME and DEBEMAIL set the maintainer (default: the last committer). COMPRESSION is 0 to 9 (default: 6).
 
-Swift's libraries are shipped in /usr/lib/gala unless they are linked statically.
+Build on Debian 12: the package then installs on Debian 12 and 13.
 USAGE
 }
 
@@ -73,17 +73,7 @@ gala ($version) unstable; urgency=medium
  -- $maintainer  $(date -u -R -d "@$time")
 CHANGELOG
 
-# Libraries that no Debian package has.
-libraries=$(ldd "$tree"/programs/* | awk '$3 ~ /^\// && $3 !~ /^\/(usr\/)?lib\// { print $3 }' | sort -u)
-if [ -n "$libraries" ]; then
-    mkdir "$tree/libraries"
-    # shellcheck disable=SC2086
-    cp -L $libraries "$tree/libraries"
-    chmod 644 "$tree"/libraries/*
-    patchelf --set-rpath /usr/lib/gala "$tree"/programs/*
-    patchelf --set-rpath /usr/lib/gala "$tree"/libraries/*
-    echo 'libraries/* usr/lib/gala' >>"$tree/debian/gala.install"
-fi
+cluster/package/bundle.sh "$tree"
 
 log=$output/build.log
 if ! (cd "$tree" && dpkg-buildpackage --build=binary --no-sign) >"$log" 2>&1; then

@@ -5,6 +5,7 @@ Only the features that these files use are supported; anything else is an error.
 import json
 import os
 import pathlib
+import re
 import shlex
 import shutil
 import signal
@@ -12,9 +13,11 @@ import subprocess
 
 import yaml
 
-from machine import ENVIRONMENT, Trouble, run
+from harness import ROOT, Failed
+from machine import ENVIRONMENT, run
 
-FILES = pathlib.Path(__file__).resolve().parents[3] / "cluster/container"
+FILES = ROOT / "cluster/container"
+SUITE = re.search(r"^FROM debian:(\w+)-slim$", (FILES / "Containerfile").read_text(), re.MULTILINE)[1]
 
 
 class Image:
@@ -31,21 +34,27 @@ class Image:
                 case "COPY":
                     source, target = rest.split()
                     if source != "gala.deb":
-                        raise Trouble(f"the build context has no {source}")
+                        raise Failed(f"the build context has no {source}")
                     shutil.copy(package, f"{root}{target}")
-                case "RUN": run("chroot", str(root), "/bin/sh", "-c", rest, env=ENVIRONMENT)
+                case "RUN": run("unshare", "--pid", "--fork", f"--mount-proc={root}/proc", "chroot", str(root), "/bin/sh", "-c", rest, env=ENVIRONMENT)
                 case "USER": self.user = rest
                 case "WORKDIR": self.place = rest
                 case "ENTRYPOINT": self.entrypoint = json.loads(rest)
                 case "CMD": self.command = json.loads(rest)
-                case _: raise Trouble(f"unsupported instruction: {instruction}")
+                case _: raise Failed(f"unsupported instruction: {instruction}")
 
 
 class Project:
-    """The services of compose.yaml: one that ends before the others start, and nodes."""
+    """The services of compose.yaml: one that ends before the others start, and nodes.
+
+    `directory` takes the place of the one that contains compose.yaml.
+    """
+
+    name = "node1"
 
     def __init__(self, base, directory, package, network):
-        directory.mkdir()
+        self.directory = directory
+        (directory / "secrets").mkdir(parents=True)
         self.image = Image(base, directory / "root", package)
         self.volumes, self.network, self.processes = directory / "volumes", network, {}
         self.services = yaml.safe_load((FILES / "compose.yaml").read_text())["services"]
@@ -55,7 +64,8 @@ class Project:
 
     def volume(self, name, target):
         """A named volume begins with what the image has at its place, owner and mode included."""
-        volume, place = self.volumes / name, pathlib.Path(f"{self.image.root}{target}")
+        volume = (self.directory if name.startswith("./") else self.volumes) / name
+        place = pathlib.Path(f"{self.image.root}{target}")
         if not volume.exists():
             self.volumes.mkdir(exist_ok=True)
             if place.exists():
@@ -75,7 +85,9 @@ class Project:
             f'exec chroot --userspec={user} {root} /bin/sh -c {shlex.quote(f"cd {self.image.place} && exec " + chr(34) + "$@" + chr(34))} sh "$@"',
         ])
         number = self.nodes.index(name) + 1 if name in self.nodes else 1
-        return ["nsenter", f"--net={self.network.path(number)}", "unshare", "--mount", "--pid", "--fork", "--kill-child",
+        files = [(self.directory / entry["path"], entry["required"]) for entry in service.get("env_file", [])]
+        variables = [line for file, required in files if required or file.exists() for line in file.read_text().splitlines()]
+        return ["env", *variables, "nsenter", f"--net={self.network.path(number)}", "unshare", "--mount", "--pid", "--fork", "--kill-child",
                 "/bin/sh", "-c", script, "sh", *[word.replace("$$", "$") for word in words]]
 
     def words(self, name):
@@ -93,11 +105,18 @@ class Project:
     def is_healthy(self, name):
         kind, *words = self.services[name]["healthcheck"]["test"]
         if kind != "CMD":
-            raise Trouble(f"unsupported health check type: {kind}")
+            raise Failed(f"unsupported health check type: {kind}")
         return subprocess.run(self.inside(name, *words), env=ENVIRONMENT, capture_output=True, timeout=10).returncode == 0
 
     def execute(self, name, *words):
         return run(*self.inside(name, *words), env=ENVIRONMENT)
+
+    def call(self, command, text=None):
+        """Runs a shell command with the host's programs, in the first node's network."""
+        return subprocess.run(
+            ["nsenter", f"--net={self.network.path(1)}", "/bin/sh", "-c", command],
+            input=text or "", capture_output=True, text=True, timeout=300, env=ENVIRONMENT,
+        )
 
     def down(self):
         """Ends nodes as an engine does: the first process of each gets SIGTERM."""

@@ -8,21 +8,19 @@ import shutil
 import subprocess
 import time
 
-
-class Trouble(Exception):
-    """The trial itself does not work."""
+from harness import Failed
 
 
 def run(*command, **options):
     """Runs a command of this machine; its output goes with the exception where it fails."""
     result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, **options)
     if result.returncode != 0:
-        raise Trouble(f"{' '.join(command)}\n{result.stdout[-2000:]}{result.stderr[-2000:]}")
+        raise Failed(f"{' '.join(command)}\n{result.stdout[-2000:]}{result.stderr[-2000:]}")
     return result.stdout
 
 
 def mirror():
-    """The mirror and the suite that this machine installs from."""
+    """The mirror that this machine installs from."""
     lines = run("apt-get", "indextargets", "--format", "$(REPO_URI) $(CODENAME) $(COMPONENT)", "Created-By: Packages")
     codename = next(
         line.split("=")[1].strip('"') for line in pathlib.Path("/etc/os-release").read_text().splitlines()
@@ -31,23 +29,23 @@ def mirror():
     for line in lines.splitlines():
         uri, suite, component = line.split()
         if (suite, component) == (codename, "main"):
-            return uri, suite
-    raise Trouble(f"apt has no mirror of {codename}")
+            return uri
+    raise Failed(f"apt has no mirror of {codename}")
 
 
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LC_ALL": "C", "DEBIAN_FRONTEND": "noninteractive"}
 
 
-def make_base(directory, *packages):
+def make_base(directory, suite, *packages):
     """A new Debian system with nothing but what it must have, and these packages."""
     if directory.exists():
-        return
-    uri, suite = mirror()
+        return directory
+    directory.parent.mkdir(parents=True, exist_ok=True)
     draft = directory.with_suffix(".draft")
     shutil.rmtree(draft, ignore_errors=True)
     include = [f"--include={','.join(packages)}"] if packages else []
-    run("debootstrap", "--variant=minbase", *include, suite, str(draft), uri)
-    draft.rename(directory)
+    run("debootstrap", "--variant=minbase", *include, suite, str(draft), mirror())
+    return draft.rename(directory)
 
 
 def fetch_dependencies(base, package):
@@ -115,7 +113,7 @@ class Machine:
             if self.leader and self.call("systemctl is-system-running").stdout.strip() in ("running", "degraded"):
                 return
             time.sleep(0.2)
-        raise Trouble(f"{self.name} did not boot; see {self.root.with_suffix('.console')}")
+        raise Failed(f"{self.name} did not boot; see {self.root.with_suffix('.console')}")
 
     def call(self, command, text=None):
         """Runs a shell's command inside, as root."""

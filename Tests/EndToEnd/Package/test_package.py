@@ -1,0 +1,345 @@
+"""Installs the Debian package on fresh Debian 12 and 13 systems with their own systemd, and tests the installation.
+
+  one     a node serves after `apt install`, survives `kill -9`, a restart and a reboot, and keeps its data through an
+          upgrade, a removal and a reinstallation; a card gift gets its PDF receipt; a purge leaves only backups
+  three   machines of both releases form a cluster as in docs/INSTALL.md, and keep serving when one is down
+  image   the steps of cluster/container are emulated in directories, without Docker: three nodes serve, also after
+          a restart
+
+Needs root and a Debian mirror.
+"""
+import email
+import email.policy
+import json
+import os
+import shutil
+
+import pytest
+
+import containers
+from harness import PASSWORD, ROOT, gift, profile, random_key, say, wait_for, write_json
+from machine import Machine, Network, fetch_dependencies, make_base, run
+
+DEBIAN_12, DEBIAN_13 = "bookworm", "trixie"
+
+
+@pytest.fixture(autouse=True)
+def selection(request, options):
+    part = request.node.originalname.split("_")[1]
+    if options.only not in (None, part):
+        pytest.skip(f"--only {options.only}")
+    if options.short and not options.only and part == "three":
+        pytest.skip("--short")
+
+
+@pytest.fixture(scope="session")
+def package(options):
+    path = options.package or ROOT / ".build/package/gala.deb"
+    assert path.is_file(), f"{path} does not exist; run `make package`"
+    assert os.geteuid() == 0, "this trial needs root"
+    return path
+
+
+@pytest.fixture(scope="session")
+def cache(options):
+    return options.directory or ROOT / ".build/package-trial"
+
+
+def base_system(cache, suite, *packages):
+    """Returns a bootable system that can install these packages without a network."""
+    say(f"preparing {suite}, which takes some minutes the first time")
+    base = make_base(cache / suite, suite, "systemd", "systemd-sysv", "dbus", "curl", "ca-certificates")
+    for package in packages:
+        fetch_dependencies(base, package)
+    return base
+
+
+def do(machine, command, text=None):
+    """A command that must succeed."""
+    result = machine.call(command, text)
+    assert result.returncode == 0, f"{machine.name}: {command}\n{result.stdout[-3000:]}{result.stderr[-3000:]}"
+    return result.stdout
+
+
+class Site:
+    """The API of a node, asked on its own machine."""
+
+    def __init__(self, machine, address="http://127.0.0.1:7001", options=""):
+        self.machine, self.address, self.options = machine, address, options
+
+    def ask(self, method, path, body=None, token=None, key=None):
+        headers = ["Content-Type: application/json"]
+        if token:
+            headers.append(f"Authorization: Bearer {token}")
+        if key:
+            headers.append(f"Idempotency-Key: {key}")
+        command = f"curl -sS --max-time 30 {self.options} -X {method} {' '.join(repr(f'-H{h}') for h in headers)}"
+        if body is not None:
+            command += " --data-binary @-"
+        answer = do(self.machine, f"{command} {self.address}{path}", json.dumps(body) if body is not None else None)
+        return json.loads(answer) if answer else None
+
+    def is_ready(self):
+        return self.machine.call(f"curl -sf --max-time 5 {self.options} {self.address}/readyz").returncode == 0
+
+    def sign_up(self, name):
+        """Returns a new user's token, and a cause of theirs."""
+        self.ask("POST", "/v1/users", profile(name))
+        token = self.ask("POST", "/v1/sessions", {"username": name, "password": PASSWORD})["accessToken"]
+        return token, self.ask("POST", "/v1/events", {"name": "A well for the village", "currency": "USD"}, token)["id"]
+
+    def give(self, name):
+        """Somebody signs up and gives 12.50 USD to a new cause."""
+        token, event = self.sign_up(name)
+        self.ask("POST", "/v1/wallet/top-ups", {"amount": 5000, "currency": "USD", "source": "tok_ok"}, token, f"{name}-1")
+        status = self.ask("POST", "/v1/donations", gift(event, 1250), token, f"{name}-2").get("status")
+        assert status == "succeeded", f"the donation is {status}"
+        return event
+
+    def raised(self, event):
+        return self.ask("GET", f"/v1/events/{event}/totals")["raised"]["amount"]
+
+
+def install(machine, package):
+    shutil.copy(package, machine.root / "root/gala.deb")
+    return do(machine, "apt-get install --yes --no-install-recommends /root/gala.deb")
+
+
+def traces(machine):
+    """Files of the package, and what it has made; not those of apt."""
+    names = " -o ".join(f"-name '{name}'" for name in ("gala", "gala[.-]*", "galactl*", "_gala*"))
+    return do(machine, f"find /etc /opt /run /srv /usr /var -path '/var/cache/*' -prune -o \\( {names} \\) -print").split()
+
+
+def main_pid(machine):
+    return do(machine, "systemctl show --property MainPID --value gala").strip()
+
+
+def version(package):
+    return run("dpkg-deb", "--field", str(package), "Version").strip()
+
+
+def previous(package, directory):
+    """The same programs as an older version, for an upgrade where there is no older package."""
+    tree = directory / "previous"
+    run("dpkg-deb", "--raw-extract", str(package), str(tree))
+    control = tree / "DEBIAN/control"
+    control.write_text(control.read_text().replace(f"Version: {version(package)}", "Version: 0.0.previous"))
+    run("dpkg-deb", "--build", "--root-owner-group", "-Znone", str(tree), str(directory / "previous.deb"))
+    shutil.rmtree(tree)
+    return directory / "previous.deb"
+
+
+def look_at_permissions(machine):
+    """Secrets are for those who need them, and nobody else's machine is served."""
+    modes = do(machine, "stat -c '%n %U %a' /etc/gala /etc/gala/* /var/lib/gala").split("\n")
+    for line in ("/etc/gala root 755", "/etc/gala/admin.json root 600", "/etc/gala/accounts.json gala 600", "/etc/gala/token-keys.json gala 600",
+                 "/etc/gala/node.json root 644", "/var/lib/gala gala 700"):
+        assert line in modes, f"permissions: {line} is not among {modes}"
+    assert "/etc/gala/first-start" not in " ".join(modes), "a node that lost its data could bootstrap again"
+    owner = do(machine, f"stat -c %U /proc/{main_pid(machine)}").strip()
+    assert owner == "gala", f"the node runs as {owner}"
+    sockets = [line.split() for line in do(machine, "cat /proc/net/tcp /proc/net/tcp6").splitlines()]
+    listening = {fields[1].split(":")[0] for fields in sockets if len(fields) > 3 and fields[3] == "0A"}
+    assert listening == {"0100007F"}, f"the node listens on {listening}, not only on the loopback interface"
+    refusal = machine.call("setpriv --reuid=nobody --clear-groups galactl status")
+    assert refusal.returncode == 1 and "sudo" in refusal.stderr, f"unprivileged users get {refusal.stderr!r}"
+
+
+def check_bundled_libraries(machine):
+    """Each one is used, and has its licence."""
+    bundled = do(machine, "ls /usr/lib/gala/*").split()
+    loaded = do(machine, "ldd /usr/bin/gala /usr/bin/galactl")
+    licences = do(machine, "cat /usr/share/doc/gala/copyright")
+    for library in bundled:
+        assert f"=> {library} " in loaded
+        assert library in licences
+    say(f"bundled: {', '.join(bundled)}")
+
+
+def check_card_gift(host, site):
+    """Adds secrets as docs/GOING-LIVE.md says. The gift and its receipt use the system's curl, pango and cairo."""
+    machine, etc = site.machine, site.machine.root / "etc/gala"
+    sandbox = Site(machine, "http://127.0.0.1:7200")
+    write_json(etc / "gateway.json", {"apiKey": "sk_test_trial", "callbackSecrets": ["whsec_trial"]})
+    write_json(etc / "notifications.json", {"linkKeys": [random_key()]})
+    write_json(etc / "node.json", json.loads((etc / "node.json").read_text()) | {
+        "site": {"url": site.address},
+        "gateway": {"url": sandbox.address, "secrets": "/etc/gala/gateway.json"},
+        "mail": {"url": "smtp://127.0.0.1:7225", "tls": "none"},
+        "notifications": {"secrets": "/etc/gala/notifications.json"},
+    })
+    do(machine, "systemd-run --unit sandbox --same-dir gala sandbox --listen 127.0.0.1:7200 --smtp 127.0.0.1:7225"
+                " --outbox outbox --directory gateway --secrets /etc/gala/gateway.json"
+                f" --callbacks {site.address}/v1/gateway/callbacks")
+    wait_for(lambda: machine.call(f"curl -sf {sandbox.address}/outbox").returncode == 0, "the sandbox listens")
+    do(machine, "systemctl restart gala")
+    token, event = site.sign_up("dora")
+    site.ask("POST", "/v1/donations", gift(event, 7300, {"type": "card", "token": "tok_ok"}), token, "card")
+    wait_for(lambda: site.raised(event) == 7300, "the card gift arrives")
+
+    def receipt():
+        for entry in sandbox.ask("GET", "/outbox?format=json")["items"]:
+            source = do(machine, f"curl -sSf {sandbox.address}/outbox/{entry['id']}/source")
+            for part in email.message_from_string(source, policy=email.policy.default).walk():
+                if part.get_content_type() == "application/pdf":
+                    return part.get_content()
+
+    (host.directory / "receipt.pdf").write_bytes(wait_for(receipt, "the receipt is mailed", interval=1))
+    text = host.run("pdftotext receipt.pdf -").stdout
+    assert "A well for the village" in text and "73.00" in text, text
+    do(machine, "systemctl stop sandbox")
+    say("a card gift arrives, and its PDF receipt is mailed")
+
+
+@pytest.mark.parametrize("suite", [DEBIAN_12, DEBIAN_13])
+def test_one_node(own_host, options, cache, package, suite):
+    # Older packages may not install on Debian 13.
+    older = (suite == DEBIAN_12 and options.previous) or previous(package, own_host.directory)
+    machine = Machine(base_system(cache, suite, older, package), own_host.directory, "gala-one")
+    try:
+        machine.start()
+        assert not traces(machine), f"the system is not clean: {traces(machine)}"
+        told = install(machine, older)
+        assert "/etc/gala/admin.json" in told, "the installation does not print the location of the password"
+        site = Site(machine)
+        assert site.is_ready(), "the node is not ready after apt has finished"
+        do(machine, "galactl status")
+        event = site.give("first")
+        look_at_permissions(machine)
+        verdict = machine.call("systemd-analyze verify --man=no /lib/systemd/system/gala*.service /lib/systemd/system/gala*.timer")
+        assert verdict.returncode == 0 and "gala" not in verdict.stderr, f"systemd-analyze verify: {verdict.stderr}"
+        exposure = do(machine, "systemd-analyze security --no-pager gala | tail -n 1").strip()
+        say(f"version {version(older)} serves on Debian {do(machine, 'cat /etc/debian_version').strip()}. {exposure.lstrip('→ ')}")
+
+        killed = main_pid(machine)
+        do(machine, "systemctl kill --signal=KILL gala")
+        wait_for(lambda: main_pid(machine) not in ("0", killed) and site.is_ready(), "ready after kill -9", 30)
+        assert site.raised(event) == 1250, "a donation was lost after kill -9"
+        do(machine, "systemctl restart gala")
+        assert site.is_ready(), "the node is not ready after its restart"
+        say("kill -9: systemd starts it again; after a restart it is ready; the gift is there")
+
+        install(machine, package)
+        now = do(machine, "dpkg-query --show --showformat '${Version}' gala")
+        assert now == version(package), f"version {now} is installed"
+        running = do(machine, f"readlink /proc/{main_pid(machine)}/exe").strip()
+        assert running == "/usr/bin/gala", f"after the upgrade {running} runs"
+        assert site.is_ready() and site.raised(event) == 1250, "a donation was lost in the upgrade"
+        second = site.give("second")
+        do(machine, "systemctl start gala-verify")
+        do(machine, "systemctl start gala-backup && galactl backup verify /var/backups/gala/*Z")
+        say(f"upgraded to version {now}: the data is kept, new gifts arrive, everything adds up")
+
+        machine.stop()
+        machine.start()
+        wait_for(site.is_ready, "ready after a reboot", 30)
+        assert site.raised(second) == 1250, "a donation was lost in a reboot"
+
+        do(machine, "apt-get remove --yes gala")
+        assert machine.call("command -v gala || systemctl is-active gala").returncode != 0, "gala is still installed or running after removal"
+        install(machine, package)
+        assert site.is_ready() and site.raised(event) == 1250, "data was lost in a removal"
+        say("a reboot, a removal and a new installation keep the data")
+
+        check_bundled_libraries(machine)
+        check_card_gift(own_host, site)
+
+        do(machine, "apt-get purge --yes gala")
+        assert traces(machine) == ["/var/backups/gala"]
+        say("a purge leaves only the backups")
+        machine.stop()
+    finally:
+        machine.end()
+
+
+def test_three_machines(own_host, cache, package):
+    """As docs/INSTALL.md says, with the package's own tool."""
+    network = Network("gala-trial", 3)
+    names = [f"node{number}.example.org" for number in (1, 2, 3)]
+    machines = []
+    try:
+        network.make()
+        for number, suite in enumerate((DEBIAN_13, DEBIAN_12, DEBIAN_13), 1):
+            machine = Machine(base_system(cache, suite, package), own_host.directory, f"gala-node{number}", network.path(number))
+            machines.append(machine)
+            hosts = "".join(f"{address} {name}\n" for address, name in zip(network.addresses, names))
+            (machine.root / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
+            machine.start()
+            install(machine, package)
+        do(machines[0], f"/usr/share/gala/new-cluster {' '.join(names)}")
+        made = machines[0].root / "root/cluster"
+        for number, machine in enumerate(machines, 1):
+            do(machine, "systemctl stop gala && rm -r /etc/gala/* /var/lib/gala/*")
+            for file in (made / str(number)).iterdir():
+                shutil.copy(file, machine.root / "etc/gala")
+        shutil.copy(made / "admin.json", machines[0].root / "etc/gala")
+        # One after the other, as people do: the first one waits for the others.
+        for machine in machines:
+            do(machine, "systemctl start gala")
+        sites = [Site(machine, f"https://{name}:7001", "--cacert /etc/gala/ca.pem") for machine, name in zip(machines, names)]
+        for site in sites:
+            wait_for(site.is_ready, f"{site.machine.name} is ready", 30)
+        status = do(machines[0], "galactl status")
+        assert status.count(" up ") == 3, status
+        do(machines[0], "galactl doctor")
+        event = sites[0].give("first")
+        assert sites[2].raised(event) == 1250, "the third node does not see the donation"
+        for machine in machines:
+            assert machine.call("test -e /etc/gala/first-start").returncode == 1, "a node could bootstrap again"
+        say("three machines form a cluster")
+
+        machines[1].end()
+        wait_for(lambda: sites[0].is_ready() and sites[2].is_ready(), "the other nodes are ready", 30)
+        second = sites[2].give("second")
+        machines[1].start()
+        wait_for(sites[1].is_ready, "the machine that was cut off is back", 60)
+        assert sites[1].raised(second) == 1250, "a node that was off does not see a donation"
+        do(machines[0], "systemctl start gala-verify")
+        say("they go on without one of them, which catches up afterwards")
+        for machine in machines:
+            machine.stop()
+    finally:
+        for machine in machines:
+            machine.end()
+        network.remove()
+
+
+def test_image(own_host, cache, package):
+    """As cluster/container/compose.yaml says, with the same commands, users and volumes."""
+    network = Network("gala-image", 3)
+    project = None
+    try:
+        network.make()
+        base = make_base(cache / f"{containers.SUITE}-slim", containers.SUITE)
+        project = containers.Project(base, own_host.directory / "image", package, network)
+        say("the image's steps succeed")
+        for start in ("first", "second"):
+            project.up()
+            wait_for(lambda: all(project.is_healthy(node) for node in project.nodes), "all nodes are healthy", 60)
+            status = project.execute("node1", "galactl", "status")
+            assert status.count(" up ") == 3, status
+            if start == "first":
+                project.execute("node1", "galactl", "--endpoint", "http://node2:7001", "kv", "put", "greeting", "hello")
+            kept = project.execute("node1", "galactl", "--endpoint", "http://node3:7001", "kv", "get", "greeting")
+            assert kept.strip() == "hello", "a value was lost"
+            if start == "first":
+                project.down()
+                write_json(project.directory / "secrets/inbound.json", {"secrets": [random_key()]})
+                settings = "GALA_INBOUND_SECRETS=/etc/gala/inbound.json\nGALA_HTTP_METRICS=token\n"
+                (project.directory / "settings.env").write_text(settings)
+        say("three containers form a cluster, and keep its data when they are started again")
+        # A node does not start if it cannot read a secret file that its settings name.
+        for address in network.addresses:
+            assert Site(project, f"http://{address}:7001").ask("GET", "/metrics")["status"] == 401
+        say("settings and secrets that are added later reach every node")
+        site = Site(project)
+        assert site.raised(site.give("first")) == 1250
+        token, event = site.sign_up("olga")
+        do(project, f"curl -sS --fail-with-body -H 'Authorization: Bearer {token}' -H 'Content-Type: image/webp'"
+                    f" -T '{ROOT}/cluster/demo/village-hall.webp' {site.address}/v1/events/{event}/picture")
+        say("they take a gift, and the image's libvips converts a picture")
+    finally:
+        if project:
+            project.down()
+        network.remove()
