@@ -1,0 +1,49 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      setting:
+        description: How long each part runs
+        type: choice
+        options: [short, long]
+        default: short
+
+permissions:
+  contents: read
+
+concurrency:
+  group: nightly-${{ github.ref }}
+
+jobs:
+  part:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [trials, conformance, package, chaos, crash, seeds, mutations, fuzz, builds]
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      # Some parts create namespaces and loop devices, and boot systemd. The init process reaps killed nodes.
+      options: --privileged --init --tmpfs /run --shm-size 2g
+    timeout-minutes: ${{ inputs.setting == 'long' && 360 || 240 }}
+    steps:
+      - name: Install make and Python
+        run: apt-get update -qq && apt-get install -y -qq make python3 python3-venv procps curl
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade trial builds the previous release.
+          fetch-depth: 0
+      - name: Trust the checkout
+        run: git config --global --add safe.directory '*'
+      - run: make nightly PARTS=${{ matrix.part }} ${{ inputs.setting != 'long' && 'SHORT=1' || '' }}
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: logs-${{ matrix.part }}-${{ github.run_attempt }}
+          path: .build/nightly
+          include-hidden-files: true
+          retention-days: 14
