@@ -20,9 +20,9 @@ files '^$' | xargs -r -d '\n' "$tools/bin/ruff" check --quiet --no-cache --line-
 # One run per file: scripts in different folders may have the same module name.
 files '^Tests/' | xargs -r -d '\n' -n 1 "$tools/bin/mypy" --strict --follow-imports silent --cache-dir "$tools/cache"
 
-# `make test` does not run most end-to-end scripts, so check at least that they fit the modules that they share.
-mismatches=$(grep -rl --include='*.py' __main__ Tests/EndToEnd | sort | while read -r script; do
-    MYPYPATH=Tests/Releases:Tests/EndToEnd/Upgrade "$tools/bin/mypy" --check-untyped-defs --ignore-missing-imports \
-        --cache-dir "$tools/cache" "$script" | grep -E '\[(call-arg|name-defined)\]|Module .*has no attribute' || true
-done)
+# `make test` does not run the trials, so check at least that they fit the modules that they share.
+# Status 1 means type errors, of which only some count.
+report=$(MYPYPATH=Tests/EndToEnd "$tools/bin/mypy" --explicit-package-bases --check-untyped-defs --ignore-missing-imports \
+    --cache-dir "$tools/cache-trials" Tests/EndToEnd) || [ $? = 1 ] || { echo "$report" >&2; exit 1; }
+mismatches=$(echo "$report" | grep -E '\[(call-arg|name-defined)\]|Module .*has no attribute' || true)
 [ -z "$mismatches" ] || { echo "$mismatches" >&2; exit 1; }
