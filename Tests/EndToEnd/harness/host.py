@@ -86,7 +86,7 @@ class Host(contextlib.AbstractContextManager):
                 ["setpriv", "--pdeathsig", "KILL", "--", *arguments],
                 cwd=directory or self.directory,
                 env=self.environment | (environment or {}),
-                start_new_session=True,
+                process_group=0,
                 **{"stdin": subprocess.DEVNULL, "stdout": output, "stderr": output, "text": True, **options},
             ).result()
         self._processes.append(process)
