@@ -1,49 +1,60 @@
 #!/usr/bin/env python3
-"""Starts today's programs on what earlier releases have stored, and compares their answers with those of then.
+"""Checks the current build against the data, responses, OpenAPI document and library API of earlier releases.
 
 EXAMPLES
   Tests/Releases/check.py
-  Tests/Releases/check.py --programs .build/debug 364f874
+  Tests/Releases/check.py --programs .build/debug --only openapi,libraries a32339c
 """
 import argparse
+import concurrent.futures
 import pathlib
 import signal
+import subprocess
 import sys
 import time
 
-from promises.cluster import Trouble
+from promises import libraries, openapi, symbols
 from promises.comparison import Comparison
-from promises.folder import Folder, label, new_run, played
+from promises.folder import Folder, label
+
+from harness import Failed  # isort: skip (`promises` puts it on the path)
 
 HERE = pathlib.Path(__file__).resolve().parent
-# How long an answer may differ while leaders change.
+# How long a response may differ while leaders change.
 SETTLING_SECONDS = 5
 
 
-def check(folder, programs):
-    """Prints each difference; returns how many steps there were, and how many of them differed."""
-    comparison = Comparison()
-    count = broken = 0
-    for _, step, play in played(folder, programs, new_run()):
-        count += 1
-        end = time.monotonic() + SETTLING_SECONDS
-        while True:
-            answer = play()
-            known = dict(comparison.values)
-            differences = [
-                (pointer, problem) for pointer, problem in comparison.differences(step["expected"], answer)
-                if not folder.is_corrected(label(step), pointer)
-            ]
-            if not differences or not changes_nothing(step) or time.monotonic() > end:
-                break
-            comparison.values = known
-            time.sleep(0.2)
-        broken += bool(differences)
-        for pointer, problem in differences:
-            print(f"{label(step)}\n    {pointer}: {problem}")
-        if differences and "error" in answer:
-            print(f"    {answer['error']}")
-    return count, broken
+def replay(folder, session):
+    """Prints each difference. Returns the number of steps that differ, and of all steps."""
+    # The symbols of restore.jsonl are numbered apart from those of the other files.
+    of_restore, of_others = Comparison(), Comparison()
+    with session as (player, steps):
+        results = [
+            differs(folder, player, of_restore if part == "restore" else of_others, part, step) for part, step in steps
+        ]
+    return sum(results), f"{len(results)} steps"
+
+
+def differs(folder, player, comparison, part, step):
+    end = time.monotonic() + SETTLING_SECONDS
+    while True:
+        response = player.play(step)
+        known = dict(comparison.values)
+        differences = [
+            (pointer, problem) for pointer, problem in comparison.differences(step["expected"], response)
+            if not folder.is_corrected(label(step), pointer)
+        ]
+        if not differences or "error" in response or not changes_nothing(step) or time.monotonic() > end:
+            break
+        comparison.values = known
+        time.sleep(0.2)
+    if "error" in response and not folder.is_corrected(label(step), "/status"):
+        differences.append(("error", response["error"]))
+    for pointer, problem in differences:
+        print(f"[{folder.path.name} {part}] {label(step)}\n    {pointer}: {problem}", flush=True)
+    if differences and "error" in response and (part == "restore" or "until" in step):
+        raise Failed("the remaining steps depend on this one")
+    return bool(differences)
 
 
 def changes_nothing(step):
@@ -51,25 +62,79 @@ def changes_nothing(step):
     return step.get("looks") or step.get("request", {}).get("method") == "GET"
 
 
+def report(folder, check, breaks):
+    """Prints the breaks that are not deliberate, and returns their number."""
+    breaks = [each for each in breaks if not folder.is_corrected(*each[:2])]
+    for subject, location, change in breaks:
+        print(f"[{folder.path.name} {check}] {subject}\n    {location}: {change}", flush=True)
+    return len(breaks)
+
+
+def check_data(folder, programs):
+    return replay(folder, folder.upgraded(programs))
+
+
+def check_backup(folder, programs):
+    return replay(folder, folder.restored(programs))
+
+
+def check_openapi(folder, programs):
+    recorded = folder.read("openapi.json.xz")
+    # The document depends on the settings, so it comes from a node that has the recorded ones.
+    with folder.upgraded(programs) as (player, _):
+        current = player.deployment.send(1, "GET", "/openapi.json").expect().json
+    count = sum(map(len, recorded["paths"].values()))
+    return report(folder, "openapi", openapi.breaks(recorded, current)), f"{count} operations"
+
+
+def check_libraries(folder, programs):
+    recorded = folder.read("libraries.json.xz")
+    breaks = libraries.breaks(recorded, symbols.declarations(programs))
+    return report(folder, "libraries", breaks), f"{sum(map(len, recorded.values()))} declarations"
+
+
+# Each check, and the file that a release needs for it.
+CHECKS = {
+    "backup": (check_backup, "restore.jsonl"),
+    "libraries": (check_libraries, "libraries.json.xz"),
+    "openapi": (check_openapi, "openapi.json.xz"),
+    "data": (check_data, "start.json"),
+}
+
+
+def passes(folder, name, programs):
+    begun = time.monotonic()
+    try:
+        broken, total = CHECKS[name][0](folder, programs)
+        result = f"{broken} differences in {total}"
+    except (OSError, Failed, subprocess.TimeoutExpired) as failure:
+        broken, result = True, f"failed: {failure}"
+    print(f"release {folder.path.name}, {name} ({time.monotonic() - begun:.0f} s): {result}", flush=True)
+    return not broken
+
+
 def main():
     # Ends nodes and removes files as Ctrl-C does.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by a signal"))
+    releases = sorted(file.parent.name for file in HERE.glob("*/start.json"))
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("releases", nargs="*", help="which releases; all, where none is named")
+    parser.add_argument("releases", nargs="*", default=releases, help="which releases (default: all)")
     usual = HERE.parents[1] / ".build/release"
-    parser.add_argument("--programs", default=usual, help="where gala and galactl are (default: %(default)s)")
+    parser.add_argument("--programs", default=usual, help="the build directory (default: %(default)s)")
+    parser.add_argument("--only", default=",".join(CHECKS), help="which checks (default: %(default)s)")
     options = parser.parse_args()
-    names = options.releases or sorted(file.parent.name for file in HERE.glob("*/start.json"))
-    total = 0
-    for name in names:
-        begun = time.monotonic()
-        try:
-            count, broken = check(Folder(HERE / name), options.programs)
-        except (OSError, Trouble) as trouble:
-            sys.exit(f"release {name}: {trouble}")
-        print(f"release {name}: {broken} of {count} steps differ, after {time.monotonic() - begun:.0f} s")
-        total += broken
-    sys.exit(1 if total else 0)
+    names = options.only.split(",")
+    if unknown := (set(options.releases) - set(releases)) | (set(names) - set(CHECKS)):
+        parser.error(f"unknown: {', '.join(sorted(unknown))}. Releases: {releases}. Checks: {list(CHECKS)}")
+    folders = [Folder(HERE / release) for release in options.releases]
+    jobs = [(folder, name, options.programs) for name in names for folder in folders if folder.has(CHECKS[name][1])]
+    if not jobs:
+        parser.error("these releases have none of these checks")
+    # A restore idles for a minute, so it runs beside the other checks.
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        restores = [pool.submit(passes, *job) for job in jobs if job[1] == "backup"]
+        results = [passes(*job) for job in jobs if job[1] != "backup"] + [each.result() for each in restores]
+    sys.exit(0 if all(results) else 1)
 
 
 if __name__ == "__main__":

@@ -1,198 +1,203 @@
 #!/usr/bin/env python3
-"""Records a release, so that later ones can be compared with it: makes a folder beside this program.
-
-Run it where the release is checked out and built. It needs faketime (Debian's package of that name).
+"""Records a release in a new folder beside this program. It needs Debian's package faketime.
 
 EXAMPLE
   Tests/Releases/record.py $(git rev-parse --short HEAD) --programs .build/release
 """
 import argparse
-import json
 import os
 import pathlib
 import shutil
 import signal
 import sys
 import tarfile
-import tempfile
 import time
 
 from promises import (
-    accounts,
+    backups,
     commands,
     contents,
     coverage,
-    money,
-    notifications,
-    operations,
-    payments,
     pending,
     starting,
-    store,
-    tickets,
+    symbols,
+    tables,
+    tolerances,
+    topics,
+    unfinished,
 )
-from promises.cluster import Cluster, Trouble, run_program
+from promises.accounts import PASSWORD
 from promises.comparison import Comparison, Expectations
-from promises.folder import PARTS, Folder, certify, label, new_run, played
+from promises.contents import play_all
+from promises.deployment import deployed
+from promises.folder import Folder, label
 from promises.player import Player
 from promises.story import Story
 
+from harness import Failed, say  # isort: skip (`promises` puts it on the path)
+
 HERE = pathlib.Path(__file__).resolve().parent
-# The cluster's time begins here, and never goes back whatever clocks show. So on every day before, what was stored is
-# as old as it was when the nodes were killed, and nothing of it has expired.
+# Cluster time never goes back. So on every day before this one, the stored data is as old as it was at the kill.
 BEGINNING = "2080-01-01 00:00:00"
-PASSWORD = "correct horse battery"
+WEEK_BEFORE = "2079-12-24 00:00:00"
+ADMIN = {"admin.username": "admin", "admin.password": PASSWORD}
+OPERATOR_FILES = ("accounts.json", "token-keys.json")
+DIRECTIONS = ("form", "omit", "succeeds", "reread", "repeat")
 LAG_SECONDS = 5
 
 
-def routes():
-    told = Story()
-    for part in (accounts, money, payments, tickets, notifications, store, operations):
-        part.steps(told)
-    return told.steps
+def begin(deployment):
+    """Bootstraps the cluster with clocks in the future, and without TLS: certificates would have expired by then."""
+    options = ["--directory", ".", "--credentials", "admin.json", "--cluster-id", "promises"]
+    deployment.cluster.run_program("gala", "create-admin", *options, environment={"GALA_ADMIN_PASSWORD": PASSWORD})
+    (deployment.directory / backups.KEY_FILE).touch(0o600)
+    (deployment.directory / backups.KEY_FILE).write_text(backups.KEY + "\n")
+    player = Player(deployment, {**ADMIN, "run": contents.RUN})
+    deployment.define(starting.nodes(has_tls=False))
+    deployment.restart_sandbox("--smtp", "${unused}")
+    for clock, story in ((WEEK_BEFORE, unfinished.week_before()), (BEGINNING, unfinished.week_later())):
+        deployment.start("--bootstrap", clock=clock)
+        play_all(player, story)
+        deployment.cluster.stop()
+    deployment.define(starting.nodes())
+    deployment.restart_sandbox()
+    deployment.start()
+    return player
 
 
-def command_lines():
-    told = Story()
-    commands.steps(told)
-    return told.steps
+def fill(player):
+    """Stores records of every kind. Returns the steps that read them and repeat their requests."""
+    steps = play_all(player, topics.story_of(*topics.EARLIER)) + contents.use_refresh_tokens(player)
+    play_all(player, backups.create("full"))
+    split = Story()
+    commands.galactl(split, "partition split 4")
+    for story in (split, topics.story_of(*topics.LATER), unfinished.with_calls()):
+        steps += play_all(player, story)
+    return steps + pending.hold_calls(player)
 
 
-def make_data(folder, programs, directory):
-    """Has a cluster store things, kills it while it works, and packs what it leaves behind."""
-    arguments = ["create-admin", "--directory", ".", "--credentials", "admin.json", "--cluster-id", "promises"]
-    run_program(programs, "gala", arguments, directory, {"GALA_ADMIN_PASSWORD": PASSWORD})
-    certify(programs, directory)
-    variables = {"admin.username": "admin", "admin.password": PASSWORD}
-    start = {"nodes": starting.nodes(), "variables": variables}
-    begin(programs, directory)
-    with Cluster(programs, directory, start["nodes"]) as cluster:
-        cluster.start()
-        player = Player(cluster, {**variables, "run": contents.RUN})
-        repeated = [*contents.fill(player), *pending.hold_calls(player)]
-        # A node that ends in good order writes its tables to files; what comes later is in the log alone.
-        cluster.stop()
-        cluster.start()
-        player.variables.update(cluster.variables)
-        unfinished = pending.steps(pending.leave_calls(player))
-        lists = contents.growing_lists(player)
-        load = contents.Load(player)
-        pending.leave_timers(player)
-        load.begin()
-        time.sleep(1)
+def kill_under_load(player):
+    """Returns the steps that read all writes that were acknowledged."""
+    load = contents.Load(player)
+    pending.leave_timers(player)
+    load.begin()
+    time.sleep(1)
+    try:
         pending.confirm_timers(player)
-        cluster.kill()
+    finally:
+        player.deployment.cluster.kill()
         load.end()
     if not load.keys or not load.gifts:
-        raise Trouble("nothing was answered while the nodes were killed")
-    pack(directory, folder.path / "data.tar.xz")
-    variables.update({name: value for name, value in player.variables.items() if name.startswith("saved.")})
-    (folder.path / "start.json").write_text(json.dumps(start, indent=2) + "\n")
-    folder.write("pending", unfinished)
-    return [*lists, *repeated], load, player.variables
+        raise Failed("no write was acknowledged before the kill")
+    return load.steps()
 
 
-def begin(programs, directory):
-    """Begins the cluster with clocks that show a later time.
+def make_data(folder, programs):
+    """Writes the archives, and the steps that depend on their content."""
+    table_names = tables.declared(folder.path.name)
+    with deployed(programs, starting.nodes()) as deployment:
+        player = begin(deployment)
+        folder.save("openapi.json.xz", deployment.send(1, "GET", "/openapi.json").expect().json)
+        repeated = fill(player)
+        # A clean stop writes the tables to files; what comes later is only in the log.
+        deployment.cluster.stop()
+        deployment.start()
+        folder.write("pending", pending.steps(pending.leave_calls(player)))
+        reads = contents.Reader(player).everything() + contents.growing_lists(player)
+        play_all(player, backups.create("incremental", "--base", "backups/full"))
+        folder.save("tables.json", tables.count(player, table_names))
+        # Reads come first: a repeated request that was refused may write.
+        repeated.sort(key=lambda step: "restored" not in step)
+        folder.write("stored", [*contents.log_ins(), *reads, *kill_under_load(player), *repeated])
+        deployment.sandbox.kill()
+        pack(deployment.directory, folder.path / "data.tar.xz", "node1", "node2", "node3", "gateway")
+        pack(deployment.directory, folder.path / "backup.tar.xz", "backups", backups.KEY_FILE)
+    saved = {name: value for name, value in player.variables.items() if name.startswith("saved.")}
+    # `now` was last read for the timers, after the backup.
+    restore = {"nodes": starting.restore_target(), "clock": player.variables["now"][:19].replace("T", " ")}
+    folder.save("start.json", {"nodes": starting.nodes(), "restore": restore, "variables": ADMIN | saved})
 
-    Without TLS: by then, certificates of today would have expired.
-    """
-    library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
-    if not library:
-        raise Trouble("faketime is missing: apt-get install faketime")
-    clock = {"LD_PRELOAD": str(library), "FAKETIME": "@" + BEGINNING, "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
-    with Cluster(programs, directory, starting.nodes(has_tls=False)) as cluster:
-        # The library moves the environment of the first process that it meets, and Swift looks for arguments beside it.
-        cluster.start(["--bootstrap"], ["env"], clock)
-        date = cluster.send(1, "GET", "/v1/events").getheader("Date")
-        if BEGINNING[:4] not in date:
-            raise Trouble(f"faketime has no effect: a node says that it is {date}")
-        cluster.stop()
 
-
-def pack(directory, file):
-    """Packs the nodes' directories. The engine's own diaries tell nothing to a node."""
-
-    def wanted(entry):
+def pack(directory, file, *names):
+    def without_diagnostics(entry):
         name = os.path.basename(entry.name)
         entry.uid = entry.gid = entry.mtime = 0
         entry.uname = entry.gname = ""
         return None if name.startswith("LOG") or name == "LOCK" else entry
 
     with tarfile.open(file, "w:xz") as archive:
-        for name in ("accounts.json", "token-keys.json", "node1", "node2", "node3", "gateway"):
-            archive.add(pathlib.Path(directory) / name, name, filter=wanted)
+        for name in (*OPERATOR_FILES, *names):
+            archive.add(directory / name, name, filter=without_diagnostics)
 
 
-def find_steps(folder, programs, directory, prepared, load, variables):
-    """Finds what there is to read, and writes all steps down."""
-    log_ins = contents.log_ins()
-    with folder.cluster(programs, directory) as cluster:
-        cluster.start()
-        known = {name: variables[name] for name in ("moment", *contents.PEOPLE)}
-        player = Player(cluster, {**known, **folder.start["variables"]})
-        for step in log_ins:
-            player.play(step)
-        read = contents.Reader(player, (load.event, variables["saved.workshop"])).everything()
-    folder.write("stored", [*log_ins, *read, *load.steps(), *prepared])
-    folder.write("routes", routes())
-    folder.write("commands", command_lines())
-
-
-def responses(folder, programs, schedule=None):
+def responses(session, schedule=None):
     """Plays all steps, none before its second in `schedule`. Returns part, step, response and end second of each."""
     results = []
-    begun = time.monotonic()
-    for part, step, play in played(folder, programs, new_run()):
-        if schedule:
-            time.sleep(max(0, begun + schedule[len(results)] - time.monotonic()))
-        response = play()
-        if "error" in response:
-            raise Trouble(f"{label(step)}: {response}")
-        results.append((part, step, response, time.monotonic() - begun))
+    with session as (player, steps):
+        begun = time.monotonic()
+        for part, step in steps:
+            if schedule:
+                time.sleep(max(0, begun + schedule[len(results)] - time.monotonic()))
+            response = player.play(step)
+            if "error" in response:
+                raise Failed(f"{label(step)}: {response}")
+            results.append((part, step, response, time.monotonic() - begun))
     return results
 
 
-def expect(folder, programs):
-    """Has the release answer all steps twice, and writes down what its answers have in common."""
-    expectations = Expectations()
-    parts = {part: [] for part in PARTS}
-    first = responses(folder, programs)
+def play_twice(session, programs):
+    first = responses(session(programs))
     # Both runs begin at the same cluster time. The second one lags, or a timestamp could be equal in both by chance.
-    second = responses(folder, programs, [elapsed + LAG_SECONDS for *_, elapsed in first])
+    return first, responses(session(programs), [elapsed + LAG_SECONDS for *_, elapsed in first])
+
+
+def expect(folder, first, second):
+    """Writes down what the responses of two runs have in common."""
+    expectations = Expectations()
+    parts = {}
     for (part, step, one, _), (_, _, other, _) in zip(first, second, strict=True):
         if "expected" not in step:
-            step["expected"] = expectations.expected(one, other, step.pop("form", []))
-        elif differences := list(Comparison().differences(step["expected"], one)):
-            raise Trouble(f"the release itself does not answer as expected: {label(step)}: {differences[:3]}")
-        parts[part].append(step)
-    for part, steps in parts.items():
-        folder.write(part, steps)
+            step["expected"] = tolerances.applied(step, expectations.expected(one, other, step.get("form", [])))
+        if differences := list(Comparison().differences(step["expected"], one)):
+            raise Failed(f"the release itself does not respond as expected: {label(step)}: {differences[:3]}")
+        parts.setdefault(part, []).append({name: value for name, value in step.items() if name not in DIRECTIONS})
+    # The reads of the restored backup are in stored.jsonl.
+    for part in parts.keys() - {"restored"}:
+        folder.write(part, parts[part])
+
+
+def record(folder, programs):
+    folder.save("libraries.json.xz", symbols.declarations(programs))
+    say("storing data")
+    make_data(folder, programs)
+    folder.write("routes", topics.routes())
+    folder.write("commands", topics.command_lines())
+    folder.write("restore", backups.steps())
+    for session in (folder.upgraded, folder.restored):
+        say(f"recording the responses of the {session.__name__} cluster")
+        expect(folder, *play_twice(session, programs))
+    if missing := coverage.missing(folder, programs):
+        raise Failed("no step has these, or none succeeds:\n  " + "\n  ".join(missing))
+    say(f"tables without rows: {[name for name, rows in folder.read('tables.json').items() if not rows]}")
 
 
 def main():
     # Ends nodes and removes files as Ctrl-C does.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by a signal"))
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("name", help="what the release is called: its commit or its version")
+    parser.add_argument("name", help="the release's commit or tag")
     usual = HERE.parents[1] / ".build/release"
-    parser.add_argument("--programs", default=usual, help="where gala and galactl are (default: %(default)s)")
+    parser.add_argument("--programs", default=usual, help="the release's build directory (default: %(default)s)")
     options = parser.parse_args()
     folder = Folder(HERE / options.name)
     if folder.path.exists():
         sys.exit(f"{folder.path} is there already; nothing was recorded")
     folder.path.mkdir()
     try:
-        with tempfile.TemporaryDirectory() as first, tempfile.TemporaryDirectory() as second:
-            found = make_data(folder, options.programs, first)
-            find_steps(folder, options.programs, second, *found)
-        expect(folder, options.programs)
-        missing = coverage.missing(folder, options.programs)
-        if missing:
-            raise Trouble("no step has these, or none succeeds:\n  " + "\n  ".join(missing))
-    except (OSError, Trouble) as trouble:
+        record(folder, options.programs)
+    except (OSError, Failed) as failure:
         shutil.rmtree(folder.path)
-        sys.exit(f"nothing was recorded: {trouble}")
+        sys.exit(f"nothing was recorded: {failure}")
     size = sum(file.stat().st_size for file in folder.path.iterdir())
     print(f"{folder.path}: {size >> 10} KiB")
 

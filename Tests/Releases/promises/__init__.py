@@ -1,1 +1,6 @@
-"""What users of a release were promised, recorded from that release and compared with the programs of today."""
+"""Records the data and the interfaces of a release, and compares later programs with that record."""
+import pathlib
+import sys
+
+# For the package `harness`.
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "EndToEnd"))

@@ -1,5 +1,8 @@
 """Steps that are command lines: each command and each flag of `gala` and `galactl` at least once."""
-from . import operations
+from . import operations, support
+from .actor import BY_FORM, BY_SECTIONS, Actor
+from .administration import await_changes
+from .charities import IBAN
 
 CONNECTION = "--endpoint ${endpoints} --token ${root.token} --authority security/ca.pem --timeout 30 --output json"
 
@@ -14,6 +17,13 @@ def steps(story):
     users(story)
     jobs(story)
     administration(story)
+    settings(story)
+    moderation(story)
+    payouts(story)
+    mail(story)
+    backups(story)
+    partitions(story)
+    membership(story)
     exit_codes(story)
 
 
@@ -44,7 +54,9 @@ def alone(story):
         "GALA_SECURITY_TOKEN_KEYS": "made-${run}/alone-keys.json", "GALA_STORE_PARTITIONS": "2",
     }
     story.run("a node that is alone", "gala serve --bootstrap", environment=settings, serves="${alone}")
-    story.run("it holds back effects", "gala serve --hold-effects", environment=settings, serves="${alone}")
+    twilio = f"--twilio-account AC{'0' * 32} --twilio-from +15005550006 --twilio-secrets twilio.json"
+    story.run("it holds back effects", f"gala serve --hold-effects --node-join false {twilio}",
+              "--twilio-url", "http://${sandbox}", environment=settings, serves="${alone}")
 
 
 def looking(story):
@@ -61,7 +73,8 @@ def looking(story):
     sums = ["/body/counts", "/body/currencies", "/body/at"]
     story.run("the accounts add up", "galactl verify " + CONNECTION, form=sums)
     story.run("at a past moment", "galactl verify --at ${moment} " + CONNECTION.replace("json", "table"))
-    story.run("nothing is wrong", "galactl doctor " + CONNECTION, **seen)
+    story.run("test mode is a warning", "galactl doctor --strict " + CONNECTION, fails=True, **seen)
+    story.run("sizes and load", "galactl top --once --sort size --limit 3 " + CONNECTION, **seen)
 
 
 def orders(story):
@@ -111,6 +124,73 @@ def administration(story):
     story.run("the ledger as a journal", "galactl ledger export --format hledger --at ${moment} " + CONNECTION)
     story.run("feature levels", "galactl upgrade status " + CONNECTION, form=["/body"], looks=True)
     story.run("the upgrade is finalized", "galactl upgrade finalize " + CONNECTION, form=["/body"])
+
+
+def galactl(story, *lines, **more):
+    for line in lines:
+        story.run(line, f"galactl {line} {CONNECTION}", **more)
+
+
+def settings(story):
+    galactl(story, "config set meetings.feedbackDays 20", keep={"changed": "/0/version"})
+    galactl(story, "config unset meetings.feedbackDays", "config rollback ${changed} --comment Again",
+            "config history meetings.feedbackDays --limit 2")
+    galactl(story, "config get --all", omit=["/body"])
+
+
+def moderation(story):
+    galactl(story, "event list --listing hidden --limit 1")
+    galactl(story, *(f"event {verb} ${{dubious}}" for verb in ("show", "hide", "close", "cancel")))
+    galactl(story, "organizer approve hal-${run}", "organizer list", "organizer unapprove hal-${run}", "user blocked")
+    verbs = ("unblock", "block", "second-factor show", "second-factor reset")
+    galactl(story, *(f"user {verb} sam-${{run}}" for verb in verbs))
+    galactl(story, "user export sam-${run}", "user erase sam-${run}", **BY_SECTIONS)
+
+
+def payouts(story):
+    flagged = "${saved.flaggedPayout}"
+    galactl(story, "payout list --status requested --limit 1", f"payout show {flagged}",
+            f"payout approve {flagged} --override", f"payout pay {flagged} --reference B-20 --override")
+    for name in ("rejected", "failed"):
+        payout = {"from": "gifts", "amount": 100, "bankAccount": IBAN}
+        Actor(story, "mia")("a payout", "POST /v1/events/${roof}/payouts", payout, name, save=name)
+    galactl(story, "payout reject ${rejected} --reason Typo", "payout approve ${failed}",
+            "payout fail ${failed} --reason Closed")
+    for verb in ("write-off", "repay"):
+        galactl(story, f"debt {verb} --event ${{indebted}} --amount 1.50 --reason Agreed --key {verb}",
+                f"debt {verb} --user ${{dex}} --currency USD --amount 2 --reason Agreed")
+    galactl(story, "debt list", "ledger test-money")
+    galactl(story, "ledger reconcile --accept ${saved.unmatched}", **BY_FORM)
+    galactl(story, "ledger test-money --accept", "ledger test-money --write-off", fails=True)
+
+
+def mail(story):
+    galactl(story, "mail test test@example.org", "mail retry", **BY_FORM)
+    galactl(story, "mail clear-bounce bounce-${run}")
+    galactl(story, "inbound --secrets inbound.json", input=support.mail("${run}", "piped"))
+
+
+def backups(story):
+    galactl(story, "backup create backups/next --base backups/incremental --key-file backup.key", **BY_FORM)
+    story.run("the extended chain", "galactl backup verify backups/next --key-file backup.key --output json", **BY_FORM)
+
+
+def partitions(story):
+    galactl(story, "partition split 2 --at 0163", "partition merge 2")
+    galactl(story, "partition compare", **BY_FORM)
+    # Three healthy nodes refuse these with 1. An unknown command or option would give another exit code.
+    galactl(story, "partition move 2 --from 1 --to 2", "partition recover --lost 2,3 --confirm no",
+            "clock confirm 2001-01-01", fails=True)
+    galactl(story, "upgrade finalize --lost 77", fails=True)
+
+
+def membership(story):
+    files = "--directory joined --security made-${run} --host 127.0.0.1 --settings node1.json"
+    files += " --installed --http ${alone}"
+    galactl(story, f"node replace 2 {files}", fails=True)
+    galactl(story, f"node join {files} --listen ${{alone-peer}} --zone zone4")
+    galactl(story, "node decommission 4 --cancel", "node decommission 4")
+    await_changes(Actor(story, "root"))
 
 
 def exit_codes(story):

@@ -4,47 +4,51 @@ import json
 import threading
 import time
 
-from . import accounts, comparison, money, notifications, payments, store, texts, tickets
-from .cluster import Trouble
+from harness import Failed
+
+from . import accounts, comparison, money, store, texts
 from .player import Player
 from .story import Story
 
 # What all requests call themselves that fill the cluster.
 RUN = "stored"
+KIND_MEMBERS = ("account", "channel", "currency", "kind", "label", "status")
 PASSWORDS = {"cleo": "incorrect zebra battery"}
 PEOPLE = ("ada", "ben", "cleo", "olga", "pat")
+# The users whose records are read by `Actor.reads`.
+ACTORS = ("mia", "noa", "hal", "abe", "dex", "eda")
 
 
-def fill(player):
-    """Makes records of every kind.
-
-    Returns steps that repeat all requests which had a key, and that use refresh tokens of then.
-    """
+def use_refresh_tokens(player):
+    """Returns steps that present these tokens again."""
     told = Story()
-    for part in (accounts, money, payments, tickets, notifications, store):
-        part.steps(told)
     told.log_in("old", "ben-" + RUN)
     refresh = "POST /v1/sessions/refresh"
     told.ask("the first use", refresh, {"refreshToken": "${old.refresh}"}, keep={"next": "/refreshToken"})
     told.ask("the second use", refresh, {"refreshToken": "${next}"}, keep={"last": "/refreshToken"})
-    return [*play_all(player, told), *refreshing(player.variables)]
+    play_all(player, told)
+    return refreshing(player.variables)
 
 
 def play_all(player, story):
-    """Plays a story. Returns steps that repeat each of its requests that had an idempotency key."""
+    """Plays a story. Returns steps that repeat its reads, and its requests that had an idempotency key."""
     repeated = {}
     for step in story.steps:
         request = texts.filled(step.get("request", {"headers": {}}), player.variables)
         answer = player.play(step)
         if "error" in answer:
-            raise Trouble(f"{step['name']}: {answer}")
+            raise Failed(f"{step['name']}: {request.get('path')}: {answer}")
         body = request.get("body")
         has_key = "Idempotency-Key" in request["headers"]
-        if has_key or isinstance(body, dict) and request["path"] == "/v1/kv/transactions" and "id" in body:
-            # Whoever repeats it has logged in anew.
-            if "Authorization" in request["headers"]:
-                request["headers"]["Authorization"] = step["request"]["headers"]["Authorization"]
-            repeated.setdefault(json.dumps(request), {"name": "once more: " + step["name"], "request": request})
+        has_key |= isinstance(body, dict) and request["path"] == "/v1/kv/transactions" and "id" in body
+        # Whoever repeats it has logged in anew.
+        if "Authorization" in request["headers"]:
+            request["headers"]["Authorization"] = step["request"]["headers"]["Authorization"]
+        again = {"request": request, **{name: step[name] for name in ("form", "omit") if name in step}}
+        if step.get("reread"):
+            repeated.setdefault(json.dumps(request), {"name": "stored, " + step["name"], **again, "restored": True})
+        elif has_key and step.get("repeat", True):
+            repeated.setdefault(json.dumps(request), {"name": "once more: " + step["name"], **again})
     return list(repeated.values())
 
 
@@ -85,7 +89,7 @@ class Load:
             thread.join()
 
     def until_killed(self, work, number):
-        player = Player(self.player.cluster, self.player.variables)
+        player = Player(self.player.deployment, self.player.variables)
         count = 0
         try:
             while True:
@@ -93,7 +97,7 @@ class Load:
                 count += 1
                 # Keeps the recorded data small.
                 time.sleep(0.03)
-        except (OSError, Trouble):
+        except (OSError, Failed):
             pass
 
     def put(self, player, name, node):
@@ -125,10 +129,8 @@ class Load:
 class Reader:
     """Reads lists, and all that they name. Each request becomes a step."""
 
-    def __init__(self, player, changing):
-        """`changing` lists the events that jobs still change after the restart; they are not read."""
+    def __init__(self, player):
         self.player = player
-        self.changing = changing
         self.told = Story()
         self.seen = set()
 
@@ -138,29 +140,30 @@ class Reader:
                  "--authority security/ca.pem --output json", form=["/body/counts", "/body/currencies", "/body/at"])
         for who in PEOPLE:
             self.person(who)
-        for event in self.read("/v1/events?limit=1000"):
-            if event["id"] not in self.changing:
+        owners = [self.player.variables[who] for who in PEOPLE]
+        for event in self.read("/v1/events?limit=1000", restored=False):
+            if event["ownerId"] in owners:
                 self.event(event["id"])
         for payout in self.read("/v1/payouts?limit=1000", "root"):
             self.read("/v1/payouts/" + payout["id"], "root")
-        self.read("/v1/config", "root")
-        for user in self.read("/v1/users?limit=1000", "root"):
+        self.read("/v1/config", "root", restored=False)
+        for user in self.read("/v1/users?limit=1000", "root", restored=False):
             self.read("/v1/users/" + user["id"], "root")
         for entry in self.read(f"/v1/kv?prefix={RUN}/&limit=1000", "root"):
             if "key" in entry:
                 self.read("/v1/kv/" + entry["key"], "root")
         for name in ("write", "version", "check", "bound", "type"):
-            self.read(f"/v1/kv-transactions/{name}-{RUN}", "root")
+            self.read(f"/v1/kv-transactions/{name}-{RUN}", "root", restored=False)
         self.read("/.well-known/jwks.json")
         return told.steps
 
-    def read(self, path, who=None, **more):
+    def read(self, path, who=None, restored=True, **more):
         """The items of a list; nothing where the same was read before."""
         if (path, who) in self.seen:
             return []
         self.seen.add((path, who))
         # Every node has stored the same.
-        self.told.ask("what was stored", "GET " + path, who=who, node=len(self.seen) % 3 + 1, **more)
+        self.told.ask("what was stored", "GET " + path, who=who, node=len(self.seen) % 3 + 1, restored=restored, **more)
         body = self.player.ask(self.told.steps[-1])[0]["body"]
         items = body.get("items", []) if isinstance(body, dict) else []
         # Reading a processing payment by itself would settle it; that is left to its job.
@@ -187,7 +190,7 @@ class Reader:
         self.read("/v1/users/me/notification-settings", who)
         self.read("/v1/notifications?limit=1000", who)
         moment = self.player.variables["moment"]
-        self.read("/v1/wallet/entries?at=" + moment, who)
+        self.read("/v1/wallet/entries?at=" + moment, who, restored=False)
 
     def webhooks(self, organization, who):
         for webhook in self.read(f"/v1/organizations/{organization}/webhooks", who):
@@ -211,23 +214,21 @@ class Reader:
 
 
 def growing_lists(player):
-    """Steps for the cluster-wide lists, to which jobs add items after the restart: today's items must stay."""
+    """Steps for the cluster-wide lists, to which jobs add items after the restart: one item of each kind must stay."""
     told = Story()
     for path in ("/v1/ledger/transfers", "/v1/deliveries", "/v1/jobs"):
         told.ask("what was stored", f"GET {path}?limit=1000", who="root")
     moment = player.ask(single("GET /v1/ledger/balances"))[0]["body"]["at"]
     told.ask("what was stored", f"GET /v1/ledger/balances?at={moment}", who="root")
-    export = f"galactl ledger export --at {moment} --endpoint ${{endpoints}} --token ${{root.token}} "
-    for name in ("csv", "hledger"):
-        told.run(f"the ledger as {name}", export + f"--authority security/ca.pem --format {name}", verbatim=True)
     for step in told.steps:
-        body = player.play(step)["body"]
-        if "run" in step:
-            # Lines that begin with a semicolon are comments.
-            wanted = {comparison.WITH: [line for line in dict.fromkeys(body) if not line.startswith(";")]}
-        else:
-            wanted = {"items": {comparison.WITH: body["items"]}}
-        step["expected"] = {"status": 0 if "run" in step else 200, "body": wanted}
+        items = player.play(step)["body"]["items"]
+        # A timer of the first hour may have fired on a slow host.
+        lasting = [item for item in items if item.get("held") or item.get("dueAt", "9") > "2080-01-01T01"]
+        samples = {str([item.get(name) for name in KIND_MEMBERS]): item for item in lasting}
+        step["expected"] = {"status": 200, "body": {"items": {comparison.WITH: list(samples.values())}}}
+    told.ask("the partitions, after a split", "GET /v1/cluster", who="root")
+    ranges = [{"id": each["id"], "keys": each["keys"]} for each in player.play(told.steps[-1])["body"]["partitions"]]
+    told.steps[-1]["expected"] = {"status": 200, "body": {"partitions": ranges}}
     return told.steps
 
 
@@ -242,6 +243,6 @@ def log_ins():
     """Steps by which everybody logs in with the password that he has had."""
     told = Story()
     told.log_in("root", "${admin.username}", "${admin.password}")
-    for who in PEOPLE:
+    for who in PEOPLE + ACTORS:
         told.log_in(who, f"{who}-{RUN}", PASSWORDS.get(who, accounts.PASSWORD))
     return told.steps

@@ -1,12 +1,25 @@
 """Looks whether a record leaves out anything that the release offers."""
 import json
+import pathlib
 import re
+import subprocess
 
-from . import texts
-from .cluster import run_program
+from . import openapi, texts
 
 # Each has it, and nothing follows from it.
 COMMON = {"--help", "-h", "--version", "--generate-completion-script"}
+# Operations that need no successful step of their own.
+EXEMPT = {
+    # Reached through galactl.
+    "PUT /v1/restore", "PUT /v1/restore/rows", "PUT /v1/restore/completion", "POST /v1/cluster/comparison",
+    "POST /v1/cluster/partitions/{id}/split", "POST /v1/cluster/partitions/{id}/merge", "POST /v1/cluster/nodes",
+    "POST /v1/cluster/nodes/{id}/decommission", "POST /v1/cluster/nodes/{id}/recommission",
+    # These need lost nodes, a fourth node, a late clock or a live ledger. galactl's exit code shows their refusal.
+    "POST /v1/cluster/recovery", "POST /v1/cluster/nodes/{id}/replace", "POST /v1/cluster/partitions/{id}/move",
+    "POST /v1/cluster/clock/confirm", "POST /v1/ledger/test-money/accept", "POST /v1/ledger/test-money/write-off",
+    # Needs an optional decoder on the node.
+    "POST /v1/events/{event}/door/frames",
+}
 
 
 def missing(folder, programs):
@@ -16,10 +29,11 @@ def missing(folder, programs):
 
 def routes(folder):
     """Operations of the recorded OpenAPI document for which no request succeeds."""
-    steps = [step for step in folder.steps("routes") if "request" in step and step["expected"]["status"] < 400]
-    document = next(step["expected"]["body"] for step in steps if path(step) == "/openapi.json")
+    steps = folder.steps("pending") + folder.steps("routes")
+    steps = [step for step in steps if "request" in step and step["expected"].get("status", 400) < 400]
+    document = openapi.operations(folder.read("openapi.json.xz"))
     asked = [f"{step['request']['method']} {path(step)}" for step in steps]
-    for route in document:
+    for route in sorted(document.keys() - EXEMPT):
         pattern = "[^/]+".join(re.escape(part) for part in re.split(r"\{\w+\}", route))
         # `GET /v1/users/me` is an operation of its own, and does not count for `GET /v1/users/{id}`.
         candidates = [request for request in asked if request == route or request not in document]
@@ -36,11 +50,12 @@ def path(step):
 
 
 def options(folder, programs):
-    lines = [step["run"] for step in folder.steps("commands") if "run" in step]
+    lines = [step["run"] for step in folder.steps("commands") + folder.steps("restore") if "run" in step]
     # What starts the nodes counts, too.
     lines += [["gala", *node["arguments"]] for node in folder.start["nodes"].values()]
+    lines.append(["gala", "--restore"])
     for program in ("gala", "galactl"):
-        help_text = run_program(programs, program, ["--experimental-dump-help"], ".")
+        help_text = subprocess.check_output([pathlib.Path(programs) / program, "--experimental-dump-help"])
         yield from of_command(json.loads(help_text)["command"], [program], lines)
 
 
@@ -52,7 +67,8 @@ def of_command(command, words, lines):
         yield " ".join(words)
     for argument in command.get("arguments", []):
         names = {("--" if name["kind"] == "long" else "-") + name["name"] for name in argument.get("names", [])}
-        if names and not names & COMMON and not any(names & set(line) for line in lines):
+        is_public = argument["shouldDisplay"] and names and not names & COMMON
+        if is_public and not any(names & set(line) for line in lines):
             yield " ".join([*words, *sorted(names)])
     for below in command.get("subcommands", []):
         if below["commandName"] != "help":

@@ -1,9 +1,14 @@
 """Reduces responses that are not plain JSON resources to the parts that a later release must keep."""
+import csv
+import io
 import json
 
 # For each media type whose content is not compared, bytes that show that the body is such a document.
 MARKERS = {
     "application/pdf": b"%PDF-",
+    "image/jpeg": b"\xff\xd8",
+    "image/png": b"PNG",
+    "image/webp": b"WEBP",
     "image/svg+xml": b"<svg",
     "text/calendar": b"BEGIN:VCALENDAR",
     "text/html": b"<html",
@@ -13,6 +18,11 @@ MARKERS = {
 def summary(content, media_type):
     """Whether a body is a document of its media type."""
     return {"matchesMediaType": MARKERS[media_type.split(";")[0]] in content[:1000]}
+
+
+def rows(content):
+    """The rows of a CSV file, as objects so that they may get further columns."""
+    return list(csv.DictReader(io.StringIO(content.decode("utf-8-sig"), newline="")))
 
 
 def operations(document):
@@ -32,6 +42,6 @@ def events(stream):
     """The server-sent events of a stream that have data."""
     blocks = [dict(line.partition(":")[::2] for line in block.splitlines()) for block in stream.split("\n\n")]
     return [
-        {"id": block["id"].strip(), "event": block["event"].strip(), "data": json.loads(block["data"])}
+        {"id": block.get("id", "").strip(), "event": block["event"].strip(), "data": json.loads(block["data"])}
         for block in blocks if "data" in block
     ]

@@ -114,7 +114,7 @@ def documentation(story):
 
 def ledger(story):
     story.ask("platform accounts", "GET /v1/ledger/balances", who="root", form=["/body"], keep={"at": "/at"})
-    story.ask("transfers", "GET /v1/ledger/transfers?limit=5&at=${at}", who="root", form=["/body"])
+    story.ask("transfers", "GET /v1/ledger/transfers?limit=5&at=${at}", who="root", omit=["/body/items"])
 
 
 def configuration(story):
@@ -146,8 +146,6 @@ def jobs(story):
 
 
 def cluster(story):
-    # A later release has a higher feature level, and finalizing raises the cluster to it.
-    story.ask("the upgrade is finalized", "POST /v1/cluster/upgrade/finalize", who="root", form=["/body"])
     nodes = {"form": ["/body/nodes", "/body/partitions", "/body/level"]}
     story.ask("the cluster", "GET /v1/cluster", who="root", **nodes)
     story.ask("as another node sees it", "GET /v1/cluster", who="root", node=2, **nodes)

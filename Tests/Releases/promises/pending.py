@@ -7,8 +7,9 @@ Variables whose names begin with `saved.` are written to start.json.
 """
 import time
 
-from . import accounts, sandbox
-from .cluster import Trouble
+from harness import Failed, wait_for
+
+from . import accounts, sandbox, unfinished
 from .contents import RUN, play_all, single
 from .money import SUCCEEDED, WALLET, gift
 from .notifications import ALL_CHANNELS, RESET_TOKEN, SETTINGS
@@ -18,18 +19,22 @@ from .tickets import RESERVE, order
 
 CAUSE = "${saved.cause}"
 WEBHOOK = "/v1/webhooks/${saved.webhook}"
-TIMER_SECONDS = 5
+TIMER_SECONDS = 12
 
 
-def divert_callbacks(cluster):
-    """Has the sandbox send callbacks to its own outbox, so that only the nodes' jobs can settle payments."""
-    cluster.restart_sandbox(["--callbacks", f"http://{cluster.variables['sandbox']}/hooks/missed"])
+def divert_callbacks(deployment):
+    """Has the sandbox send callbacks to its own outbox, so that only the nodes' jobs can settle payments.
+
+    It also stops taking mail.
+    """
+    deployment.restart_sandbox("--callbacks", "http://${sandbox}/hooks/missed", "--smtp", "${unused}")
 
 
 def hold_calls(player):
     """Leaves a dispute open and holds back calls. Returns steps that repeat the idempotent requests."""
     repeated = play_all(player, preparation())
-    divert_callbacks(player.cluster)
+    divert_callbacks(player.deployment)
+    play_all(player, unfinished.without_mail_server())
     play_all(player, holding())
     return repeated
 
@@ -39,16 +44,23 @@ def leave_calls(player):
 
     The nodes must have restarted since `hold_calls`, so that none of them remembers that calls were allowed.
     """
-    divert_callbacks(player.cluster)
-    repeated = play_all(player, unfinished())
-    # Lets the sandbox decide its late payments and refunds, and the nodes finish all jobs that make no calls.
+    play_all(player, unfinished.without_calls())
+    repeated = play_all(player, calls())
+    # Lets the sandbox decide its late payments and refunds.
     time.sleep(5)
-    jobs = player.ask(single("GET /v1/jobs?limit=1000"))[0]["body"]["items"]
+    jobs = wait_for(lambda: jobs_at_rest(player), "the jobs that make no calls have run")
     wanted = {"mail", "sms", "push", "webhook", "payment", "refund", "recurring-gift-by-card", "forgotten-card"}
     missing = wanted - {job["kind"] for job in jobs if job.get("held")}
     if missing:
-        raise Trouble(f"no job of these kinds is pending: {sorted(missing)}")
+        raise Failed(f"no job of these kinds is pending: {sorted(missing)}")
     return repeated
+
+
+def jobs_at_rest(player):
+    """Returns all jobs, unless one of them could run now."""
+    now = player.play(single("GET /v1/events/${saved.show}/availability"))["body"]["at"]
+    jobs = player.play(single("GET /v1/jobs?limit=1000"))["body"]["items"]
+    return all(job.get("held") or job["status"] == "dead" or job["dueAt"] > now for job in jobs) and jobs
 
 
 def sign_up(story, who):
@@ -112,7 +124,7 @@ def holding():
     return story
 
 
-def unfinished():
+def calls():
     story = Story()
     story.ask("pat's settings", "GET " + SETTINGS, who="pat", keep={"version": "ETag"})
     story.ask("all channels", "PATCH " + SETTINGS, ALL_CHANNELS, "pat", {"If-Match": "${version}"})
@@ -128,7 +140,7 @@ def unfinished():
     buy(story, "held", None)
     story.once("a refund", "POST /v1/donations/${saved.refunded}/refunds", "slow-refund", {}, who="olga",
                keep={"saved.refund": "/id"}, until={"status": 202})
-    reschedule(story, "renewed", "pat", 3)
+    reschedule(story, "renewed", "pat", 4)
     story.ask("a card to forget", "DELETE /v1/recurring-gifts/${saved.ended}", who="pat")
     for name in ("requested", "approved"):
         payout = {"from": "gifts", "amount": 100, "bankAccount": "Olga's"}
@@ -163,18 +175,20 @@ def confirm_timers(player):
     story = Story()
     story.ask("tim's donations", "GET /v1/users/me/donations", who="tim")
     if len(player.play(story.steps[0])["body"]["items"]) != 1:
-        raise Trouble("a timer fired before the nodes were killed: the machine is too busy")
+        raise Failed("a timer fired before the nodes were killed: the machine is too busy")
 
 
 def steps(repeated):
     """The steps of pending.jsonl. `repeated` are the steps that `leave_calls` has returned."""
     story = Story()
+    unfinished.before_calls(story)
     release_calls(story)
     timers(story)
     payments(story)
     story.steps += repeated
     deliveries(story)
     continuation(story)
+    unfinished.steps(story)
     story.ask("no job has failed", "GET /v1/jobs?status=dead", who="root")
     story.ask("the accounts add up", "POST /v1/verify", who="root", form=["/body/counts", "/body/currencies"])
     return story.steps

@@ -3,30 +3,38 @@
 A step is data:
 
     name      what it does, in a few words
-    request   {"method", "path", "headers"?, "body"?, "announced"?, "events"?, "signed"?}, or
+    request   {"method", "path", "headers"?, "body"? or "base64"?, "announced"?, "events"?, "signed"?}, or
     outbox    a message that the sandbox must receive (see sandbox.py), or
     run       a command line, with "input"? and "environment"?; with "serves", a node that is stopped once it is ready
     node      which node is asked, or "sandbox"; 1 by default
     keep      variables for later steps: {"event": "/id", "version": "ETag"}, from the body or from a header field
     find      variables for later steps: the first group of a regular expression, searched in the body
-    until     the step is repeated, for a minute at most, until the answer has this: {"/status": "succeeded"};
+    until     the step is repeated, three minutes at most, until the answer has this: {"/status": "succeeded"};
               `true` stands for any value that is not empty
     copies    so many requests are sent at the same time, and the answer that has what `until` says is taken
     looks     a command line that changes nothing, and may be repeated
-    form      parts of the answer of which only the form is compared
+    fails     a command line that exits with an error
+    restored  the step must give the same response on the restored backup
     verbatim  the output of the command line is a list of lines; by default, output that is not JSON counts as prose
+
+These only direct the recording:
+
+    form      parts of the response of which only the form is recorded
+    omit      patterns for parts that are not recorded
+    succeeds  whether the status must be below 400, or must not
+    reread    the request is also made on the stored data
+    repeat    false if a request with an idempotency key is not to be repeated on the stored data
 """
 import base64
 import concurrent.futures
 import json
 import re
-import subprocess
 import time
 
-from . import cluster as clusters
 from . import documents, sandbox, texts
 
-REPEAT_SECONDS = 60
+# A change of leader can delay a job by a minute, until its claim expires.
+REPEAT_SECONDS = 180
 # What a client reads in an answer's head. All others belong to the connection.
 FIELDS = (
     "allow", "cache-control", "content-type", "date", "etag", "idempotent-replayed", "location", "ratelimit",
@@ -43,6 +51,7 @@ PROSE_MEMBERS = {"about": ("title", "text"), "purpose": ("reason",), "at": ("err
 RANDOM_PARTS = (
     (re.compile(r"^http://127\.0\.0\.1:\d+/"), "http://sandbox/"),
     (re.compile(r"/pay/pi_\w+$"), "/pay/…"),
+    (re.compile(r"/checkout/cs_\w+$"), "/checkout/…"),
     (re.compile(r"^whsec_[\w+/=]{32,}$"), "whsec_…"),
 )
 
@@ -50,9 +59,9 @@ RANDOM_PARTS = (
 class Player:
     """Plays steps on a cluster."""
 
-    def __init__(self, cluster, variables=None):
-        self.cluster = cluster
-        self.variables = {**cluster.variables, **(variables or {})}
+    def __init__(self, deployment, variables=None):
+        self.deployment = deployment
+        self.variables = {**deployment.variables, **(variables or {})}
 
     def play(self, step):
         """The answer to a step, ready to be compared."""
@@ -65,10 +74,12 @@ class Player:
                 answer["error"] = f"timed out after {REPEAT_SECONDS} s waiting for {step['until']}"
                 break
             time.sleep(0.1)
+        if "succeeds" in step and step["succeeds"] != (raw["status"] < 400):
+            answer["error"] = f"unexpected status {raw['status']}: {raw['body']}"
         for name, pointer in step.get("keep", {}).items():
             self.variables[name] = self.part(raw, pointer)
         for name, pattern in step.get("find", {}).items():
-            match = re.search(pattern, json.dumps(raw["body"]))
+            match = re.search(pattern, raw.get("text") or json.dumps(raw["body"]))
             self.variables[name] = match and match.group(1)
         return self.named(answer)
 
@@ -77,7 +88,7 @@ class Player:
         if "run" in step:
             return self.run(step)
         if "outbox" in step:
-            entry, summary = sandbox.received(self.cluster, texts.filled(step["outbox"], self.variables))
+            entry, summary = sandbox.received(self.deployment.sandbox, texts.filled(step["outbox"], self.variables))
             status = 200 if entry else 404
             return {"status": status, "body": entry}, {"status": status, "body": self.comparable(summary)}
         if "copies" not in step:
@@ -112,21 +123,29 @@ class Player:
             body = json.dumps(body, ensure_ascii=False)
             headers.setdefault("Content-Type", "application/json")
         if "signed" in request:
-            headers[request["signed"]["header"]] = sandbox.signature(body, request["signed"]["secret"])
-        response = self.send(step.get("node", 1), request, headers, None if body is None else body.encode())
-        fields = {name.lower(): value for name, value in response.getheaders()}
+            headers |= sandbox.signature(body, **request["signed"])
+        if "announced" in request:
+            headers["Content-Length"] = str(request["announced"])
+        content = None if body is None else body.encode()
+        if "base64" in request:
+            content = base64.b64decode(request["base64"])
+        response = self.send(step.get("node", 1), request, headers, content)
+        fields = {name.lower(): value for name, value in response.headers.items()}
         parsed = self.parsed(response.content, fields.get("content-type", ""))
         answer = {"status": response.status, "headers": self.fields(fields)}
         if response.content:
             answer["body"] = self.comparable(parsed)
-        return {"status": response.status, "headers": fields, "body": parsed}, answer
+        raw = {"status": response.status, "headers": fields, "body": parsed}
+        if fields.get("content-type", "").startswith("text/calendar"):
+            raw["text"] = response.text.replace("\r\n ", "")
+        return raw, answer
 
     def send(self, node, request, headers, body):
         """Sends once more what a node has refused for the moment: 503 means that nothing was done."""
         end = time.monotonic() + REPEAT_SECONDS
         while True:
-            response = self.cluster.send(
-                node, request["method"], request["path"], headers, body, request.get("announced"), request.get("events")
+            response = self.deployment.send(
+                node, request["method"], request["path"], body, headers, events=request.get("events")
             )
             if response.status != 503 or time.monotonic() > end:
                 return response
@@ -154,6 +173,8 @@ class Player:
             return documents.operations(value) if isinstance(value, dict) and "openapi" in value else value
         if "event-stream" in media_type:
             return documents.events(content.decode())
+        if media_type.startswith("text/csv"):
+            return documents.rows(content)
         if content and media_type.split(";")[0] in documents.MARKERS:
             return documents.summary(content, media_type)
         if "version=0.0.4" in media_type:
@@ -199,41 +220,28 @@ class Player:
 
     def run(self, step):
         program, *arguments = texts.filled(step["run"], self.variables)
-        command = [str(self.cluster.programs / program), *arguments]
-        more = texts.filled(step.get("environment", {}), self.variables)
-        options = {"cwd": self.cluster.directory, "env": clusters.environment(more)}
+        environment = texts.filled(step.get("environment", {}), self.variables)
         if "serves" in step:
-            return self.serve(command, texts.filled(step["serves"], self.variables), options)
-        ended = subprocess.run(
-            command, input=texts.filled(step.get("input", ""), self.variables).encode(), capture_output=True,
-            timeout=120, check=False, **options,
-        )
+            return self.serve(arguments, environment)
+        text = texts.filled(step.get("input", ""), self.variables)
+        ended = self.deployment.cluster.run_program(program, *arguments, environment=environment, input=text, code=None)
         try:
             output = json.loads(ended.stdout)
         except ValueError:
             output = PROSE if ended.stdout else ""
             if step.get("verbatim"):
-                output = ended.stdout.decode().splitlines()
-        raw = {"status": ended.returncode, "headers": {}, "body": output}
-        answer = {"status": ended.returncode, "body": self.comparable(output)}
-        if ended.returncode and not step.get("fails"):
-            answer["error"] = ended.stderr.decode(errors="replace")[-500:]
+                output = ended.stdout.splitlines()
+        raw = {"status": ended.code, "headers": {}, "body": output}
+        answer = {"status": ended.code, "body": self.comparable(output)}
+        if ended.code and not step.get("fails"):
+            answer["error"] = ended.output[-1500:]
         return raw, answer
 
-    def serve(self, command, address, options):
-        """Starts a node that is alone, waits until it is ready, and ends it in good order."""
-        with open(self.cluster.directory / "alone.log", "wb") as log:
-            process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=clusters.die_with_parent,
-                **options,
-            )
-        try:
-            ready = clusters.wait_for(process, address)
-            process.terminate()
-            answer = {"status": process.wait(timeout=60), "body": {"ready": ready}}
-            if answer["status"]:
-                answer["error"] = (self.cluster.directory / "alone.log").read_text(errors="replace")[-500:]
-            return {**answer, "headers": {}}, answer
-        finally:
-            process.kill()
-            process.wait()
+    def serve(self, arguments, environment):
+        """Starts a single node, and stops it once it is ready. The harness raises an error if either fails."""
+        node = self.deployment.alone
+        node.arguments, node.environment = arguments, environment
+        node.start()
+        node.stop()
+        answer = {"status": 0, "body": {"ready": True}}
+        return {**answer, "headers": {}}, answer

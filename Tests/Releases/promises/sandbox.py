@@ -5,8 +5,6 @@ import hmac
 import json
 import time
 
-from .cluster import SANDBOX
-
 CALLBACK_SECRET = "callback secret for tests"
 INBOUND_SECRET = "inbound secret for tests"
 KEY = base64.b64encode(b"a key of 32 bytes for tests only").decode()
@@ -20,24 +18,30 @@ DEFINITION = {
     "files": {
         "gateway.json": {"apiKey": "api-key-for-tests", "callbackSecrets": [CALLBACK_SECRET]},
         "inbound.json": {"secrets": [INBOUND_SECRET]},
+        "social.json": {"secrets": ["whsec_" + KEY]},
+        "twilio.json": {"authToken": "0" * 32},
         "notifications.json": {"linkKeys": [KEY], "sms": "whsec_" + KEY, "push": "whsec_" + KEY},
     },
     "scheme": "http",
 }
-# The `signed` option of a request, for the two routes that take a signature instead of a token.
+# The `signed` option of a request, for the routes that take a signature instead of a token.
 AS_GATEWAY = {"header": "Stripe-Signature", "secret": CALLBACK_SECRET}
 AS_MAIL_SERVER = {"header": "Gala-Signature", "secret": INBOUND_SECRET}
+AS_NETWORK = {"header": "webhook-signature", "secret": "whsec_" + KEY}
 # Header fields that receivers depend on. Only their presence is compared.
 HEADERS = ("message-id", "gala-proof", "list-unsubscribe", "webhook-id", "webhook-timestamp", "webhook-signature")
 
 
-def signature(body, secret):
-    """The value of `Stripe-Signature` or `Gala-Signature` for a body that is sent now."""
+def signature(body, header, secret):
+    """The header fields that sign a body which is sent now."""
     now = int(time.time())
-    return f"t={now},v1={hmac.new(secret.encode(), f'{now}.{body}'.encode(), hashlib.sha256).hexdigest()}"
+    if header == "webhook-signature":
+        fields = {"webhook-id": "msg_1", "webhook-timestamp": str(now)}
+        return {**fields, header: webhook_signature(fields, body, secret)}
+    return {header: f"t={now},v1={hmac.new(secret.encode(), f'{now}.{body}'.encode(), hashlib.sha256).hexdigest()}"}
 
 
-def received(cluster, selector):
+def received(sandbox, selector):
     """The oldest message that matches a selector, and the summary that is compared; (None, None) if there is none.
 
     kind      mail, sms, push or hook
@@ -46,8 +50,7 @@ def received(cluster, selector):
     contains  texts that all occur in the header or the body
     secret    the key with which a request must be signed
     """
-    query = f"/outbox?format=json&limit=1000&kind={selector['kind']}&to={selector.get('to', '')}"
-    for entry in reversed(json.loads(cluster.send(SANDBOX, "GET", query).content)["items"]):
+    for entry in reversed(sandbox.outbox(limit=1000, kind=selector["kind"], to=selector.get("to", ""))):
         text = json.dumps(entry["headers"]) + entry["text"]
         has_path = "path" not in selector or entry.get("path") == selector["path"]
         if has_path and all(part in text for part in selector.get("contains", [])):
@@ -73,8 +76,12 @@ def members(value):
 
 
 def is_signed(entry, secret):
-    """Verifies a signature as Standard Webhooks specifies."""
     headers = entry["headers"]
-    signed = f"{headers.get('webhook-id')}.{headers.get('webhook-timestamp')}.{entry['text']}"
+    return webhook_signature(headers, entry["text"], secret) in headers.get("webhook-signature", "").split()
+
+
+def webhook_signature(headers, body, secret):
+    """As Standard Webhooks specifies."""
+    signed = f"{headers.get('webhook-id')}.{headers.get('webhook-timestamp')}.{body}"
     digest = hmac.digest(base64.b64decode(secret.removeprefix("whsec_")), signed.encode(), "sha256")
-    return "v1," + base64.b64encode(digest).decode() in headers.get("webhook-signature", "").split()
+    return "v1," + base64.b64encode(digest).decode()

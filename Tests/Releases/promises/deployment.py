@@ -1,0 +1,85 @@
+"""Runs a release's recorded command lines on the end-to-end harness."""
+import contextlib
+import pathlib
+import ssl
+import tempfile
+
+from harness import Cluster, Host, Node, Sandbox, faketime, request, reserve_port, write_json
+
+from . import texts
+
+SANDBOX = "sandbox"
+
+
+@contextlib.contextmanager
+def deployed(programs, definitions):
+    """A deployment in a temporary directory, not started yet."""
+    with tempfile.TemporaryDirectory(prefix="gala-release-") as directory, Host(programs, directory) as host:
+        yield Deployment(host, definitions)
+
+
+class Deployment:
+    """Nodes and a sandbox that share one working directory.
+
+    `definitions` has the arguments, environment and files of each, with `${…}` for addresses and paths. A node serves
+    HTTPS unless it has `"scheme": "http"`.
+    """
+
+    def __init__(self, host, definitions):
+        self.host, self.directory = host, host.directory
+        self.cluster = Cluster(host, size=len(definitions.keys() - {SANDBOX}), directory=host.directory)
+        self.sandbox = Sandbox(host)
+        # For steps that start a node outside the cluster.
+        self.alone = Node(self.cluster, "alone")
+        self.variables = {
+            "directory": str(self.directory), "sandbox": self.sandbox.address, "smtp": self.sandbox.smtp_address,
+            "alone": self.alone.address, "alone-peer": self.alone.peer_address, "unused": f"127.0.0.1:{reserve_port()}",
+        }
+        self.cluster.run_program("galactl", "cert", "create-ca", "--directory", self.cluster.security)
+        for node in self.cluster:
+            self.cluster.issue_certificate(node)
+            self.variables |= {f"http{node.id}": node.address, f"peer{node.id}": node.peer_address}
+        for process in (*self.cluster, self.sandbox, self.alone):
+            process.directory = self.directory
+        self.define(definitions)
+
+    def define(self, definitions):
+        """Applies definitions, from the next start on."""
+        definitions = texts.filled(definitions, self.variables)
+        for definition in definitions.values():
+            for name, content in definition.get("files", {}).items():
+                write_json(self.directory / name, content)
+        tls = ssl.create_default_context(cafile=self.cluster.security / "ca.pem")
+        for node in self.cluster:
+            definition = definitions[str(node.id)]
+            node.arguments, node.environment = definition["arguments"], definition.get("environment", {})
+            node.tls = None if definition.get("scheme") == "http" else tls
+        self.sandbox.arguments = definitions.get(SANDBOX, {}).get("arguments")
+        self.variables["endpoints"] = self.cluster.endpoints()
+
+    def start(self, *flags, clock=None, **options):
+        """`clock` is the time that the nodes' clocks show at the start."""
+        if self.sandbox.arguments and not self.sandbox.process:
+            self.sandbox.start()
+        prefix = self.with_clock(clock) if clock else []
+        for node in self.cluster:
+            node.prefix = prefix
+        self.cluster.start(*flags, **options)
+
+    def with_clock(self, time):
+        """Returns a command prefix that sets the wall clock, and leaves timers working."""
+        library = self.directory / "real_timers.so"
+        self.host.run(["clang", "-shared", "-fPIC", pathlib.Path(__file__).with_name("real_timers.c"), "-o", library])
+        prefix = [word.replace("LD_PRELOAD=", f"LD_PRELOAD={library}:") for word in faketime("@" + time)]
+        return ["env", "TZ=UTC", *prefix]
+
+    def restart_sandbox(self, *flags):
+        """The flags override those of the definition."""
+        if self.sandbox.process:
+            self.sandbox.kill()
+        self.sandbox.start(*texts.filled(list(flags), self.variables))
+
+    def send(self, node, method, path, body=None, headers=None, **options):
+        if node == SANDBOX:
+            return request(method, self.sandbox.url + path, body, headers, **options)
+        return self.cluster[node].send(method, path, body, headers, **options)

@@ -1,0 +1,45 @@
+"""The order of the topics. Each runs twice: to make the stored data, and on top of it in the check."""
+from . import (
+    accounts,
+    administration,
+    charities,
+    commands,
+    debts,
+    dispatch,
+    donors,
+    guests,
+    meetings,
+    money,
+    notifications,
+    operations,
+    payments,
+    reports,
+    security,
+    store,
+    support,
+    tickets,
+)
+from .story import Story
+
+# The full backup and the split come between these two.
+EARLIER = (accounts, money, payments, tickets, notifications, store)
+LATER = (charities, guests, donors, meetings, support, dispatch, reports, security, debts, administration)
+
+
+def story_of(*topics):
+    story = Story()
+    for topic in topics:
+        topic.steps(story)
+    return story
+
+
+def routes():
+    story = Story()
+    administration.finalize(story)
+    story.steps += story_of(*EARLIER, *LATER, operations).steps
+    administration.cluster(story)
+    return story.steps
+
+
+def command_lines():
+    return story_of(commands).steps
