@@ -76,6 +76,8 @@ def test_the_door_works_without_a_connection(scene):
         page = staff.page
         staff.go(f"/events/{s.table}/door")
         page.get_by_text(re.compile(r"of \d+ are in")).wait_for()
+        is_cached = "async () => !!(navigator.serviceWorker.controller && await caches.match(location.href))"
+        wait_for(lambda: page.evaluate(is_cached), "the service worker has the page")
         staff.context.set_offline(True)
         for verdict, code in [("Come in", good), ("Already in", good), ("No ticket", forged)]:
             page.get_by_label("Code of the ticket").fill(code)
