@@ -66,7 +66,7 @@ def test_a_script_that_throws(failure, options):
 def test_a_restore_that_cannot_load_its_rows(failure, options):
     galactl = patched(options.programs / "galactl", b"/v1/restore/rows?backup=", b"/v1/restore/rows?bakcup=")
     message = failure("test_restore", "galactl", galactl)
-    assert "galactl backup restore failed" in message and "bakcup" in message
+    assert "galactl backup restore failed" in message and "backup is required" in message
 
 
 def test_a_restore_that_loses_a_key_and_reports_success(failure, options):
