@@ -117,4 +117,27 @@ import Testing
             #expect(try await browser.open("/me/gifts").address.hasPrefix("/sign-in"))
         }
     }
+
+    @Test(arguments: [false, true]) func anEventWithDatesShowsItsTotalAndLeadsToAGift(hasTickets: Bool) async throws {
+        try await GuestScene.run { scene in
+            let body = """
+                {"name": "Annual Campaign", "currency": "USD", "goal": 50000, \
+                "startsAt": "2025-06-01T00:00:00Z", "endsAt": "2025-12-31T00:00:00Z"}
+                """
+            let token = scene.organizer.accessToken
+            let path = "/events/" + (try await scene.make("/v1/events", body, token))
+            if hasTickets {
+                _ = try await scene.make("/v1\(path)/ticket-types", #"{"name": "Seat", "price": 900}"#, token)
+            }
+            let browser = Browser(scene.client.client)
+            let button = #/href="([^"#]*)#give">Give</#
+            let link = try #require(try await browser.open(path).html.firstMatch(of: button)?.1)
+            _ = try await browser.send(browser.open(String(link)).form(), Self.typed(["amount": "40"]))
+            #expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
+
+            #expect(try await scene.send(.post, "/v1\(path)/close", token).status == 200)
+            let closed = try await browser.open(path)
+            #expect(closed.text.contains("$40 raised of $500") && !closed.html.contains(button), "\(closed.text)")
+        }
+    }
 }

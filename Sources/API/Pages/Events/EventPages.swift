@@ -6,15 +6,17 @@ internal import Hummingbird
 internal import KVStore
 internal import NIOCore
 
-/// An event's page with its ticket selection. Holding places requires sign-in, across which the selection is preserved.
+/// An event's page: its total, the way to the gift form, and its ticket selection, which is preserved across sign-in.
 struct EventPages: PageGroup {
     private let platform: Platform
     private let promoCodeLimit: PromoCodeLimit
+    private let totals: TotalsBatcher
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
         self.platform = platform
         promoCodeLimit = PromoCodeLimit(services.api, platform)
+        totals = TotalsBatcher { events in try await platform.causes.totals(of: events) }
     }
 
     var routes: [PageRoute] {
@@ -46,6 +48,7 @@ struct EventPages: PageGroup {
         view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
         view.admitsGuests = !call.isSignedIn && (view.hasPrices ? platform.acceptsCards : platform.guests.hasMail)
         view.organizer = try await OrganizerByline(event, platform)
+        if !view.isCancelled { view.progress = CauseProgress(event, try await totals.totals(of: id)) }
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
         return .page("event", view, title: event.details.name, about: about.isEmpty ? tr("An event on Gala") : about)
             .previewing(event, at: view.path, site: platform.site)

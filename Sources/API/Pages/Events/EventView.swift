@@ -29,6 +29,10 @@ struct EventView: Sendable {
     /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
     var admitsGuests = false
     var organizer: OrganizerByline?
+    /// What gifts have raised; nil if the event is cancelled.
+    var progress: CauseProgress?
+    /// The URL of the gift form; nil if the event takes no gifts.
+    let giftForm: String?
 
     struct Holding: Sendable {
         let text: String
@@ -65,6 +69,7 @@ struct EventView: Sendable {
             ? tr("We hold them for some minutes while you pay.") : tr("It costs nothing. You get a ticket at once.")
         rules = Self.rules(places.types.map(\.type), in: details.timeZone, now)
         self.holdings = holdings
+        giftForm = event.acceptsDonations ? "/causes/\(event.id)#give" : nil
         desk = isOrganizer ? "/organize/\(event.id)" : nil
     }
 
