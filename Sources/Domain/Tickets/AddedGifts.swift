@@ -299,3 +299,8 @@ extension Notices {
         ]
     )
 }
+
+extension Reservation {
+    /// Returns the sum of the two payments: for the places, and for a gift in minor units.
+    package func total(withGift gift: Int64?) -> Money { Money(total.amount + (gift ?? 0), currency) }
+}

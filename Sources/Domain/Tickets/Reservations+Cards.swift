@@ -1,6 +1,7 @@
 public import DomainCore
 internal import DomainEvents
 internal import DomainLedger
+internal import DomainNotifications
 package import DomainPayments
 internal import KVStore
 
@@ -97,7 +98,12 @@ extension Reservations {
     private func itemName(of reservation: Reservation) async throws(TransactionError) -> String {
         let event = try await services.database.snapshot().record(Event.self, at: EventKeys.event(reservation.event))
         let tickets = reservation.places == 1 ? "1 ticket" : "\(reservation.places) tickets"
-        return event.map { "\(tickets) for \($0.record.details.name)" } ?? tickets
+        let name = event.map { "\(tickets) for \($0.record.details.name)" } ?? tickets
+        guard let gift = reservation.addedGift else { return name }
+        // The gateway's page shows only the first charge, and at most 250 characters of this text.
+        return String(name.unicodeScalars.prefix(140))
+            + " (\(reservation.total(withGift: gift).text(in: .english)) in all:"
+            + " your gift of \(Money(gift, reservation.currency).text(in: .english)) is a second charge)"
     }
 
     /// Closes the gateway's page of a reservation that its holder wants to release. Nothing else is cancelled: a charge

@@ -127,8 +127,9 @@ import Testing
             let form = try await browser.send(page.form(), ["places1": "1"]).form()
             let refused = try await browser.send(form, ["gift": "40", "source": "wallet"])
             #expect(refused.status == 422 && refused.text.contains("not have enough for the tickets and this gift"))
+            let review = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
             for _ in 0..<2 {
-                let paid = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
+                let paid = try await browser.send(review.form())
                 #expect(paid.text.contains("You added a gift of $7.50"), "\(paid.text)")
             }
             try await town.server.platform.work.workers.drain()

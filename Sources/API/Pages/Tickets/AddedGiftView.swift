@@ -31,26 +31,48 @@ struct AddedGiftView: Sendable {
         address = paid.addedDonation.map { "/me/gifts/\($0)" }
     }
 
+    /// Returns the form's gift in minor units; nil if there is none or it is invalid.
+    static func typed(in form: Form, _ currency: Currency) -> Int64? {
+        form.text("gift").flatMap { MoneyText.amount($0, in: currency) }.flatMap { $0 > 0 ? $0 : nil }
+    }
+
     /// Saves the form's gift before the places are paid for. Places that are no longer held stay as they are.
+    ///
+    /// - Throws: ``FormRejection`` if the buyer has not seen the total yet; see ``PurchaseTotal``.
     static func save(_ call: PageCall, _ id: ReservationID, _ platform: Platform) async throws {
-        let shown = try await platform.tickets.reservations.reservation(id, for: call.user())
+        let user = try call.user()
+        let shown = try await platform.tickets.reservations.reservation(id, for: user)
         let held = shown.reservation
-        guard shown.status == .held, call.form.text("gift") != nil || held.addedGift != nil else { return }
+        let amount = typed(in: call.form, held.currency)
+        let total = held.total(withGift: amount)
+        let review = tr("You pay \(MoneyText.short(total)) in all. Please check it, and press the button again")
+        if let open = shown.payment, open.awaitsCheckout, amount != held.addedGift {
+            // The buyer went back and changed the gift. The open card page would charge the earlier one.
+            try await call.repeating { _ = try await platform.payments.cancel(open.id, by: user) }
+            throw FormRejection(form: call.form.renewed().withNotice(review), status: 200)
+        }
+        guard shown.status == .held else { return }
+        if call.form.text("gift") != nil { try await validate(call, held, platform) }
+        let seen = call.form.text(PurchaseTotal.field).flatMap { Int64($0) } ?? held.total.amount
+        guard seen == total.amount else { throw FormRejection(form: call.form.withNotice(review), status: 200) }
+        guard amount != held.addedGift else { return }
+        try await call.repeating { try await platform.addedGifts.set(amount, for: id, by: user) }
+    }
+
+    private static func validate(_ call: PageCall, _ held: Reservation, _ platform: Platform) async throws {
         let isFromCard = call.form.text("source") == "card"
         let balances = try await isFromCard ? [] : platform.wallets.balances(of: held.holder)
         let balance = balances.first { $0.available.currency == held.currency }?.available.amount ?? 0
-        let amount = try call.read { form -> Int64? in
+        try call.read { form in
             let label = tr("Add a gift")
             guard let amount = form.amount("gift", label, in: held.currency, allowingZero: true), amount > 0 else {
-                return nil
+                return
             }
             if isFromCard, let fault = platform.cardFault(in: Money(amount, held.currency)) {
                 form.refuse("gift", label, fault)
             } else if !isFromCard, balance < held.total.amount + amount {
                 form.refuse("gift", label, tr("Your wallet does not have enough for the tickets and this gift."))
             }
-            return amount
         }
-        try await call.repeating { try await platform.addedGifts.set(amount, for: id, by: call.user()) }
     }
 }

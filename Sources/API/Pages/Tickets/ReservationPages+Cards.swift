@@ -82,7 +82,7 @@ extension ReservationPages {
         let card = call.form.notice == nil ? call.form.text("card") : nil
         let view = CardView(
             id: "\(id)",
-            total: MoneyText.short(shown.reservation.total),
+            total: MoneyText.short(shown.reservation.total(withGift: shown.reservation.addedGift)),
             name: event.details.name,
             provider: card == nil ? provider : nil,
             card: card

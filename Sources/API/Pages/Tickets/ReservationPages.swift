@@ -20,6 +20,7 @@ struct ReservationPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/reservations/{reservation}", for: .users, show: show, send: pay),
+            PageRoute("/reservations/{reservation}/total", for: .users, keeping: ["gift"], show: showTotal),
             PageRoute(sendingTo: "/reservations/{reservation}/release", release),
         ] + cardRoutes
     }
@@ -35,7 +36,8 @@ struct ReservationPages: PageGroup {
         }
         let catalog = try await EventCatalog([reservation.event], platform)
         guard let event = catalog.events[reservation.event] else { throw Problem.notFound() }
-        let what = tr("\(MoneyText.short(reservation.total)) for \(event.details.name)")
+        let total = reservation.total(withGift: reservation.addedGift)
+        let what = tr("\(MoneyText.short(total)) for \(event.details.name)")
         if let page = CheckoutView.page(of: shown.payment, for: what, cancel: tr("Pay another way"), call) {
             return page
         }
@@ -47,6 +49,12 @@ struct ReservationPages: PageGroup {
         }
         if let page = GuestConfirmationPages.redirect(for: reservation, call) { return page }
         return try await held(reservation, event, catalog, call.form)
+    }
+
+    @Sendable private func showTotal(_ call: PageCall) async throws -> PageReply {
+        let held = try await platform.tickets.reservations.reservation(call.id("reservation"), for: call.user())
+            .reservation
+        return PurchaseTotal(held, gift: AddedGiftView.typed(in: call.form, held.currency)).reply
     }
 
     private func purchase(
@@ -83,6 +91,9 @@ struct ReservationPages: PageGroup {
         var form = form
         form.suggest(view.missing == nil && !view.isGuest ? "wallet" : "card", for: "source")
         view.addedGift = AddedGiftView(offeredWith: reservation, event, form: &form, platform)
+        if view.addedGift != nil {
+            view.total = PurchaseTotal(reservation, gift: AddedGiftView.typed(in: form, reservation.currency))
+        }
         return .page(
             "hold",
             view,
@@ -227,8 +238,7 @@ struct HoldView: Sendable {
     /// The remaining time, such as `8:14`, for browsers without JavaScript.
     let clock: String
     let lines: [Line]
-    let total: String
-    let button: String
+    var total: PurchaseTotal
     let wallet: String
     /// The wallet's shortfall; nil if the balance is sufficient.
     let missing: String?
@@ -273,9 +283,8 @@ struct HoldView: Sendable {
                 amount: MoneyText.exact(Money(item.quantity * item.toPay, currency))
             )
         }
-        total = MoneyText.exact(reservation.total)
+        total = PurchaseTotal(reservation, gift: nil)
         isFree = reservation.total.amount == 0
-        button = isFree ? tr("Get the tickets") : tr("Pay \(MoneyText.short(reservation.total))")
         self.wallet = MoneyText.exact(wallet)
         let less = reservation.total.amount - wallet.amount
         missing = less > 0 ? MoneyText.short(Money(less, currency)) : nil

@@ -43,6 +43,28 @@ for (const form of document.querySelectorAll("form:has([data-total])")) {
   update();
 }
 
+// Adds a typed gift to the total of a purchase: <form data-sums="URL">, <dd data-sum="sum">. The hidden field changes
+// together with the visible total, so the server asks again if the form is sent before the response has arrived.
+for (const form of document.querySelectorAll("form[data-sums]")) {
+  const { gift, total } = form.elements;
+  if (!gift) continue;
+  let timer;
+  const update = async () => {
+    const typed = gift.value, query = new URLSearchParams({ lang: document.documentElement.lang, gift: typed });
+    const sums = await fetch(`${form.dataset.sums}?${query}`).then(response => response.json()).catch(() => null);
+    if (!sums?.sum || typed !== gift.value) return;
+    for (const part of document.querySelectorAll("[data-sum]")) part.textContent = sums[part.dataset.sum];
+    for (const part of form.querySelectorAll("[data-gift]")) part.hidden = !sums.gift;
+    total.value = sums.minorUnits;
+  };
+  gift.addEventListener("input", () => {
+    clearTimeout(timer);
+    timer = setTimeout(update, 150);
+  });
+  // A browser may have restored earlier input.
+  addEventListener("pageshow", () => { if (gift.value !== gift.defaultValue) update(); });
+}
+
 // Countdown: <b data-seconds="494">8:14</b>. Only the server decides expiry.
 for (const clock of document.querySelectorAll("[data-seconds]")) {
   const end = performance.now() + clock.dataset.seconds * 1000;

@@ -1,0 +1,49 @@
+import DomainHarness
+import PaymentSandbox
+import Testing
+
+/// A guest holds three places at $12, and adds a gift.
+@Suite struct PurchaseTotalTests {
+    private static func run(_ script: @Sendable (GuestScene, Browser, Browser.Window) async throws -> Void) async throws
+    {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let typed = ["name": "Vera", "email": GuestScene.address, "places1": "3"]
+            try await script(scene, browser, browser.send(browser.open("/events/\(scene.event)").form(), typed))
+        }
+    }
+
+    @Test func noPaymentBeginsBeforeTheWholeAmountIsShown() async throws {
+        try await Self.run { scene, browser, held in
+            let review = try await browser.send(held.form(), ["gift": "50"])
+            #expect(review.text.contains("second payment $50.00 To pay $86.00"), "\(review.text)")
+            #expect(review.text.contains("Pay $86") && scene.world.sessions(at: scene.now).isEmpty)
+            #expect(try await browser.send(review.form()).text.contains("$86 for A well"))
+            #expect(
+                scene.world.sessions(at: scene.now).map(\.parameters.item)
+                    == ["3 tickets for A well (86.00 USD in all: your gift of 50.00 USD is a second charge)"]
+            )
+        }
+    }
+
+    @Test func aTotalThatTheScriptHasShownNeedsNoReview() async throws {
+        try await Self.run { scene, browser, held in
+            let sums = ReadJSON(Array(try await browser.open(held.address + "/total?gift=12,50").html.utf8))
+            #expect(sums["sum"].string == "$48.50" && sums["button"].string == "Pay $48.50")
+            _ = try await browser.send(held.form(), ["gift": "12,50", "total": sums["minorUnits"].string ?? ""])
+            #expect(scene.world.sessions(at: scene.now).count == 1)
+        }
+    }
+
+    @Test func goingBackToRemoveTheGiftClosesTheCardPageThatWouldChargeIt() async throws {
+        try await Self.run { scene, browser, held in
+            _ = try await browser.send(held.form(), ["gift": "50", "total": "8600"])
+            let review = try await browser.send(held.form())
+            #expect(review.text.contains("You pay $36 in all"), "\(review.text)")
+            _ = try await browser.send(review.form())
+            #expect(scene.world.sessions(at: scene.now).map(\.status) == [.expired, .open])
+            let paid = try await scene.payByCard(browser)
+            #expect(paid.text.contains("You have three places") && !paid.text.contains("You added a gift"))
+        }
+    }
+}
