@@ -22,6 +22,7 @@ struct SandboxServer: Sendable {
     static func run(
         key: String = "sk_test_a",
         directory: String? = nil,
+        managedPayments: ManagedPayments = .off,
         _ script: @escaping @Sendable (SandboxServer) async throws -> Void
     ) async throws {
         let path = directory ?? temporaryDirectory()
@@ -30,7 +31,8 @@ struct SandboxServer: Sendable {
         let site = "http://sandbox.example"
         let callbacks = GatewayCallbacks(journal, to: [], secret: "whsec_x", site: site)
         let router = Router()
-        GatewayRoutes(journal: journal, callbacks: callbacks, apiKey: key, site: site).add(to: router)
+        GatewayRoutes(journal: journal, callbacks: callbacks, apiKey: key, site: site, managedPayments: managedPayments)
+            .add(to: router)
         try await serve(router, key: key) { try await script(SandboxServer(gateway: $0, journal: journal, client: $1)) }
         await journal.shutDown()
     }

@@ -8,6 +8,8 @@ extension StripeGateway {
     /// Fields that are not worth a failed payment: Stripe refuses them if this node's clock is wrong, or if its address
     /// syntax is stricter than Gala's.
     private static let dispensableFields = ["expires_at", "customer_email"]
+    /// Some accounts make Stripe the merchant of record unless a session opts out, and then refuse this API version.
+    private static let managedPayments = "managed_payments[enabled]"
     private static let locales: Set = [
         "bg", "cs", "da", "de", "el", "en", "en-GB", "es", "es-419", "et", "fi", "fil", "fr", "fr-CA", "hr", "hu", "id",
         "it", "ja", "ko", "lt", "lv", "ms", "mt", "nb", "nl", "pl", "pt", "pt-BR", "ro", "ru", "sk", "sl", "sv", "th",
@@ -15,6 +17,9 @@ extension StripeGateway {
     ]
 
     /// `POST /v1/checkout/sessions`
+    ///
+    /// The request is repeated without a field, under a new key, only after a rejection, which creates no session. An
+    /// unknown outcome is returned as such: its session may exist, but nobody has the URL to pay it.
     package func createSession(
         _ order: CheckoutRequest,
         attempt: UInt64,
@@ -25,13 +30,19 @@ extension StripeGateway {
         request.key = Self.key(attempt, order.ledger)
         while true {
             let response = await call(request, for: StripeSession.self, end - .now)
-            guard case .failure(let failure) = response, failure.error.kind == .rejected,
-                let name = failure.parameter, Self.dispensableFields.contains(name),
+            guard case .failure(let failure) = response, let name = Self.fieldToOmit(after: failure),
                 let index = request.fields.firstIndex(where: { $0.name == name })
             else { return response.map(\.session).mapError(\.error) }
             request.fields.remove(at: index)
             request.key?.append("-\(index)")
         }
+    }
+
+    private static func fieldToOmit(after failure: StripeFailure) -> String? {
+        guard failure.error.kind == .rejected, let name = failure.parameter else { return nil }
+        if dispensableFields.contains(name) { return name }
+        // Any other objection to the opt-out must not lead to a session that Stripe manages.
+        return failure.error.code == "parameter_unknown" && name.hasPrefix("managed_payments") ? managedPayments : nil
     }
 
     /// - Parameter now: Seconds since 1970.
@@ -63,6 +74,7 @@ extension StripeGateway {
         }
         request.add("\(intentData)[description]", order.description, limit: StripeMetadata.maxLength)
         request.add("payment_method_types[]", "card")
+        request.add(managedPayments, "false")
         request.add("success_url", order.successURL)
         request.add("cancel_url", order.cancelURL)
         let tags = [order.locale, order.locale.map { String($0.prefix { $0 != "-" }) }].compactMap { $0 }

@@ -65,6 +65,9 @@ struct Sandbox: AsyncParsableCommand {
     @Option(help: ArgumentHelp("The callback URLs, tried in order until one returns 2xx.", valueName: "url,…"))
     var callbacks: String?
 
+    @Option(help: ArgumentHelp("Whether the account has Stripe's Managed Payments by default.", valueName: "state"))
+    var managedPayments = ManagedPayments.off
+
     func validate() throws {
         _ = try Self.address(listen, "--listen")
         if let smtp { _ = try Self.address(smtp, "--smtp") }
@@ -173,7 +176,13 @@ struct Sandbox: AsyncParsableCommand {
             site: site,
             isLive: GatewayRoutes.isLive(keys.apiKey)
         )
-        GatewayRoutes(journal: journal, callbacks: deliveries, apiKey: keys.apiKey, site: site).add(to: router)
+        GatewayRoutes(
+            journal: journal,
+            callbacks: deliveries,
+            apiKey: keys.apiKey,
+            site: site,
+            managedPayments: managedPayments
+        ).add(to: router)
         return deliveries
     }
 

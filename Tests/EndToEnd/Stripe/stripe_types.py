@@ -64,6 +64,9 @@ def request_errors(name, encoded):
         method = form.pop("payment_method_data")
         if method.keys() != {"type", "card"} or method["type"] != "card" or list(method["card"]) != ["token"]:
             errors.append(f"payment_method_data: {method} is not a card token")
+    # The opt-out is newer than this package. Accounts with Managed Payments refuse sessions without it.
+    if name == "POST /v1/checkout/sessions" and form.pop("managed_payments", None) != {"enabled": "false"}:
+        errors.append("managed_payments[enabled] must be false")
     return errors + check(form, parameters, parameters, "", is_form=True)
 
 

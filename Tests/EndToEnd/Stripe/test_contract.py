@@ -168,6 +168,7 @@ def check_the_check(requests):
         (session, "request", "submit_type=", "submit_kind="), (session, "request", "=donate", "=give"),
         (session, "request", "expires_at=", "expires_at=x"), (session, "request", "%5Bcurrency%5D", "%5Bunit%5D"),
         (session, "response", '"payment_status"', '"paid_status"'), (session, "response", '"open"', '"opened"'),
+        (session, "request", "%5Benabled%5D=false", "%5Benabled%5D=true"),
         (page, "target", "data.source.payment_intent", "data.source.amount"),
         (page, "response", '"captured" : true', '"captured" : "yes"'),
     ]
@@ -183,7 +184,7 @@ def test_all_gateway_traffic_fits_the_official_types(own_host, sandbox, start_cl
     gateway = proxy(own_host, sandbox.url, requests)
     cluster = start_cluster(gateway)
     sandbox.callbacks = [proxy(own_host, cluster[2].url, callbacks) + "/v1/gateway/callbacks"]
-    scenario = Scenario(cluster.operator, sandbox.start(), requests)
+    scenario = Scenario(cluster.operator, sandbox.start("--managed-payments", "on"), requests)
     for part in (scenario.checkout, scenario.recurring, scenario.tokens, scenario.outside_gala):
         part()
     headers = {"Authorization": f"Bearer {sandbox.api_key}", "Stripe-Version": stripe.api_version}

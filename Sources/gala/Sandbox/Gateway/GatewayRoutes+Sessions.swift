@@ -11,9 +11,10 @@ extension GatewayRoutes {
             let known = [
                 "mode", "line_items", "currency", "success_url", "cancel_url", "expires_at", "metadata", "locale",
                 "payment_intent_data", "setup_intent_data", "payment_method_types", "submit_type", "customer",
-                "customer_email", "customer_creation", "expand",
+                "customer_email", "customer_creation", "managed_payments", "expand",
             ]
             let form = try await form(request, known)
+            try managedPayments.check(form)
             return try await perform(.createSession(Self.parameters(form)), request, expanding: form.list("expand"))
         }
         router.get("/v1/checkout/sessions/{id}") { request, context in

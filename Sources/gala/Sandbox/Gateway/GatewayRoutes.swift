@@ -15,6 +15,7 @@ struct GatewayRoutes: Sendable {
     let apiKey: String
     /// The sandbox's base URL, as included in responses.
     let site: String
+    var managedPayments = ManagedPayments.off
 
     var renderer: StripeRenderer { StripeRenderer(site: site, isLive: Self.isLive(apiKey)) }
 

@@ -37,7 +37,7 @@ struct StripeForm {
         guard let name = names.first(where: { name in !known.contains(String(name.prefix { $0 != "[" })) }) else {
             return
         }
-        throw .invalid(name, code: "parameter_unknown", "Received unknown parameter: \(name)")
+        throw .unknownParameter(name)
     }
 
     func required(_ name: String) throws(StripeError) -> String {
@@ -96,6 +96,10 @@ struct StripeError: Error, HTTPResponseError {
 
     static func missingParameter(_ name: String) -> StripeError {
         invalid(name, code: "parameter_missing", "Missing or invalid parameter: \(name)")
+    }
+
+    static func unknownParameter(_ name: String) -> StripeError {
+        invalid(name, code: "parameter_unknown", "Received unknown parameter: \(name)")
     }
 
     static func invalid(_ name: String, code: String = "", _ message: String) -> StripeError {
