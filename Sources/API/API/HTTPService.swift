@@ -68,7 +68,10 @@ public struct HTTPService: Service {
             now: options.now
         )
         let users = UserRateLimit(limiter: limiter, now: options.now)
-        let guestVisits = RateLimiter(GuestRoutes.limit, now: options.now)
+        let guestVisits = RateLimiter(
+            .init(name: "guest", quota: Setting.guestsPerMinute.defaultValue, windowSeconds: 60),
+            now: options.now
+        )
         let pages = PageDispatcher(
             sessions: PageSessions(
                 sessions: sessions,
@@ -101,6 +104,7 @@ public struct HTTPService: Service {
         platform?.configuration.settings.observe { settings in
             limiter.setQuota(settings[ifSet: .userRequestsPerSecond])
             signUps.setQuota(settings[ifSet: .signUpsPerMinute])
+            guestVisits.setQuota(settings[ifSet: .guestsPerMinute])
             sessions.apply(settings)
         }
         let open = router.group()

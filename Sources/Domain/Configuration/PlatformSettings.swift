@@ -41,6 +41,13 @@ extension Setting where Value == Int {
         in: 1...1_000_000,
         summary: "Sign-ups per minute that each node accepts from one client address."
     )
+    /// The default admits a hall of donors who share one address and one node.
+    package static let guestsPerMinute = Setting(
+        "http.guestsPerMinute",
+        default: 2_000,
+        in: 1...1_000_000,
+        summary: "Guests' forms, tokens and sign-in links per minute that each node accepts from one client address."
+    )
     package static let tokenSeconds = Setting(
         "security.tokenSeconds",
         default: 900,

@@ -140,4 +140,30 @@ import Testing
             #expect(closed.text.contains("$40 raised of $500") && !closed.html.contains(button), "\(closed.text)")
         }
     }
+
+    /// The limiter's clock stands still, so all of them arrive at the same instant.
+    @Test func aHallBehindOneAddressIsAdmitted() async throws {
+        try await GuestScene.run { scene in
+            for _ in 0..<1_200 { _ = try await scene.visit() }
+            let browser = Browser(scene.client.client)
+            _ = try await browser.send(browser.open("/causes/\(scene.event)").form(), Self.typed(["amount": "40"]))
+            #expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
+        }
+    }
+
+    @Test func aGuestBeyondTheLimitKeepsTheFormAndGivesOnce() async throws {
+        try await GuestScene.run { scene in
+            try await scene.client.configure("http.guestsPerMinute", "1")
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/causes/\(scene.event)").form()
+            // The first response is lost.
+            _ = try await Browser(scene.client.client).send(form, Self.typed(["own": "17"]))
+            let limited = try await browser.send(form, Self.typed(["own": "17"]))
+            #expect(limited.status == 429 && limited.headers[.retryAfter] == "60")
+            #expect(limited.text.contains("from your network. Please wait 60 seconds"), "\(limited.text)")
+            scene.server.advance(seconds: 60)
+            #expect(try await browser.send(limited.form()).text.contains("$17 for A well"))
+            #expect(scene.world.sessions(at: scene.now).count == 1)
+        }
+    }
 }

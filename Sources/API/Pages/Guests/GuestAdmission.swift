@@ -106,7 +106,10 @@ extension RateLimiter {
     /// Counts a request against its client address.
     func require(for call: PageCall) throws(Problem) {
         let allowance = take(ClientNetwork.name(of: call.address))
-        guard allowance.isGranted else { throw .rateLimited(allowance) }
+        guard !allowance.isGranted else { return }
+        var problem = Problem.rateLimited(allowance)
+        problem.detail = trKey("Many people are using this site from your network.")
+        throw problem
     }
 }
 

@@ -179,6 +179,8 @@ struct Form: Sendable {
 struct FormRejection: Error {
     let form: Form
     var status = 422
+    /// The value of the `Retry-After` header.
+    var retryAfter: String?
 }
 
 // MARK: Template access

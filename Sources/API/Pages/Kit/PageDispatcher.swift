@@ -161,13 +161,10 @@ package struct PageDispatcher: Sendable {
             if let known = error as? FormRejection {
                 refusal = known
             } else {
-                let problem = Problem.of(error)
-                // Only definite rejections redisplay the form. Unknown outcomes and transient errors get an error page,
-                // unless the handler caught them.
-                guard route.show != nil, [402, 403, 409, 410, 412, 422].contains(problem.status.code) else {
+                guard route.show != nil, let definite = FormRejection(Problem.of(error), of: call.form) else {
                     throw error
                 }
-                refusal = FormRejection(form: call.form.refused(problem), status: problem.status.code)
+                refusal = definite
             }
             guard let show = route.show else { throw Problem.crossSiteForm }
             call.form = refusal.form
@@ -175,6 +172,7 @@ package struct PageDispatcher: Sendable {
             if case .content(var content) = reply.kind {
                 content.status = .init(code: refusal.status)
                 reply.kind = .content(content)
+                reply.headers[.retryAfter] = refusal.retryAfter
             }
             return await response(reply, call)
         }

@@ -31,8 +31,34 @@ extension Problem {
         detail.flatMap(ServiceMessages.translation) ?? ServiceMessages.translation(title) ?? detail ?? title
     }
 
+    /// When to try again after a rate limit, in the page's language.
+    var waitAdvice: String {
+        let seconds = headers[.retryAfter].flatMap { Int($0) } ?? 1
+        let wait =
+            seconds > 120 ? tr((seconds + 59) / 60, "a minute", "{n} minutes") : tr(seconds, "a second", "{n} seconds")
+        return tr("Please wait \(wait), then try again.")
+    }
+
     /// Whether the request had no effect and may succeed if retried shortly.
     var isTransient: Bool { status == .serviceUnavailable }
+}
+
+extension FormRejection {
+    /// Returns nil unless the problem is a definite rejection. Unknown outcomes and outages get an error page.
+    init?(_ problem: Problem, of form: Form) {
+        switch problem.status.code {
+        case 402, 403, 409, 410, 412, 422: self.init(form: form.refused(problem), status: problem.status.code)
+        case 429:
+            // The attempt id stays, because an earlier submission of this form may have taken effect.
+            let reason = problem.detail.flatMap(ServiceMessages.translation) ?? tr("Too many attempts") + "."
+            self.init(
+                form: form.withNotice(reason + " " + problem.waitAdvice),
+                status: 429,
+                retryAfter: problem.headers[.retryAfter]
+            )
+        default: return nil
+        }
+    }
 }
 
 /// An error page: the failure and the next step. It never claims an outcome that is not known.
@@ -51,7 +77,6 @@ struct ProblemView: Sendable {
     }
 
     init(_ problem: Problem, _ request: Request, requestID: String) {
-        let seconds = problem.headers[.retryAfter].flatMap { Int($0) } ?? 1
         let isForm = request.method == .post
         var detail: String?
         var id: String?
@@ -71,10 +96,7 @@ struct ProblemView: Sendable {
                 ?? tr("If you think it should be, ask who runs it to let you in.")
         case (429, _):
             headline = tr("Too many attempts")
-            let wait =
-                seconds > 120
-                ? tr((seconds + 59) / 60, "a minute", "{n} minutes") : tr(seconds, "a second", "{n} seconds")
-            lead = tr("Please wait \(wait), then try again.")
+            lead = problem.waitAdvice
             detail = problem.detail.flatMap(ServiceMessages.translation)
         case (503, "gateway-unavailable"):
             headline = tr("Payments are not available just now")

@@ -15,9 +15,6 @@ package struct GuestRoutes: RouteGroup {
         """
     package static let problems = [addressNotConfirmed]
 
-    /// Limits new tokens and sign-in links per client address. A hall full of donors may share one address.
-    package static let limit = RateLimiter.Policy(name: "guest", quota: 300, windowSeconds: 60)
-
     static let addressNotConfirmed = ProblemKind("address-not-confirmed", 403, "The guest's address is not confirmed.")
 
     private let guests: GuestVisits
