@@ -27,6 +27,9 @@ public final class ModelBackend: TransactionBackend {
 
     // MARK: What tests do to it
 
+    /// Runs before each timestamp of the current task, so that a test can commit between two snapshots of a request.
+    @TaskLocal package static var beforeTimestamp: (@Sendable () async -> Void)?
+
     /// How often calls fail from now on.
     public var failures: FailureOdds {
         get { locked { $0.failures } }
@@ -69,7 +72,8 @@ public final class ModelBackend: TransactionBackend {
 
     /// A timestamp above all others.
     public func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try await call { state throws(TransactionError) in
+        await Self.beforeTimestamp?()
+        return try await call { state throws(TransactionError) in
             try state.begin()
             return state.mint()
         }

@@ -12,7 +12,7 @@ extension OrderPages {
     static func page(of payment: Payment?, _ order: Order, _ call: PageCall) -> PageReply? {
         let what = "\(MoneyText.exact(order.bill.money)) for \(order.terms.serviceName)"
         if let page = CheckoutView.page(of: payment, for: what, cancel: "Pay another way", call) { return page }
-        guard payment?.status == .processing, let bank = payment?.nextAction else { return nil }
+        guard let bank = payment?.bankURL else { return nil }
         let lead = "Confirm the payment on your bank’s page. You come back here afterwards."
         return ResultView(.waiting, "Your bank wants you to confirm", lead, []).leading(
             to: bank,

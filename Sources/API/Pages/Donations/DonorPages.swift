@@ -62,18 +62,23 @@ struct DonorPages: PageGroup {
 
     /// Shows a gift's status. A failure is shown only after the bank has reported it.
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
-        let (donation, made) = try await donation(call)
+        var (donation, made) = try await self.donation(call)
+        let unpaid = donation.status == .succeeded ? nil : donation.payment
+        let payment = try await platform.payments.stored(unpaid, of: donation.donor)
+        if donation.status == .processing, let payment, payment.status != .processing {
+            // The payment ended between the two reads, and the gift in the same commit.
+            (donation, made) = try await self.donation(call)
+        }
         if let page = try await ResultView(returned: donation, platform) { return page.page() }
         let ids = donation.legs.map(\.event)
         let events = try await platform.events.events(ids)
         let names = ids.compactMap { events[$0]?.record.details.name }
         let (total, to) = (MoneyText.short(donation.total), names.joined(separator: ", "))
         let isSettled = donation.status == .succeeded
-        let payment = try await platform.payments.stored(isSettled ? nil : donation.payment, of: donation.donor)
         let what = tr("\(total) for \(to)")
         if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this gift"), call) { return page }
         let decline = donation.status == .declined ? DeclineText(payment) : nil
-        let bank = donation.status == .processing ? donation.nextAction : nil
+        let bank = payment?.bankURL
         let headline =
             switch donation.status {
             case .succeeded: tr("Thank you. Your \(total) has arrived.")

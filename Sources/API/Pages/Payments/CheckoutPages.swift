@@ -89,6 +89,11 @@ struct CheckoutView: Sendable {
     }
 }
 
+extension Payment {
+    /// The page on which the bank wants the payer to confirm, if it does. A checkout's page is not a bank's.
+    var bankURL: String? { status == .processing && checkout == nil ? nextAction : nil }
+}
+
 extension PageReply {
     /// Returns a copy that sends the browser on to another site at once, if there is a URL.
     func forwarding(to url: String?) -> PageReply {

@@ -138,9 +138,13 @@ struct WalletPages: PageGroup {
     }
 
     @Sendable private func showTopUp(_ call: PageCall) async throws -> PageReply {
-        let topUp = try await platform.topUps.look(at: call.id("topUp"), of: call.user())
+        var topUp = try await platform.topUps.look(at: call.id("topUp"), of: call.user())
         let amount = MoneyText.short(topUp.money)
         let payment = try await platform.payments.stored(topUp.payment, of: topUp.user)
+        if topUp.status == .processing, let payment, payment.status != .processing {
+            // The payment ended between the two reads, and the top-up in the same commit.
+            topUp = try await platform.topUps.look(at: topUp.id, of: topUp.user)
+        }
         let what = tr("\(amount) for your wallet")
         if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this payment"), call) { return page }
         let wallet = ResultView.Link("/me/wallet", tr("To my wallet"), isQuiet: topUp.status == .declined)
@@ -164,14 +168,14 @@ struct WalletPages: PageGroup {
         case .processing:
             view = ResultView(
                 .waiting,
-                topUp.nextAction == nil
+                payment?.bankURL == nil
                     ? tr("We are still confirming your payment") : tr("Your bank wants you to confirm"),
-                topUp.nextAction == nil
+                payment?.bankURL == nil
                     ? tr("Your bank has not answered yet. You have nothing to do, and you can close this page.")
                     : tr("Confirm \(amount) on your bank’s page. You come back here afterwards."),
                 [wallet]
             )
-            if let bank = topUp.nextAction { view = view.leading(to: bank, tr("Continue to your bank")) }
+            if let bank = payment?.bankURL { view = view.leading(to: bank, tr("Continue to your bank")) }
         }
         return view.page()
     }

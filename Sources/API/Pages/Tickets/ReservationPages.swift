@@ -118,7 +118,7 @@ struct ReservationPages: PageGroup {
         let types = catalog.types.values.filter { $0.event == event.id }.sorted { $0.id < $1.id }
         let again = PlaceChoice.address(of: event.id, reservation.items, types)
         let page = ResultView.Link("/events/\(event.id)", tr("Back to the event"), isQuiet: true)
-        if shown.status == .processing, let bank = shown.payment?.nextAction {
+        if shown.status == .processing, let bank = shown.payment?.bankURL {
             return ResultView(
                 .waiting,
                 tr("Your bank wants you to confirm"),
