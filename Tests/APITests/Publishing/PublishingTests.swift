@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import ModelStore
 import Testing
 
 @testable import API
@@ -146,12 +147,7 @@ import Testing
                 "\(sharing.text)"
             )
 
-            var page = try await visitor.open("/c/a-well")
-            // On an overloaded machine a read can time out, and the page then falls back to the cached draft.
-            for _ in 0..<20 where page.status == 404 {
-                try await Task.sleep(for: .seconds(1))
-                page = try await visitor.open("/c/a-well")
-            }
+            let page = try await visitor.open("/c/a-well")
             let box = try await fay.open("/embed/causes/\(id)")
             for shown in [page, box] {
                 #expect(shown.text.contains("$12.50") && shown.text.contains("$70"), "\(shown.text)")
@@ -160,6 +156,27 @@ import Testing
             #expect(page.headers[policy]?.contains("frame-ancestors 'none'") == true)
             #expect(box.headers[policy]?.contains("frame-ancestors") == false)
             #expect(!box.html.contains("<form") && box.headers[.setCookie] == nil)
+        }
+    }
+
+    @Test(arguments: ["publish", "hide"]) func anOutageDoesNotBringBackAnEarlierVisibility(step: String) async throws {
+        let server = try await TestServer()
+        try await server.test { client async throws in
+            let (olga, visitor) = (try await client.user("olga"), Browser(client.client))
+            let isDraft = step == "publish"
+            let id = try #require(try await Self.create(#""draft": \#(isDraft)"#, client, as: olga).json["id"].string)
+            #expect(try await visitor.open("/causes/\(id)").status == (isDraft ? 404 : 200))
+            if isDraft {
+                #expect(try await client.send(.post, "/v1/events/\(id)/publish", as: olga).status == 200)
+            } else {
+                #expect(try await client.send(.post, "/v1/events/\(id)/hide").status == 200)
+                // The node learns of it through a page in another language.
+                #expect(try await Browser(client.client).open("/causes/\(id)?lang=de").status == 404)
+            }
+            server.backend.failures = .init(noLeader: 1_000)
+            for page in ["/causes/\(id)", "/causes/\(id)/total"] { #expect(try await visitor.open(page).status == 503) }
+            server.backend.failures = .none
+            #expect(try await visitor.open("/causes/\(id)").status == (isDraft ? 200 : 404))
         }
     }
 }

@@ -51,6 +51,8 @@ struct CausePages: PageGroup {
                 others: Array(more.filter { $0.id != id }.prefix(Self.othersShown)),
                 organizer: try await OrganizerByline(stored.record, platform)
             )
+        } isCacheable: { cause in
+            !cause.event.isHidden
         }
     }
 

@@ -34,6 +34,7 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
     private let read: @Sendable (Key) async throws -> Value
     private let services: Services
     private let freshFor: Duration
+    private let isCacheable: @Sendable (Value) -> Bool
     private var entries: [Slot: Entry] = [:]
     private var pendingReads: [Slot: Task<Value, any Error>] = [:]
     private var skipReadsUntil: ContinuousClock.Instant?
@@ -41,11 +42,15 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
     /// - Parameters:
     ///   - services: Provides the clock.
     ///   - freshFor: How long a cached value is returned without a new read.
+    ///   - isCacheable: False for a value that makes the page refuse visitors. A refusal cannot be marked as old, so an
+    ///     outage is reported instead.
     init(
         _ services: Services,
         freshFor: Duration = .zero,
-        _ read: @escaping @Sendable (Key) async throws -> Value
+        _ read: @escaping @Sendable (Key) async throws -> Value,
+        isCacheable: @escaping @Sendable (Value) -> Bool = { _ in true }
     ) {
+        self.isCacheable = isCacheable
         self.freshFor = freshFor
         self.services = services
         self.read = read
@@ -101,6 +106,10 @@ actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
     }
 
     private func store(_ value: Entry, _ key: Slot) {
+        guard isCacheable(value.value) else {
+            entries = entries.filter { $0.key.key != key.key }
+            return
+        }
         if entries.count >= Self.maxEntries, entries[key] == nil,
             let oldest = entries.min(by: { $0.value.readAt < $1.value.readAt })
         {
