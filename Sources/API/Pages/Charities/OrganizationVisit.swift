@@ -70,7 +70,9 @@ struct YourOrganizations: Sendable {
     let personal: String
 
     init(of user: UserID, _ platform: Platform) async throws {
-        let memberships = try await Organizations(platform.services).memberships(of: user, PageRequest()).items
+        let memberships = try await PageRequest.all {
+            try await Organizations(platform.services).memberships(of: user, $0)
+        }
         let identities = try await platform.services.database.snapshot()
             .identities(of: memberships.map(\.record.organization))
         rows = memberships.map(\.record).compactMap { membership in

@@ -47,16 +47,15 @@ struct PublicOrganizationPages: PageGroup {
         var filter = Events.Filter()
         filter.organizations = [identity.id]
         filter.status = .open
-        let page = try await platform.events.list(call.page(limit: 60), filter)
         let now = platform.services.now
-        let events = page.items.map(\.record)
+        let page = try await call.page(
+            limit: 60,
+            of: { try await platform.events.list($0, filter).map(\.record) },
+            sorted: { Self.comingFirst($0, now) }
+        )
+        let events = page.items
         let causes = events.filter { $0.details.starts == nil }
         let totals = try await platform.causes.totals(of: causes.map(\.id))
-        // Coming events by date, and then those that are over, latest first.
-        let dated = events.compactMap { event in event.details.starts.map { (event: event, start: $0) } }
-            .sorted { ($0.start, $0.event.id) < ($1.start, $1.event.id) }
-        let over = dated.filter { $0.event.details.isOver(at: now) }
-        let agenda = dated.filter { !$0.event.details.isOver(at: now) } + over.reversed()
         let contact = identity.profile.contactEmail
         let view = View(
             organization: OrganizerByline(identity),
@@ -64,12 +63,22 @@ struct PublicOrganizationPages: PageGroup {
             contact: contact,
             mailto: contact.map { URLText.encoded($0).replacing("%40", with: "@") },
             causes: causes.map { CauseCard($0, totals[$0.id]) },
-            events: agenda.map { AgendaRow($0.event, $0.start, now: now) },
+            events: events.compactMap { event in event.details.starts.map { AgendaRow(event, $0, now: now) } },
             isEmpty: events.isEmpty && page.next == nil,
             more: call.next(page)
         )
         let about = tr("The causes and events of \(identity.name).")
         return .page("organization-public", view, title: identity.name, about: about)
+    }
+
+    /// Returns coming events by date, then causes, and then events that are over, latest first.
+    private static func comingFirst(_ events: [Event], _ now: Instant) -> [Event] {
+        func order(_ event: Event) -> (Instant, EventID) { (event.details.starts ?? .latest, event.id) }
+        let dated = events.filter { $0.details.starts != nil }.sorted { order($0) < order($1) }
+        let coming = dated.filter { !$0.details.isOver(at: now) }
+        let over = dated.filter { $0.details.isOver(at: now) }
+        let causes = events.filter { $0.details.starts == nil }
+        return coming + causes + over.reversed()
     }
 
     private struct Text: Sendable {

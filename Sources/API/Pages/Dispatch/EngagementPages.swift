@@ -69,9 +69,8 @@ struct EngagementPages: PageGroup {
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
         let desk = try await DispatchDesk(.helpers, call, platform)
-        let services = try await platform.dispatchServices.list(of: desk.organization, PageRequest()).items.map(
-            \.record.details
-        )
+        let services = try await PageRequest.all { try await platform.dispatchServices.list(of: desk.organization, $0) }
+            .map(\.record.details)
         var form = call.form
         var chosen = Self.zones(in: form)
         var name: String?

@@ -5,9 +5,6 @@ internal import KVStore
 
 /// The list of recurring gifts is also the page of each of them, so guests see it too, cut down to what their pass opens.
 extension PageCall {
-    /// The number of an address's latest recurring gifts among which those of a visit are looked for.
-    private static let searchedGifts = 200
-
     func recurringGifts(_ platform: Platform, limit: Int) async throws -> Page<Stored<RecurringGift>> {
         let gifts = platform.recurringGifts
         var found: [Stored<RecurringGift>] = []
@@ -15,7 +12,7 @@ extension PageCall {
         switch pass.scope {
         case .address: return try await gifts.list(of: pass.user, page(limit: limit))
         case .visit:
-            found = try await gifts.list(of: pass.user, PageRequest(limit: Self.searchedGifts)).items
+            found = try await PageRequest.all { try await gifts.list(of: pass.user, $0) }
                 .filter { $0.record.gift.guest?.visit == pass.mark.visit }
         case .object(let object) where object.kind == .recurringGift:
             let key = RecurringGiftKeys.gift(RecurringGiftID(object.id), of: pass.user)

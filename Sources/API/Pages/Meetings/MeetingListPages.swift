@@ -39,6 +39,18 @@ struct MeetingListPages: MeetingPageGroup {
         let more: String?
     }
 
+    private static func entry(_ visit: MeetingVisit) -> (start: Instant, row: Row) {
+        let (meeting, next) = (visit.meeting, visit.timetable.current(at: visit.view.now))
+        let row = Row(
+            address: visit.base,
+            name: meeting.name,
+            when: "\(visit.when(next)), \(visit.zone)",
+            repeats: meeting.recurrence == nil ? nil : visit.timetable.series.summary,
+            label: MeetingLabel(meeting) ?? visit.view.attendee.map { MeetingLabel($0, in: meeting) }
+        )
+        return (next.startsAt, row)
+    }
+
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let words = String((call.query["q"] ?? "").trimmed.prefix(200))
         let shelf = call.query["show"].flatMap(Shelf.init) ?? (words.isEmpty ? .coming : .all)
@@ -46,22 +58,16 @@ struct MeetingListPages: MeetingPageGroup {
         filter.statuses = shelf.statuses
         filter.organization = call.query["organization"].flatMap { OrganizationID($0) }
         filter.words = words.isEmpty ? nil : words
-        let page = try await meetings.list(filter, for: call.user(), call.page(limit: 100))
-
-        var found = page.items.map { MeetingVisit($0, call) }.map {
-            (visit: $0, next: $0.timetable.current(at: $0.view.now))
+        func list(_ page: PageRequest) async throws -> Page<(start: Instant, row: Row)> {
+            try await meetings.list(filter, for: call.user(), page).map { Self.entry(MeetingVisit($0, call)) }
         }
-        if shelf == .coming { found.sort { $0.next < $1.next } }
-        let rows = found.map { visit, next in
-            let meeting = visit.meeting
-            return Row(
-                address: visit.base,
-                name: meeting.name,
-                when: "\(visit.when(next)), \(visit.zone)",
-                repeats: meeting.recurrence == nil ? nil : visit.timetable.series.summary,
-                label: MeetingLabel(meeting) ?? visit.view.attendee.map { MeetingLabel($0, in: meeting) }
-            )
-        }
+        let page =
+            if shelf == .coming {
+                try await call.page(limit: 100, of: list) { all in all.sorted { $0.start < $1.start } }
+            } else {
+                try await list(call.page(limit: 100))
+            }
+        let rows = page.items.map(\.row)
         let kept =
             (filter.organization.map { "&organization=\($0)" } ?? "")
             + (words.isEmpty ? "" : "&q=" + URLText.encoded(words))

@@ -28,7 +28,9 @@ struct SupportDeskView: Sendable {
 
         var active = SupportCaseFilter()
         active.statuses = SupportCase.Status.allCases.filter(\.isActive)
-        let open = try await platform.supportCases.list(active, for: actor, PageRequest()).items.map(\.record)
+        let open = try await PageRequest.all { try await platform.supportCases.list(active, for: actor, $0) }.map(
+            \.record
+        )
         let urgent = Array(SupportListPages.mostUrgentFirst(open).prefix(12))
         var queue = try await SupportListPages.rows(urgent, as: .agent, viewer: actor.user, reader.snapshot)
         for index in queue.indices { queue[index].isCurrent = urgent[index].id == found.id }

@@ -66,9 +66,15 @@ struct SupportListPages: PageGroup {
         let words = call.form.text("q").map { String($0.prefix(200)) }
         var filter = words == nil ? tab.filter(for: actor.user) : SupportCaseFilter()
         filter.words = words
-        let page = try await platform.supportCases.list(filter, for: actor, call.page(limit: Self.pageSize))
-        var cases = page.items.map(\.record)
-        if filter.statuses?.contains(.open) == true { cases = Self.mostUrgentFirst(cases) }
+        func list(_ page: PageRequest) async throws -> Page<SupportCase> {
+            try await platform.supportCases.list(filter, for: actor, page).map(\.record)
+        }
+        let page =
+            if filter.statuses?.contains(.open) == true {
+                try await call.page(limit: Self.pageSize, of: list) { Self.mostUrgentFirst($0) }
+            } else {
+                try await list(call.page(limit: Self.pageSize))
+            }
         let snapshot = try await platform.services.database.snapshot()
         let tabs = Tab.allCases.map {
             AccountNav.Item(
@@ -83,7 +89,7 @@ struct SupportListPages: PageGroup {
             isAdmin: actor.isAdmin,
             tabs: tabs,
             words: words,
-            cases: try await Self.rows(cases, as: tab == .own ? .requester : .agent, viewer: actor.user, snapshot),
+            cases: try await Self.rows(page.items, as: tab == .own ? .requester : .agent, viewer: actor.user, snapshot),
             more: call.next(page).map { $0 + "&" + call.form.query(["q", "view"]) }
         )
         return .page("support", view, title: "Support")

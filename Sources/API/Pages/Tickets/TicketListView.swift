@@ -23,7 +23,7 @@ struct TicketListView: Sendable {
         for shown in tickets {
             let ticket = shown.ticket
             guard let event = catalog.events[ticket.event] else { continue }
-            guard ticket.status == .valid, !event.details.isOver(at: now), let code = shown.code else {
+            guard shown.admits(to: event, at: now), let code = shown.code else {
                 let when = event.details.starts.map {
                     ", " + TimeText.span($0, nil, in: event.details.timeZone, now: now)
                 }
@@ -84,6 +84,10 @@ struct PassView: Sendable {
 }
 
 extension VisibleTicket {
+    func admits(to event: Event, at now: Instant) -> Bool {
+        ticket.status == .valid && code != nil && !event.details.isOver(at: now)
+    }
+
     /// A short label that explains why the ticket does not admit the viewer.
     fileprivate var state: String {
         switch ticket.status {

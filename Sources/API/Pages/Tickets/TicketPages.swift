@@ -31,22 +31,35 @@ struct TicketPages: PageGroup {
     private struct View: Sendable {
         let nav = AccountNav(current: .tickets)
         let list: TicketListView
+        /// Whether no page of the list has a ticket that admits.
+        let hasNone: Bool
         /// The URL of the next page.
         let more: String?
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let page = try await platform.tickets.holders.list(of: call.user(), call.page(limit: Self.pageSize))
+        let page = try await call.page(
+            limit: Self.pageSize,
+            of: { try await platform.tickets.holders.list(of: call.user(), $0) },
+            sorted: { try await comingFirst($0) }
+        )
         let catalog = try await EventCatalog(page.items.map(\.ticket.event), platform)
-        // Sort by start time, keeping each event's tickets together.
-        let sorted = page.items.sorted { a, b in
-            let (first, second) = (
-                catalog.events[a.ticket.event]?.details.starts, catalog.events[b.ticket.event]?.details.starts
-            )
-            return (first ?? .latest, a.ticket.event, a.ticket.id) < (second ?? .latest, b.ticket.event, b.ticket.id)
+        let list = try await TicketListView(page.items, othersTitle: tr("Earlier"), catalog, platform)
+        let view = View(list: list, hasNone: list.passes.isEmpty && call.query["cursor"] == nil, more: call.next(page))
+        return .page("tickets", view, title: tr("Your tickets"))
+    }
+
+    /// Returns the tickets that admit, soonest first, and then the others, latest first.
+    private func comingFirst(_ tickets: [VisibleTicket]) async throws -> [VisibleTicket] {
+        let (events, now) = (try await platform.events.events(tickets.map(\.ticket.event)), platform.services.now)
+        func order(_ ticket: Ticket) -> (Instant, EventID, TicketID) {
+            (events[ticket.event]?.record.details.starts ?? .latest, ticket.event, ticket.id)
         }
-        let list = try await TicketListView(sorted, othersTitle: tr("Earlier"), catalog, platform)
-        return .page("tickets", View(list: list, more: call.next(page)), title: tr("Your tickets"))
+        func admits(_ shown: VisibleTicket) -> Bool {
+            events[shown.ticket.event].map { shown.admits(to: $0.record, at: now) } ?? false
+        }
+        let sorted = tickets.sorted { order($0.ticket) < order($1.ticket) }
+        return sorted.filter(admits) + sorted.filter { !admits($0) }.reversed()
     }
 
     // MARK: One ticket
