@@ -78,6 +78,11 @@ import Testing
         #expect(winter.time(in: .spanish) == "18:00" && winter.date(in: .spanish) == "9 de diciembre de 2027")
     }
 
+    @Test func aFixedZoneIsLabelledWithItsOffset() {
+        let labels = ["Etc/GMT+5": "UTC−5", "Etc/GMT-14": "UTC+14", "Etc/UTC": "UTC", "Asia/Tokyo": "Asia/Tokyo"]
+        for (zone, label) in labels { #expect(LocalTime(milliseconds: Self.evening, zone: zone).zoneLabel == label) }
+    }
+
     @Test func withoutAZoneItIsUTC() {
         for zone in [nil, "Mars/Olympus"] {
             let time = LocalTime(milliseconds: Self.evening, zone: zone)

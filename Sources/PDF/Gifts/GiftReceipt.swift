@@ -72,7 +72,8 @@ public struct GiftReceipt: Sendable {
         let strings = ReceiptStrings.in(language)
         let isReturned = returned.minorUnits >= total.minorUnits
         let time = LocalTime(milliseconds: givenAt, zone: offlineMethod == nil ? timeZone : nil)
-        let clock = offlineMethod == nil ? ", \(time.time(in: language)) \(time.zone.map { "(\($0))" } ?? "UTC")" : ""
+        let clock =
+            offlineMethod == nil ? ", \(time.time(in: language)) \(time.zoneLabel.map { "(\($0))" } ?? "UTC")" : ""
         var facts = [
             LabeledValue(DocumentText(own: strings.number), DocumentText(own: number)),
             LabeledValue(DocumentText(own: strings.date), DocumentText(own: time.date(in: language) + clock)),

@@ -12,6 +12,7 @@ public struct LocalTime: Hashable, Sendable {
     private let second: Int
     /// The IANA time zone name; nil for UTC.
     public let zone: String?
+    private let offsetSeconds: Int
 
     /// - Parameters:
     ///   - milliseconds: The time since 1970, UTC.
@@ -23,6 +24,7 @@ public struct LocalTime: Hashable, Sendable {
         calendar.timeZone = known ?? .gmt
         let date = Date(timeIntervalSince1970: Double(milliseconds / 1_000))
         let parts = calendar.dateComponents([.year, .month, .day, .weekday, .hour, .minute, .second], from: date)
+        offsetSeconds = calendar.timeZone.secondsFromGMT(for: date)
         year = parts.year ?? 1970
         month = parts.month ?? 1
         day = parts.day ?? 1
@@ -66,6 +68,12 @@ public struct LocalTime: Hashable, Sendable {
         case .spanish: return "\(hour):\(Self.two(minute))"
         case .french: return "\(hour)\u{A0}h\(minute == 0 ? "" : "\u{A0}" + Self.two(minute))"
         }
+    }
+
+    /// The zone's name, or the offset of a fixed zone, whose name has the opposite sign: `UTC−5` for `Etc/GMT+5`.
+    var zoneLabel: String? {
+        guard zone?.hasPrefix("Etc/") == true else { return zone }
+        return offsetSeconds == 0 ? "UTC" : "UTC\(offsetSeconds < 0 ? "−" : "+")\(abs(offsetSeconds) / 3_600)"
     }
 
     /// The zone's city: `New York` for `America/New_York`; nil for UTC and zones without one.

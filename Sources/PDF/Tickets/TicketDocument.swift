@@ -166,7 +166,7 @@ public struct TicketDocument: Sendable {
     {
         let start = LocalTime(milliseconds: starts, zone: timeZone)
         let end = ends.map { LocalTime(milliseconds: $0, zone: timeZone) }
-        let clock = start.place.map { "\(strings.timeIn) \($0)" } ?? start.zone ?? "UTC"
+        let clock = start.place.map { "\(strings.timeIn) \($0)" } ?? start.zoneLabel ?? "UTC"
         var times = start.time(in: language)
         if let end, end != start {
             let day = end.isOnSameDay(as: start) ? "" : end.dateWithWeekday(in: language) + ", "

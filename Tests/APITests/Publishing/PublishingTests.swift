@@ -179,4 +179,24 @@ import Testing
             #expect(try await visitor.open("/causes/\(id)").status == (isDraft ? 200 : 404))
         }
     }
+
+    @Test func aFixedZoneIsShownWithItsOffsetFromUTC() async throws {
+        try await TestServer().test { client async throws in
+            let olga = try await client.user("olga")
+            let times = [
+                "Etc/GMT+5": "1 pm UTC−5.", "Etc/GMT-14": "8 am UTC+14.", "Etc/GMT-0": "6 pm UTC.",
+                "Etc/Zulu": "6 pm UTC.",
+                "America/New_York": "1 pm New York time.",
+            ]
+            for (zone, time) in times {
+                let made = try await Self.create(
+                    #""startsAt": "2026-01-10T18:00:00Z", "timeZone": "\#(zone)""#,
+                    client,
+                    as: olga
+                )
+                let page = try await Browser(client.client).open("/events/" + (made.json["id"].string ?? ""))
+                #expect(page.text.contains(time), "\(page.text)")
+            }
+        }
+    }
 }

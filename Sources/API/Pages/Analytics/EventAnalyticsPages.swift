@@ -51,7 +51,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
             periods: Self.lengths.map {
                 .init(address: "\(path)?days=\($0)", text: "\($0) days", isCurrent: $0 == length)
             },
-            zone: event.details.timeZone ?? "UTC",
+            zone: NamedTimeZone(storedOrUTC: event.details.timeZone).label,
             activity: ActivityView(analytics.activity, days: length, event.currency),
             ages: analytics.ages.map { count in
                 View.Ages(

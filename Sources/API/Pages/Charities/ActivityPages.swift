@@ -49,7 +49,12 @@ struct ActivityPages: OrganizerPageGroup {
                 when: clock.text(entry.at)
             )
         }
-        let view = View(head: visit.head(.activity), rows: rows, zone: zone ?? "UTC", more: call.next(page))
+        let view = View(
+            head: visit.head(.activity),
+            rows: rows,
+            zone: NamedTimeZone(storedOrUTC: zone).label,
+            more: call.next(page)
+        )
         return .page("organization-activity", view, title: "Activity of " + visit.name)
     }
 }

@@ -81,7 +81,7 @@ struct OrganizationHomePages: OrganizerPageGroup {
         form.suggest(try await platform.organizerAlerts.frequency(for: visit.id, visit.actor).name, for: "frequency")
         let view = Alerts(
             head: visit.head(.notifications),
-            zone: visit.identity?.profile.timeZone ?? "UTC",
+            zone: NamedTimeZone(storedOrUTC: visit.identity?.profile.timeZone).label,
             isSaved: call.query["saved"] != nil
         )
         return .page("organization-notifications", view, title: "Notifications of " + visit.name, form: form)

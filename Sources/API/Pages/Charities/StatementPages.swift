@@ -86,7 +86,7 @@ struct StatementPages: OrganizerPageGroup {
                 Year(number: year, label: start.label(of: year), isChosen: year == chosen, isRunning: year == current)
             },
             start: "\(start.day) " + TimeText.Parts(date: start.days(of: 2001).lowerBound, hour: 0, minute: 0).month,
-            zone: profile?.timeZone,
+            zone: profile?.timeZone.map { NamedTimeZone(storedOrUTC: $0).label },
             isApproved: try await platform.services.database.snapshot().isApproved(visit.id),
             hasMail: platform.notifications.hasMail,
             mailings: mailings.map(\.record).map { mailing in

@@ -50,7 +50,7 @@ struct EventView: Sendable {
         lead = paragraphs.first.flatMap { $0.count <= 240 ? $0 : nil }
         story = Array(paragraphs.dropFirst(lead == nil ? 0 : 1))
         when = details.starts.map { TimeText.span($0, details.ends, in: details.timeZone, now: now) }
-        zone = Self.zone(details.timeZone)
+        zone = TimeText.zone(details.timeZone)
         location = details.location
         isCancelled = event.status == .cancelled
         left = places.capacity.available.map { places in
@@ -71,13 +71,6 @@ struct EventView: Sendable {
         self.holdings = holdings
         giftForm = event.acceptsDonations ? "/causes/\(event.id)#give" : nil
         desk = isOrganizer ? "/organize/\(event.id)" : nil
-    }
-
-    /// Returns a label such as `Berlin time` or `UTC`.
-    private static func zone(_ name: String?) -> String {
-        guard let city = name?.split(separator: "/").last, name != "UTC" else { return "UTC" }
-        let place = String(city).replacing("_", with: " ")
-        return tr("\(place) time")
     }
 
     private static func closed(_ event: Event, _ places: Availability, _ now: Instant) -> String {

@@ -60,6 +60,12 @@ enum TimeText {
         return Parts(date: CalendarDate(daysSince1970: day), hour: rest / 3_600, minute: rest / 60 % 60)
     }
 
+    /// Returns a zone's label, such as `Berlin time` or `UTC−5`.
+    static func zone(_ name: String?) -> String {
+        let zone = NamedTimeZone(storedOrUTC: name)
+        return zone.city.map { tr("\($0) time") } ?? zone.label
+    }
+
     /// Formats a range as `Saturday 12 June, 7 pm to 11 pm`. An end before 6 am in the same night omits the second
     /// date: `9 pm to 2 am`.
     static func span(_ start: Instant, _ end: Instant?, in zone: String?, now: Instant) -> String {

@@ -64,11 +64,7 @@ struct MeetingVisit: Sendable {
     }
 
     /// For example `Berlin time`.
-    var zone: String {
-        let parts = meeting.timeZone.split(separator: "/")
-        guard parts.count > 1, parts[0] != "Etc", let city = parts.last else { return meeting.timeZone }
-        return city.replacing("_", with: " ") + " time"
-    }
+    var zone: String { TimeText.zone(meeting.timeZone) }
 }
 
 /// The heading and navigation of a meeting's pages, for the partial `meeting-head`.

@@ -91,7 +91,7 @@ struct ReportPages: PageGroup {
             failure: report.reason.map { Self.advice(ReportFailure(rawValue: $0), report.format) },
             isExpired: report.status == .expired,
             rows: isReady ? MoneyText.grouped(UInt64(report.progress.rows)) : nil,
-            timeZone: report.timeZone,
+            timeZone: NamedTimeZone(storedOrUTC: report.timeZone).label,
             asOf: report.at.map { TimeText.span($0.instant, nil, in: report.timeZone, now: now) },
             expires: isReady ? report.expiresAt.map { Moment($0, now: now) } : nil,
             schedule: isOrganizer ? report.schedule?.description : nil,

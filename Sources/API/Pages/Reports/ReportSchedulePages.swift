@@ -53,7 +53,8 @@ struct ReportSchedulePages: PageGroup {
                 hour: schedule.start.hour,
                 minute: schedule.start.minute
             )
-            rhythm = "\((try? schedule.series().summary) ?? ""), at \(time.time) (\(schedule.timeZone))"
+            let zone = NamedTimeZone(storedOrUTC: schedule.timeZone).label
+            rhythm = "\((try? schedule.series().summary) ?? ""), at \(time.time) (\(zone))"
             next = schedule.nextAt.map { TimeText.span($0, nil, in: schedule.timeZone, now: now) }
             (state, tone) =
                 schedule.pauseReason != nil ? ("Paused", "warn") : next == nil ? ("Ended", "") : ("Active", "good")

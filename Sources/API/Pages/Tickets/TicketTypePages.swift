@@ -118,7 +118,7 @@ struct TicketTypePages: OrganizerPageGroup {
             nav: OrganizerNav(event.id, at: .tickets),
             headline: headline,
             currency: event.currency.code,
-            zone: event.details.timeZone ?? "UTC",
+            zone: NamedTimeZone(storedOrUTC: event.details.timeZone).label,
             version: version,
             button: button
         )

@@ -56,7 +56,7 @@ extension YearlyStatement {
             label: label,
             first: midnight(period.lowerBound),
             last: midnight(period.upperBound),
-            zone: issuer?.profile.timeZone
+            zone: issuer?.profile.timeZone.map { NamedTimeZone(storedOrUTC: $0).label }
         )
         let usual = lines.last.map { PaperSize(defaultFor: $0.money.currency) }
         return statement.document(in: DocumentLanguage(language), size ?? usual ?? .a4)

@@ -101,6 +101,6 @@ struct MeetingMessage: Record, Hashable {
 
     /// Formats a time so that readers of every language understand it: `2027-03-28 10:00 (Europe/Berlin)`.
     static func text(_ instant: Instant, in zone: NamedTimeZone) -> String {
-        "\(zone.localTime(at: instant).description.replacing("T", with: " ")) (\(zone.name))"
+        "\(zone.localTime(at: instant).description.replacing("T", with: " ")) (\(zone.label))"
     }
 }

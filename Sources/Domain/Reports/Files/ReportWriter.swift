@@ -87,7 +87,7 @@ struct ReportWriter: Sendable {
         let time = query.formatter.text(.time(at.instant))
         let notes = [
             organization, "Period: \(report.periodText)", "Data as of \(time) (at \(at))",
-            "Time zone: \(report.timeZone)",
+            "Time zone: \(NamedTimeZone(storedOrUTC: report.timeZone).label)",
         ]
         return PrintableReport(
             title: report.content.title,

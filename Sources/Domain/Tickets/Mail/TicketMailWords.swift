@@ -73,7 +73,7 @@ struct TicketMailWords {
             if let end = details.ends.map(zone.localTime(at:)), end != start {
                 text += " – " + (end.date == start.date ? "" : day(end) + ", ") + time(end)
             }
-            lines.append("\(when) \(text) (\(zone))")
+            lines.append("\(when) \(text) (\(zone.label))")
         }
         if let location = details.location { lines.append("\(place) \(DirectionalText.isolated(location))") }
         return lines.isEmpty ? nil : lines.joined(separator: "\n")
