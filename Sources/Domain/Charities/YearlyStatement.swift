@@ -109,7 +109,7 @@ extension Snapshot {
             of: gifts.flatMap { $0.donation.legs.compactMap { events[$0.event]?.namedOrganization } }
         )
         let receipts = try await receipts(of: gifts.map(\.donation))
-        let chargedBack = try await chargedBack(gifts.map(\.donation))
+        let returned = try await returnsByLeg(of: gifts.map(\.donation))
         var statements: [YearlyStatement] = []
         var given: [Int: [String?: Int64]] = [:]
         for ((donation, made), receipt) in zip(gifts, receipts) {
@@ -134,7 +134,7 @@ extension Snapshot {
                         cause: share.cause,
                         reference: leg.transfer.rawValue,
                         money: Money(leg.amount, donation.currency),
-                        returned: min(leg.amount, leg.refunded + (chargedBack[leg.transfer] ?? 0))
+                        returned: returned[leg.transfer] ?? 0
                     )
                 )
             }
@@ -171,24 +171,6 @@ extension Snapshot {
             events[event.id] = event
         }
         return events
-    }
-
-    /// Reads the disputes themselves, because donations of earlier releases do not record them.
-    private func chargedBack(_ donations: [Donation]) async throws -> [TransferID: Int64] {
-        var amounts: [TransferID: Int64] = [:]
-        let paid = donations.filter { $0.payment != nil }
-        let keys = paid.compactMap { donation in donation.payment.map { PaymentKeys.payment($0, of: donation.donor) } }
-        for (donation, (key, entry)) in zip(paid, zip(keys, try await entries(at: keys))) {
-            guard let entry else { continue }
-            let payment = try Stored<Payment>(entry, at: key.bytes).record
-            guard payment.disputed != 0 else { continue }
-            for leg in donation.legs {
-                let borne = try await chargebacks(of: [(payment.id, donation.donor)], borneBy: leg.event)[payment.id]
-                // The donor has the money back even if the platform bore the loss.
-                amounts[leg.transfer] = donation.legs.count == 1 ? payment.disputed : borne
-            }
-        }
-        return amounts
     }
 }
 

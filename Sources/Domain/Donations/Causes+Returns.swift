@@ -57,6 +57,32 @@ extension Snapshot {
         )
     }
 
+    /// Returns what donors have got back of each cause's share, by refunds and chargebacks.
+    ///
+    /// Reads the disputes themselves, because donations of earlier releases do not record them.
+    package func returnsByLeg(of donations: [Donation]) async throws -> [TransferID: Int64] {
+        let keys = donations.compactMap { donation in
+            donation.payment.map { PaymentKeys.payment($0, of: donation.donor) }
+        }
+        var disputed: [PaymentID: Payment] = [:]
+        for found: Stored<Payment> in try await existingRecords(at: keys) where found.record.disputed != 0 {
+            disputed[found.record.id] = found.record
+        }
+        var amounts: [TransferID: Int64] = [:]
+        for donation in donations {
+            var chargebacks: [EventID: Int64] = [:]
+            if let payment = donation.payment.flatMap({ disputed[$0] }) {
+                chargebacks =
+                    try await donation.legs.count == 1
+                    ? [donation.legs[0].event: payment.disputed] : chargebacksByEvent(of: payment)
+            }
+            for leg in donation.legs {
+                amounts[leg.transfer] = min(leg.amount, leg.refunded + (chargebacks[leg.event] ?? 0))
+            }
+        }
+        return amounts
+    }
+
     /// Returns how much of each donation the donor's bank has taken back, beyond what was refunded.
     package func chargebacks(of donations: [Donation]) async throws(TransactionError) -> [DonationID: Int64] {
         let paid = donations.compactMap { donation in donation.payment.map { (donation, $0) } }

@@ -17,6 +17,15 @@ extension Snapshot {
         return refunds
     }
 
+    /// Returns what the payer's bank has taken back of each event's share, even if the platform bore the loss.
+    package func chargebacksByEvent(of payment: Payment) async throws(TransactionError) -> [EventID: Int64] {
+        var amounts: [EventID: Int64] = [:]
+        for share in try await disputes(of: payment).flatMap(\.shares) {
+            if let event = share.event { amounts[event, default: 0] += share.amount }
+        }
+        return amounts
+    }
+
     /// Returns the amount that an event currently bears of each payment's chargebacks. Undisputed payments are omitted.
     package func chargebacks(
         of payments: [(id: PaymentID, payer: UserID)],

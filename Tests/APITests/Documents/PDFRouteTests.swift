@@ -1,9 +1,12 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import PDF
+import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APIRoutes
 
 /// Receipts and tickets as their owners get them. What stands on them is tested with the library that prints.
 @Suite struct PDFRouteTests {
@@ -104,6 +107,36 @@ import Testing
             _ = try await post("/v1/tickets/\(ticket)/transfer", as: guest, #"{"username": "amelie"}"#)
             #expect(try await client.send(.get, uri, as: guest).status == 404)
             #expect(try await client.send(.get, uri, as: organizer).status == 200)
+        }
+    }
+
+    @Test(arguments: [false, true]) func aStatementListsReturnedMoneyUnderItsCause(isChargeback: Bool) async throws {
+        try await CheckoutScene.run { scene in
+            let platform = scene.server.platform
+            let other = try await scene.client.event(as: scene.organizer)
+            let first = #"{"eventId": "\#(scene.event)", "amount": 3000}"#
+            let gift = """
+                {"allocations": [\(first), {"eventId": "\(other)", "amount": 1000}], "currency": "USD", \
+                "source": \(CheckoutScene.card("tok_ok"))}
+                """
+            let donation = try Self.id(try await scene.post("/v1/donations", gift))
+            if isChargeback {
+                let intent = try #require(scene.world.charges(at: scene.now).first).id
+                let dispute = try #require(scene.world.dispute(intent, amount: 2_000, at: scene.now))
+                try await platform.disputes.heard(ofDispute: dispute)
+            } else {
+                let (path, body) = ("/v1/donations/\(donation)/refunds", #"{"allocations": [\#(first)]}"#)
+                _ = try Self.id(try await PersonalDataWorld.post(scene.client, path, body, as: scene.organizer))
+            }
+            let contents = DocumentContents(
+                platform.services,
+                donations: platform.donations,
+                tickets: platform.tickets.holders
+            )
+            let year = try await contents.year(nil, of: try #require(UserID(scene.payer.id)))
+            let entries = GiftStatement(year, platform: "Gala", site: "").entries
+            #expect(entries.map(\.share.amount.minorUnits) == [3_000, 1_000])
+            #expect(entries.map(\.returned.minorUnits) == (isChargeback ? [1_500, 500] : [3_000, 0]))
         }
     }
 }

@@ -85,7 +85,8 @@ package struct PDFRoutes: RouteGroup {
                 let facts = try await facts.year(year, of: call.user())
                 let usual = facts.gifts.last.map { PaperSize(defaultFor: $0.returned.currency) }
                 let size = try call.parameter(Self.size) ?? usual ?? .a4
-                let document = statement(facts).document(in: DocumentLanguage(facts.language), size)
+                let document = GiftStatement(facts, platform: platformName, site: site)
+                    .document(in: DocumentLanguage(facts.language), size)
                 return try await print(document, as: "gifts-\(facts.year)", call.context)
             },
             Route(
@@ -139,29 +140,20 @@ package struct PDFRoutes: RouteGroup {
             )
         }
     }
+}
 
-    // MARK: Document content
-
-    private func statement(_ facts: DocumentContents.Year) -> GiftStatement {
+extension GiftStatement {
+    init(_ facts: DocumentContents.Year, platform: String, site: String) {
         let entries = facts.gifts.flatMap { gift in
-            let currency = gift.returned.currency
-            return gift.shares.enumerated().map { index, share in
-                // List the refunded amount once, below the last share.
-                let returned = index == gift.shares.count - 1 ? gift.returned : .zero(currency)
-                return GiftStatement.Entry(
+            zip(gift.shares, gift.returnedByShare).map { share, returned in
+                Entry(
                     givenAt: Int64(gift.made.milliseconds),
-                    share: GiftReceipt.Share(share, currency),
-                    returned: Amount(returned)
+                    share: GiftReceipt.Share(share, gift.returned.currency),
+                    returned: Amount(Money(returned, gift.returned.currency))
                 )
             }
         }
-        return GiftStatement(
-            platform: platformName,
-            site: site,
-            donor: facts.donor,
-            year: facts.year,
-            entries: entries
-        )
+        self.init(platform: platform, site: site, donor: facts.donor, year: facts.year, entries: entries)
     }
 }
 

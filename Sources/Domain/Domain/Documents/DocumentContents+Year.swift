@@ -15,6 +15,8 @@ extension DocumentContents {
             public let shares: [Receipt.Share]
             /// The amount returned to the donor, including returns in progress.
             public let returned: Money
+            /// The part of ``returned`` for each of ``shares``, in minor units.
+            package let returnedByShare: [Int64]
         }
 
         /// The calendar year in UTC.
@@ -43,17 +45,16 @@ extension DocumentContents {
         let found = try await snapshot.donations(of: user, Self.start(of: year)..<Self.start(of: year + 1), Self.slack)
         let donations = found.map(\.donation)
         let receipts = try await snapshot.receipts(of: donations)
-        let paid = donations.compactMap { donation in donation.payment.map { PaymentKeys.payment($0, of: user) } }
-        let payments = try await snapshot.all(Payment.self, at: paid)
-        let disputed = Dictionary(uniqueKeysWithValues: payments.map { ($0.id, $0.disputed) })
+        let returns = try await snapshot.returnsByLeg(of: donations)
         let (donor, language) = try await snapshot.reader(user)
         let gifts = zip(found, receipts).reversed().map { gift, issued in
             let (donation, made) = gift
-            let returned = donation.refunded + (donation.payment.flatMap { disputed[$0] } ?? 0)
+            let returned = donation.legs.map { returns[$0.transfer] ?? 0 }
             return Year.Gift(
                 made: made,
                 shares: Receipt.Share.all(of: donation, issued),
-                returned: Money(min(donation.total.amount, returned), donation.currency)
+                returned: Money(returned.reduce(0, +), donation.currency),
+                returnedByShare: returned
             )
         }
         return Year(year: year, donor: donor, language: language, gifts: gifts)
