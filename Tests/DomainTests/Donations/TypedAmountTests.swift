@@ -45,6 +45,14 @@ import Testing
         #expect(try parse("12.345", "USD", .known(.point)) == .invalid(.tooPrecise))
     }
 
+    @Test func theOtherMarkIsAmbiguousInACurrencyWithThreeDecimals() throws {
+        let both = TypedAmount.ambiguous(asDecimal: 25_000, asGrouped: 25_000_000)
+        #expect(try parse("25,000", "TND", .presumed(.point)) == both)
+        #expect(try parse("25.000", "TND", .presumed(.comma)) == both)
+        #expect(try parse("25,000", "TND", .presumed(.comma)) == .amount(25_000))
+        #expect(try parse("25,000.000", "TND", .presumed(.point)) == .amount(25_000_000))
+    }
+
     /// An accepted amount consists of the typed digits, and does not depend on the notation unless it was ambiguous.
     @Test func randomTextKeepsItsDigits() throws {
         let pieces = [

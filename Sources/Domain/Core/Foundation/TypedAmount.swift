@@ -19,6 +19,7 @@ package enum TypedAmount: Hashable, Sendable {
     package enum Notation: Hashable, Sendable {
         case unknown
         /// Suggested by the writer's language. The other mark separates thousands; this one is still asked about.
+        /// In a currency with three decimals, this mark is the decimal one, and the other is asked about.
         case presumed(Mark)
         /// Stated by the writer.
         case known(Mark)
@@ -131,7 +132,7 @@ package enum TypedAmount: Hashable, Sendable {
         switch notation {
         case .known(let decimal): return decimal == mark ? asDecimal : .amount(asGrouped)
         case .presumed(mark) where exponent >= 3: return asDecimal
-        case .presumed(let decimal) where decimal != mark: return .amount(asGrouped)
+        case .presumed(let decimal) where decimal != mark && exponent < 3: return .amount(asGrouped)
         case .presumed, .unknown: return .ambiguous(asDecimal: asDecimal.value, asGrouped: asGrouped)
         }
     }
