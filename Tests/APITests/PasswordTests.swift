@@ -1,3 +1,4 @@
+import Glibc
 import Testing
 
 @testable import API
@@ -76,5 +77,13 @@ import Testing
             backoff.attemptBegins(.init(username: "\(number)", address: ""), now: Int64(number / 100))
         }
         #expect(backoff.sources <= 10_000)
+    }
+
+    @Test func hashingRunsAtThePriorityOfOtherRequests() async throws {
+        let niceness: @Sendable () -> Int32? = { getpriority(Int32(PRIO_PROCESS.rawValue), 0) }
+        let (usual, checks) = (niceness(), PasswordChecks(concurrent: 1, cost: TestServer.cost))
+        let found: Int32 = try await checks.work(niceness)
+        #expect(found == usual)
+        try await checks.shutDown()
     }
 }

@@ -1,9 +1,11 @@
-internal import KVStore
 internal import NIOPosix
 internal import Synchronization
 
 /// Verifies and hashes passwords on a small dedicated thread pool, because each operation takes 128 MiB. Rejects work
 /// when its short queue is full.
+///
+/// The number of threads bounds their share of the CPU. They keep the normal priority, because users wait for them: at a
+/// lower one they starve on a busy host.
 public final class PasswordChecks: Sendable {
     private let threads: NIOThreadPool
     private let waitingLimit: Int
@@ -40,15 +42,11 @@ public final class PasswordChecks: Sendable {
         return try await work { PasswordHash.of(password, cost: cost) }
     }
 
-    private func work<Value: Sendable>(_ body: @escaping @Sendable () -> Value?) async throws -> Value {
+    func work<Value: Sendable>(_ body: @escaping @Sendable () -> Value?) async throws -> Value {
         let (_, ahead) = waiting.add(1, ordering: .relaxed)
         defer { waiting.subtract(1, ordering: .relaxed) }
         guard ahead <= waitingLimit else { throw Problem.overloaded("Too many logins are in progress.") }
-        let value = try await threads.runIfActive {
-            // A hash takes a thousand times as long as other requests, which should not wait for a core meanwhile.
-            NamedThread.lowerPriority()
-            return body()
-        }
+        let value = try await threads.runIfActive(body)
         guard let value else {
             throw Problem.overloaded("There is no memory to check a password.")
         }
