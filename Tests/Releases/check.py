@@ -52,7 +52,7 @@ def differs(folder, player, comparison, part, step):
         differences.append(("error", response["error"]))
     for pointer, problem in differences:
         print(f"[{folder.path.name} {part}] {label(step)}\n    {pointer}: {problem}", flush=True)
-    if differences and "error" in response and (part == "restore" or "until" in step):
+    if differences and (part == "restore" or ("error" in response and "until" in step)):
         raise Failed("the remaining steps depend on this one")
     return bool(differences)
 
