@@ -7,7 +7,7 @@ import urllib.parse
 from harness import request, wait_for
 
 from .sample import Person, moment
-from .steps import GOOD, mailed_link, mails_to, payer, wait_for_heading
+from .steps import GOOD, enter_card, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
 
 WAYS = {"script": {}, "plain": {"script": False}, "keys": {"keyboard": True}}
 TYPED = ["Your name", "E-mail", "Card number"]
@@ -54,10 +54,13 @@ def test_a_guest_gives_to_a_campaign_and_gets_the_receipt(scene):
     run = secrets.token_hex(3)
     title, address = f"Annual campaign {run}", f"guest-{run}@example.org"
     organizer = Person(scene.cluster, f"campaigner-{run}", "Cam")
-    details = {"name": title, "currency": "USD", "goal": 500_000}
+    details = {"name": title, "currency": "USD", "goal": 500_000, "startsAt": moment(-3, 9), "endsAt": moment(30, 18)}
     campaign = organizer.post("/v1/events", details)["id"]
     with payer(scene, None, [4_000]) as guest:
         find(guest, title)
+        guest.sees("$0 raised of $5,000")
+        scene.inspect(guest, "campaign")
+        guest.follow("Give", exact=True)
         introduce(guest, address)
         guest.sees("Give $40")
         scene.inspect(guest, "campaign-form")
@@ -73,7 +76,7 @@ def test_a_guest_gives_to_a_campaign_and_gets_the_receipt(scene):
 
 
 def test_a_guest_buys_tickets_and_adds_a_gift(scene):
-    """The card is entered once and charged for each. The mail leads to the tickets."""
+    """The whole amount is shown before paying, and on the card page. The mail leads to the tickets."""
     organizer, address = Person(scene.cluster, "dinner-host", "Dee"), "diner@example.org"
     dinner = organizer.post("/v1/events", {"name": "Winter dinner", "currency": "USD", "startsAt": moment(2, 18)})["id"]
     organizer.post(f"/v1/events/{dinner}/ticket-types", {"name": "Seat", "price": 8_500})
@@ -83,7 +86,11 @@ def test_a_guest_buys_tickets_and_adds_a_gift(scene):
         scene.inspect(guest, "dinner")
         guest.press("Hold these places")
         guest.fill("Add a gift", "50")
-        pay(guest, "^Pay")
+        guest.sees("$255.00", "$50.00", "To pay $305.00")
+        scene.inspect(guest, "dinner-total")
+        reach_card_page(guest, r"^Pay \$305$")
+        guest.page.get_by_text("305.00").wait_for()
+        enter_card(guest, GOOD)
         wait_for_heading(guest, "You have three places")
         scene.inspect(guest, "dinner-tickets")
         wait_for(lambda: scene.raised(dinner) == (5_000, 1), "the added gift arrives")
