@@ -120,6 +120,18 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(try await holds(other, view()))
     }
 
+    @Test func endingAnotherUsersSessionHasNoEffect() async throws {
+        _ = try await fixture.user("amelie")
+        let stranger = try await fixture.user("berta").record.id
+        let grant = try await fixture.session("amelie")
+        let before = fixture.backend.contents
+        let revocation = try await accounts.endSession(grant.session, of: stranger)
+        #expect(fixture.backend.contents == before)
+        var local = RevocationView()
+        local.note(revocation, at: fixture.backend.estimatedNow.instant)
+        #expect(!local.isRevoked(user: grant.user, session: grant.session, epoch: grant.epoch))
+    }
+
     @Test func aPasswordChangeEndsTheOtherSessions() async throws {
         let user = try await fixture.user("amelie").record.id
         let one = try await fixture.session("amelie")

@@ -126,7 +126,7 @@ extension Accounts {
         return credentials.record.admits(epoch, session)
     }
 
-    /// Ends a session and revokes its access tokens. Idempotent.
+    /// Ends a session and revokes its access tokens. Writes nothing unless the user has that session.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     @discardableResult
@@ -134,7 +134,9 @@ extension Accounts {
         let revocation = Revocation.session(session, of: user)
         _ = try await services.database.transact { transaction in
             transaction.allowDiskReserve()
-            transaction.delete(.session(session, of: user))
+            let key = DomainKey.session(session, of: user)
+            guard try await transaction.get(key.bytes) != nil else { return }
+            transaction.delete(key)
             try await RevocationLog.append(revocation, transaction)
         }
         return revocation

@@ -9,8 +9,14 @@ public struct RevocationView: Sendable {
         var seenAt: Instant
     }
 
+    /// Includes the user, so that nobody can revoke another user's session by its id.
+    private struct Session: Hashable {
+        let id: SessionID
+        let user: UserID
+    }
+
     private var epochs: [UserID: Epochs] = [:]
-    private var sessions: [SessionID: Instant] = [:]
+    private var sessions: [Session: Instant] = [:]
     /// The time up to which the log was read, or nil before the first read.
     public private(set) var readUpTo: Instant?
 
@@ -28,7 +34,8 @@ public struct RevocationView: Sendable {
     /// Applies one revocation, such as one that this node has just committed.
     public mutating func note(_ revocation: Revocation, at moment: Instant) {
         switch revocation.scope {
-        case .session(let session):
+        case .session(let id):
+            let session = Session(id: id, user: revocation.user)
             sessions[session] = max(sessions[session] ?? moment, moment)
         case .epoch(let epoch, let floor, let kept):
             let known = epochs[revocation.user]
@@ -46,7 +53,7 @@ public struct RevocationView: Sendable {
 
     /// Returns whether an access token is revoked.
     public func isRevoked(user: UserID, session: SessionID, epoch: UInt64) -> Bool {
-        if sessions[session] != nil { return true }
+        if sessions[Session(id: session, user: user)] != nil { return true }
         guard let known = epochs[user], epoch < known.epoch else { return false }
         return epoch < known.floor || session != known.kept
     }
