@@ -25,7 +25,7 @@ package struct TeamInvitation: Record, Hashable {
     package let role: OrganizationRole
     package let inviter: UserID
     package let expiresAt: Instant
-    /// Whether the inviter acted as an admin. Otherwise the invitation is valid only while they are an owner.
+    /// Whether the inviter acted as an admin. The invitation is valid while they still are one, or an owner.
     let isByAdmin: Bool
     /// 16 random bytes.
     private let secret: [UInt8]

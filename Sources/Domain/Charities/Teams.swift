@@ -104,9 +104,9 @@ package struct Teams: Sendable {
     /// Returns the invitation that a token accepts.
     ///
     /// - Throws: `invitation-ended`.
-    package func invitation(token: String) async throws -> TeamInvitation {
+    package func invitation(token: String, operators: any OperatorDirectory) async throws -> TeamInvitation {
         let snapshot = try await services.database.snapshot()
-        return try await valid(token, at: snapshot.timestamp.instant, snapshot)
+        return try await valid(token, at: snapshot.timestamp.instant, operators, snapshot)
     }
 
     /// Makes the caller a member, and ends the invitation.
@@ -114,6 +114,7 @@ package struct Teams: Sendable {
     /// - Throws: `invitation-ended`, `too-many-members`, `forbidden` for an operator account or a guest, or a store error.
     package func accept(
         token: String,
+        operators: any OperatorDirectory,
         _ actor: Actor,
         once key: RequestKey?,
         answer: (Membership) -> RecordedResponse
@@ -121,7 +122,7 @@ package struct Teams: Sendable {
         let id = token.split(separator: "-").first.flatMap { OrganizationID(String($0)) }
         guard let id else { throw DomainError.invitationEnded }
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
-            let invitation = try await valid(token, at: txn.now(), txn)
+            let invitation = try await valid(token, at: txn.now(), operators, txn)
             guard !actor.user.isGuest, try await txn.get(DomainKey.user(actor.user).bytes) != nil else {
                 throw DomainError.forbidden
             }
@@ -134,16 +135,31 @@ package struct Teams: Sendable {
         }
     }
 
-    private func valid(_ token: String, at now: Instant, _ view: some RecordView) async throws -> TeamInvitation {
+    private func valid(
+        _ token: String,
+        at now: Instant,
+        _ operators: any OperatorDirectory,
+        _ view: some RecordView
+    ) async throws -> TeamInvitation {
         guard let key = TeamInvitation.key(ofToken: token),
             let found = try await view.record(TeamInvitation.self, at: key)?.record,
-            found.hasToken(token), now < found.expiresAt
+            found.hasToken(token), now < found.expiresAt, try await isAuthorized(found, operators, view)
         else { throw DomainError.invitationEnded }
-        if found.isByAdmin { return found }
-        // An owner who is removed must not get back in by an invitation that they kept.
-        let role = try await Organizations(services).role(of: found.inviter, in: found.organization, view)
-        guard role == .owner else { throw DomainError.invitationEnded }
         return found
+    }
+
+    /// Returns whether the inviter could still make the invitation. A kept token must not restore a lost right.
+    private func isAuthorized(
+        _ invitation: TeamInvitation,
+        _ operators: any OperatorDirectory,
+        _ view: some RecordView
+    ) async throws -> Bool {
+        let inviter = invitation.inviter
+        guard try await view.get(UserBlock.key(inviter).bytes) == nil else { return false }
+        let user = try await view.record(User.self, at: .user(inviter))?.record
+        guard let roles = user?.roles ?? operators.roles(of: inviter) else { return false }
+        if invitation.isByAdmin, roles.contains(.admin) { return true }
+        return try await Organizations(services).role(of: inviter, in: invitation.organization, view) == .owner
     }
 
     private func remove(_ invitation: TeamInvitation, _ txn: Transaction) {

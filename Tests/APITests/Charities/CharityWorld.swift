@@ -78,6 +78,14 @@ struct CharityWorld {
         return try await create("/v1/donations", gift, as: donor)
     }
 
+    /// Gives a user one platform role, as the operator.
+    func setRole(_ role: String, of user: TestUser) async throws {
+        let uri = "/v1/users/\(user.id)"
+        let version = try #require(try await client.send(.get, uri).headers[.eTag])
+        let answer = try await client.send(.put, uri + "/roles", [.ifMatch: version], body: #"{"roles": ["\#(role)"]}"#)
+        try #require(answer.status == 200)
+    }
+
     func browser(_ user: TestUser) async throws -> Browser {
         let browser = Browser(client.client)
         _ = try await browser.send(

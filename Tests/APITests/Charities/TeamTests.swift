@@ -1,3 +1,4 @@
+import API
 import Domain
 import HTTPTypes
 import Testing
@@ -52,6 +53,41 @@ import Testing
 
             let lower = try await Self.invite("member", world)
             #expect(try await Self.accept(lower, as: world.owner, world).json["role"].string == "owner")
+        }
+    }
+
+    @Test func aBlockedOwnersInvitationAdmitsNobody() async throws {
+        try await CharityWorld.run { world in
+            let token = try await Self.invite("owner", world)
+            #expect(try await world.client.send(.post, "/v1/users/\(world.owner.id)/block").status == 204)
+            #expect(try await Self.accept(token, as: world.client.user("berta"), world).code == "invitation-ended")
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func anAdminsInvitationEndsWithTheirRole(isOperator: Bool) async throws {
+        try await CharityWorld.run { world in
+            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            try await world.setRole("admin", of: carl)
+            let login = #"{"username": "carl", "password": "\#(carl.password)"}"#
+            let session = try await world.client.send(.post, "/v1/sessions", [.authorization: ""], body: login)
+            let access = try #require(session.json["accessToken"].string)
+            let invited = try await world.client.send(
+                .post,
+                world.uri + "/invitations",
+                isOperator ? [:] : [.authorization: "Bearer \(access)"],
+                body: #"{"email": "berta@example.org", "role": "owner"}"#
+            )
+            let token = try #require(invited.json["token"].string)
+            let browser = try await world.browser(berta)
+            #expect(try await browser.open("/invitation?code=\(token)").status == 200)
+            if isOperator {
+                world.server.operators.replace(try AccountFile([]))
+            } else {
+                try await world.setRole("donor", of: carl)
+            }
+            #expect(try await browser.open("/invitation?code=\(token)").status == 410)
+            #expect(try await Self.accept(token, as: berta, world).code == "invitation-ended")
         }
     }
 

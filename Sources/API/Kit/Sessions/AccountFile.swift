@@ -103,6 +103,8 @@ public struct AccountFile: Sendable {
     /// Returns the account with this exact name, if any.
     public func account(named username: String) -> Account? { accounts[username] }
 
+    func role(ofAccount id: String) -> Account.Role? { tokens[id]?.role }
+
     /// Returns whether a token without a session is valid. See ``Operators/holds(_:)``.
     package func holds(_ caller: Caller) -> Bool {
         guard let tokens = tokens[caller.id] else { return false }

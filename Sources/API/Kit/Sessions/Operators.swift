@@ -1,3 +1,4 @@
+package import Domain
 internal import NIOConcurrencyHelpers
 
 /// The current operator accounts. Their file can change while the server runs.
@@ -17,4 +18,10 @@ public final class Operators: Sendable {
 
     /// Returns whether a token without a session is valid: its account exists and has the token's role and epoch.
     package func holds(_ caller: Caller) -> Bool { file.withLockedValue { $0.holds(caller) } }
+}
+
+extension Operators: OperatorDirectory {
+    package func roles(of id: UserID) -> Roles? {
+        file.withLockedValue { $0.role(ofAccount: id.description) }.map { $0 == .admin ? .admin : [] }
+    }
 }

@@ -21,7 +21,7 @@ public final class Sessions: Sendable {
     package let tokens: AccessTokens
     package let users: UserAccounts?
     package let checks: PasswordChecks
-    let operators: Operators
+    package let operators: Operators
     private let initialLifetimeSeconds: Int64
     /// The values that administrators have set.
     let overrides = NIOLockedValueBox<(lifetimeSeconds: Int64?, refusesCommonPasswords: Bool?)>((nil, nil))

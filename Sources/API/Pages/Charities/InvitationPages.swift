@@ -4,8 +4,15 @@ internal import Domain
 internal import KVStore
 
 /// The page that an invitation's mail links to. Opening it changes nothing, because mail scanners follow links.
-struct InvitationPages: OrganizerPageGroup {
-    let lookup: OrganizerLookup
+struct InvitationPages: PageGroup {
+    private let platform: Platform
+    private let operators: Operators
+
+    init?(_ services: PageServices) {
+        guard let platform = services.platform else { return nil }
+        self.platform = platform
+        operators = services.api.sessions.operators
+    }
 
     var routes: [PageRoute] {
         [PageRoute("/invitation", sending: .users, keeping: ["code"], show: show, send: accept).inEnglish]
@@ -20,7 +27,7 @@ struct InvitationPages: OrganizerPageGroup {
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let invitation = try await platform.teams.invitation(token: call.form.text("code") ?? "")
+        let invitation = try await platform.teams.invitation(token: call.form.text("code") ?? "", operators: operators)
         let name = try await platform.profiles.details(of: invitation.organization).identity.name
         let isAccount = call.optionalUser?.isGuest == false
         let view = View(
@@ -36,7 +43,13 @@ struct InvitationPages: OrganizerPageGroup {
         let (token, actor) = (call.form.text("code") ?? "", try call.actor())
         let key = try call.key(for: .acceptInvitation, choosing: .string(token))
         _ = try await call.runIdempotent {
-            try await platform.teams.accept(token: token, actor, once: key, answer: TeamRoutes.accepted)
+            try await platform.teams.accept(
+                token: token,
+                operators: operators,
+                actor,
+                once: key,
+                answer: TeamRoutes.accepted
+            )
         }
         return .redirect("/organizations/\(token.prefix { $0 != "-" })")
     }

@@ -15,11 +15,13 @@ package struct TeamRoutes: RouteGroup {
     package static let invitationEnded = ProblemKind("invitation-ended", 410, "The invitation is no longer valid.")
 
     private let teams: Teams
+    private let operators: Operators
     private let alerts: OrganizerAlerts
 
     package init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         teams = platform.teams
+        operators = services.sessions.operators
         alerts = platform.organizerAlerts
     }
 
@@ -72,7 +74,13 @@ package struct TeamRoutes: RouteGroup {
                 reply: .recorded(OrganizationSchemas.membership, statuses: [200]),
                 problems: [Self.invitationEnded, OrganizationRoutes.tooManyMembers]
             ) { call in
-                try await teams.accept(token: call.body, call.actor(), once: call.key, answer: Self.accepted)
+                try await teams.accept(
+                    token: call.body,
+                    operators: operators,
+                    call.actor(),
+                    once: call.key,
+                    answer: Self.accepted
+                )
             },
         ]
     }
