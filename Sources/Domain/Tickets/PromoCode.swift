@@ -3,8 +3,8 @@ public import DomainCore
 /// A discount code for an event's tickets. The organizer bears the discount, so no money moves for it.
 public struct PromoCode: Record, Hashable {
     public let event: EventID
-    /// The code as entered by the organizer. Matching is case-insensitive.
-    public let code: String
+    /// The code as entered by the organizer. Matching ignores case and accents.
+    public internal(set) var code: String
     /// The discount per ticket.
     public let discount: Discount
     /// The maximum sum of all discounts in minor units, or nil for no limit.
@@ -14,9 +14,9 @@ public struct PromoCode: Record, Hashable {
     /// The ticket types that the code applies to, or empty for all.
     public let types: [TicketTypeID]
     /// The start of the validity period, inclusive.
-    public let starts: Instant?
+    public internal(set) var starts: Instant?
     /// The end of the validity period, exclusive.
-    public let ends: Instant?
+    public internal(set) var ends: Instant?
     /// The creation time.
     public internal(set) var made: Instant
     public var unknownFields = UnknownFields()
@@ -37,8 +37,10 @@ public struct PromoCode: Record, Hashable {
         }
     }
 
-    /// Returns the case-folded form used for comparisons and keys.
-    static func folded(_ code: String) -> String { code.lowercased() }
+    /// Returns a code as keys and reservations spell it. Typed codes are compared by ``Swift/String/searchable``.
+    static func keyText(_ code: String) -> String { code.lowercased() }
+
+    var key: DomainKey { TicketKeys.promoCode(Self.keyText(code), of: event) }
 
     public init(
         _ code: String,
@@ -62,7 +64,9 @@ public struct PromoCode: Record, Hashable {
     }
 
     /// Returns whether the code is valid at `time`.
-    func isValid(at time: Instant) -> Bool { starts ?? time <= time && ends.map { time < $0 } ?? true }
+    func isValid(at time: Instant) -> Bool { starts ?? time <= time && !hasEnded(at: time) }
+
+    package func hasEnded(at time: Instant) -> Bool { ends.map { $0 <= time } ?? false }
 
     public init(from reader: inout RecordReader) throws(RecordError) {
         event = try reader.id(1)

@@ -4,10 +4,11 @@ internal import DomainEvents
 internal import DomainPayments
 internal import KVStore
 
-/// Manages promo codes. A code is immutable, so a reservation can read it without checking its version.
+/// Manages promo codes. A reservation does not check the version of its code, so one that is concurrent with a change
+/// may get the earlier terms.
 public struct PromoCodes: Sendable {
-    private let context: TicketContext
-    private let requests: Requests
+    let context: TicketContext
+    let requests: Requests
 
     init(_ context: TicketContext) {
         self.context = context
@@ -38,27 +39,30 @@ public struct PromoCodes: Sendable {
         answer: (Used) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try Self.validate(code)
-        let codeKey = TicketKeys.promoCode(PromoCode.folded(code.code), of: code.event)
         return try await requests.run(key, .init(.event, code.event)) { txn in
             let event = try await context.event(code.event, organizedBy: user, or: .notFound, in: txn)
-            for (position, type) in code.types.enumerated()
-            where try await txn.get(TicketKeys.type(type, of: event.id).bytes) == nil {
-                let pointer = "/ticketTypeIds/\(position)"
-                throw DomainError.invalid(pointer, "unknown-ticket-type", "must be a ticket type of the event")
+            try await Self.requireTypes(of: code, in: txn)
+            guard try await txn.promoCode(code.code, of: event.id) == nil else {
+                throw DomainError(.conflict, "promo-code-taken", "The event already has this promo code.")
             }
             var made = code
             made.made = try await txn.now()
-            try txn.insert(made, at: codeKey)
+            txn.put(made, at: made.key)
             let owner = event.organizationID
             try await context.services.recordActivity(.promoCodeCreated, by: user, for: owner, event: event.id, in: txn)
             return answer(Used(code: made, currency: event.currency, discount: 0, tickets: 0))
-        } explaining: { _, refused in
-            guard refused == codeKey.bytes else { return nil }
-            return DomainError(.conflict, "promo-code-taken", "The event already has this promo code.")
         }
     }
 
-    private static func validate(_ code: PromoCode) throws(DomainError) {
+    static func requireTypes(of code: PromoCode, in txn: Transaction) async throws {
+        for (position, type) in code.types.enumerated()
+        where try await txn.get(TicketKeys.type(type, of: code.event).bytes) == nil {
+            let pointer = "/ticketTypeIds/\(position)"
+            throw DomainError.invalid(pointer, "unknown-ticket-type", "must be a ticket type of the event")
+        }
+    }
+
+    static func validate(_ code: PromoCode) throws(DomainError) {
         var faults = ValidationErrorCollector()
         faults.check("/code", code.code, characters: 1...40)
         if code.code.contains(where: \.isWhitespace) { faults.add("/code", "blank", "must not contain whitespace") }
@@ -72,18 +76,16 @@ public struct PromoCodes: Sendable {
     /// is used up still counts as valid.
     package func isCodeValid(in draft: ReservationDraft) async throws -> Bool {
         guard let text = draft.promoCode else { return false }
-        let key = TicketKeys.promoCode(PromoCode.folded(text), of: draft.event)
-        let found = try await context.services.database.snapshot().record(PromoCode.self, at: key)
+        let found = try await context.services.database.snapshot().promoCode(text, of: draft.event)
         let now = try await context.now()
-        return found?.record.applies(toAnyOf: draft.items.map(\.type), at: now) ?? false
+        return found?.applies(toAnyOf: draft.items.map(\.type), at: now) ?? false
     }
 
     /// Returns for how many of a draft's places its code still has uses and budget, counting the smallest discounts
     /// first.
     package func coveredPlaces(in draft: ReservationDraft) async throws -> Int {
         let snapshot = try await context.services.database.snapshot()
-        let key = TicketKeys.promoCode(PromoCode.folded(draft.promoCode ?? ""), of: draft.event)
-        guard let code = try await snapshot.record(PromoCode.self, at: key)?.record,
+        guard let text = draft.promoCode, let code = try await snapshot.promoCode(text, of: draft.event),
             let offer = try await Offers.read(draft.event, snapshot)
         else { return 0 }
         let wanted = draft.items.compactMap { item in
@@ -111,6 +113,17 @@ public struct PromoCodes: Sendable {
         return DomainError(.conflict, "promo-exhausted", "The promo code covers only \(covered) of these places.")
     }
 
+    /// Returns one promo code. Restricted to the event's organizers.
+    ///
+    /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer; or ``TransactionError``.
+    package func code(_ text: String, of event: EventID, for user: UserID) async throws -> Used {
+        let snapshot = try await context.services.database.snapshot()
+        let event = try await context.event(event, organizedBy: user, or: .notFound, in: snapshot)
+        guard let code = try await snapshot.promoCode(text, of: event.id) else { throw DomainError.notFound }
+        let counts = try await snapshot.uses(of: code)
+        return Used(code: code, currency: event.currency, discount: counts.discount, tickets: counts.tickets)
+    }
+
     /// Returns an event's promo codes in alphabetical order. Restricted to its organizers.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer; or ``TransactionError``.
@@ -130,10 +143,17 @@ public struct PromoCodes: Sendable {
     }
 }
 
+extension RecordView {
+    func promoCode(_ typed: String, of event: EventID) async throws(TransactionError) -> PromoCode? {
+        let codes = TicketKeys.promoCodes(of: event)
+        return try await record(PromoCode.self, under: codes, matching: typed, spelling: PromoCode.keyText)?.record
+    }
+}
+
 extension Snapshot {
     fileprivate func uses(of code: PromoCode) async throws(TransactionError) -> (discount: Int64, tickets: Int64) {
-        let folded = PromoCode.folded(code.code)
-        let keys = [PromoCount.discount, .tickets].map { TicketKeys.uses($0, of: folded, at: code.event).bytes }
+        let text = PromoCode.keyText(code.code)
+        let keys = [PromoCount.discount, .tickets].map { TicketKeys.uses($0, of: text, at: code.event).bytes }
         let counts = try await get(keys).map { entry in
             if case .counter(let count) = entry?.content { count } else { Int64(0) }
         }

@@ -101,7 +101,7 @@ public struct Reservations: Sendable {
                 made: now,
                 expires: now.advanced(by: .seconds(seconds))
             )
-            reservation.promoCode = promoCode.map { PromoCode.folded($0.code) }
+            reservation.promoCode = promoCode.map { PromoCode.keyText($0.code) }
             reservation.guest = guest
             try await requireGuestLimit(reservation, guest, offer)
             guard reservation.total.amount <= Money.greatestAmount else {
@@ -141,11 +141,12 @@ public struct Reservations: Sendable {
 
     private func promoCode(_ draft: ReservationDraft) async throws -> PromoCode? {
         guard let text = draft.promoCode else { return nil }
-        let key = TicketKeys.promoCode(PromoCode.folded(text), of: draft.event)
-        guard let found = try await services.database.snapshot().record(PromoCode.self, at: key) else {
-            throw DomainError.unknownPromoCode
-        }
-        return found.record
+        let snapshot = try await services.database.snapshot()
+        // The node's estimate of the time can be earlier than the commit that ended the code.
+        guard let code = try await snapshot.promoCode(text, of: draft.event),
+            !code.hasEnded(at: snapshot.timestamp.instant)
+        else { throw DomainError.unknownPromoCode }
+        return code
     }
 
     private func missingOfferError(_ event: EventID) async throws -> DomainError {

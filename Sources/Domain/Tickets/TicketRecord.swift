@@ -82,7 +82,7 @@ enum TicketRecord {
         case .checkIns, .flaggedCheckIns: self = .checkInIndexEntry(try item.record(), at: EventID(try reader.number()))
         case .promoCodes:
             let code: PromoCode = try item.record()
-            try item.require(TicketKeys.promoCode(PromoCode.folded(code.code), of: code.event))
+            try item.require(code.key)
             self = .promoCode(code)
         case .promoUses:
             let use = PromoUse(

@@ -112,6 +112,8 @@ enum RouteAccess: Sendable {
         "POST /v1/reservations/:reservation/refunds": .users(foreign: 404),
         "GET /v1/events/:event/promo-codes": .users(foreign: 404),
         "POST /v1/events/:event/promo-codes": .users(foreign: 404),
+        "POST /v1/events/:event/promo-codes/replace": .users(foreign: 404),
+        "POST /v1/events/:event/promo-codes/end": .users(foreign: 404),
         // Everybody may wait; there are places here.
         "GET /v1/events/:event/waitlist": .users(foreign: 404), "POST /v1/events/:event/waitlist": .users(foreign: 422),
         "GET /v1/users/me/waitlist": .himself, "DELETE /v1/waitlist/:entry": .users(foreign: 404),
@@ -186,6 +188,8 @@ enum RouteAccess: Sendable {
         "POST /v1/events/:event/close": "", "POST /v1/events/:event/cancel": "",
         "POST /v1/events/:event/ticket-types": #"{"name": "Mine now", "price": 0}"#,
         "POST /v1/events/:event/promo-codes": #"{"code": "MINE", "percentOff": 100}"#,
+        "POST /v1/events/:event/promo-codes/replace": #"{"code": "MINE", "percentOff": 100}"#,
+        "POST /v1/events/:event/promo-codes/end": #"{"code": "MINE"}"#,
         "POST /v1/events/:event/waitlist": #"{"ticketTypeId": "5", "quantity": 1}"#,
         "POST /v1/tickets/:ticket/transfer": #"{"username": "berta"}"#,
     ]

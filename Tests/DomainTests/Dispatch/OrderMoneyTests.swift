@@ -306,6 +306,16 @@ import Testing
         }
     }
 
+    @Test(arguments: [("İZMİR", "izmir"), ("φιλος", "ΦΙΛΟΣ"), ("straße", "STRASSE")])
+    func aPromoCodeMatchesHoweverItIsTyped(stored: String, typed: String) async throws {
+        try await BillingWorld.run { world in
+            let promo = try await world.promo(stored, .amount(100), max: 100, budget: 500)
+            #expect(try await world.unpaid(promo: typed).billing.promo == promo.terms)
+            let refusal = try await world.refusal { try await world.promo(typed, .amount(1), max: 1, budget: 1) }
+            #expect(refusal == "promo-code-taken")
+        }
+    }
+
     @Test func theChargebackOfATopUpFlagsTheAssociateWhomItPaid() async throws {
         try await BillingWorld.run { world in
             let (maker, actor) = (world.maker, OrderMaker.actor(world.associate))

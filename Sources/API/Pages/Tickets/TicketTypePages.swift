@@ -5,7 +5,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
 
-/// An event's ticket types and promo codes.
+/// An event's ticket types.
 struct TicketTypePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -14,7 +14,6 @@ struct TicketTypePages: OrganizerPageGroup {
             PageRoute("/organize/{event}/tickets", for: .users, show: showAll),
             PageRoute("/organize/{event}/tickets/new", for: .users, show: showNew, send: make),
             PageRoute("/organize/{event}/tickets/{type}", for: .users, show: showOne, send: change),
-            PageRoute("/organize/{event}/codes", for: .users, show: showCodes, send: makeCode),
         ]
     }
 
@@ -188,70 +187,6 @@ struct TicketTypePages: OrganizerPageGroup {
             throw Self.tooManyBlocked(call.form)
         }
         return .redirect("/organize/\(event.id)/tickets")
-    }
-
-    // MARK: Promo codes
-
-    private struct Code: Sendable {
-        let code: String
-        let discount: String
-        let uses: String
-    }
-
-    private struct Codes: Sendable {
-        let name: String
-        let nav: OrganizerNav
-        let codes: [Code]
-        let more: String?
-    }
-
-    @Sendable private func showCodes(_ call: PageCall) async throws -> PageReply {
-        let event = try await lookup.event(call).record
-        let page = try await platform.tickets.promoCodes.list(of: event.id, for: call.user(), call.page(limit: 50))
-        let codes = page.items.map { used in
-            let discount =
-                switch used.code.discount {
-                case .percent(let percent): "\(percent) % off"
-                case .amount(let amount): MoneyText.short(Money(amount, event.currency)) + " off"
-                }
-            let limit = used.code.ticketLimit.map { " of \($0)" } ?? ""
-            return Code(code: used.code.code, discount: discount, uses: "\(used.tickets)\(limit) used")
-        }
-        let view = Codes(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .tickets),
-            codes: codes,
-            more: call.next(page)
-        )
-        return .page("promo-codes", view, title: "Codes for " + event.details.name)
-    }
-
-    @Sendable private func makeCode(_ call: PageCall) async throws -> PageReply {
-        let event = try await lookup.event(call).record
-        let code = try call.read { form in
-            let code = form.required("code", "Code", .text(1...40)).composed
-            if code.contains(where: \.isWhitespace) { form.refuse("code", "Code", "Please write it without blanks.") }
-            return PromoCode(
-                code,
-                for: event.id,
-                discount: .percent(form.requiredNumber("percent", "Per cent off", 1...100)),
-                ticketLimit: form.number("limit", "For how many tickets", 1...TicketTypeDetails.greatestQuantity)
-            )
-        }
-        let choice = ["code", "percent", "limit"].map { JSONInput.string(call.form.text($0) ?? "") }
-        let key = try call.key(for: .createPromoCode.with(event.id), choosing: .array(choice))
-        do {
-            _ = try await call.runIdempotent {
-                try await platform.tickets.promoCodes.make(code, by: call.user(), once: key) { used in
-                    PromoCodeRoutes.code.recorded(used, location: "/v1/events/\(event.id)/promo-codes")
-                }
-            }
-        } catch let error as DomainError where error.matches(PromoCodeRoutes.taken) {
-            var form = call.form.renewed()
-            form.refuse("code", "Code", "The event has this code already.")
-            throw FormRejection(form: form, status: 409)
-        }
-        return .redirect("/organize/\(event.id)/codes")
     }
 }
 

@@ -6,8 +6,8 @@ internal import HTTPTypes
 package struct PromoCodeRoutes: RouteGroup {
     package static let title = "Promo codes"
     package static let about = """
-        A promo code discounts the tickets of one event. Buyers enter it when they reserve, and it is \
-        case-insensitive. `budget` and `maxTickets` limit its use, including held places.
+        A promo code discounts the tickets of one event. Buyers enter it when they reserve, and case and \
+        accents are ignored. `budget` and `maxTickets` limit its use, including held places.
         """
     package static let problems = [taken]
 
@@ -44,10 +44,46 @@ package struct PromoCodeRoutes: RouteGroup {
                     Self.code.recorded(code, location: "/v1/events/\(event)/promo-codes")
                 }
             },
+            Route(
+                .replacePromoCode,
+                "Replaces the terms of a promo code. Held and sold places keep their discount. For organizers of the event.",
+                details: "A limit or date that is absent is removed, so an ended code is valid again without `endsAt`.",
+                for: .users(foreign: 404),
+                key: .optional,
+                body: Draft.read,
+                reply: .recorded(Self.code, statuses: [200])
+            ) { call in
+                let terms = call.body.code(for: try call.id("event"))
+                return try await codes.replace(terms, by: call.user(), once: call.key, answer: Self.changed)
+            },
+            Route(
+                .endPromoCode,
+                "Ends a promo code now. Held and sold places keep their discount. For organizers of the event.",
+                for: .users(foreign: 404),
+                key: .optional,
+                body: Self.readCode,
+                reply: .recorded(Self.code, statuses: [200])
+            ) { call in
+                try await codes.end(
+                    call.body,
+                    of: call.id("event"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: Self.changed
+                )
+            },
         ]
     }
 
     // MARK: Schemas
+
+    @Sendable private static func readCode(_ body: inout Body) -> String {
+        body.required("code", .text(1...40)).composed
+    }
+
+    @Sendable package static func changed(_ used: PromoCodes.Used) -> RecordedResponse {
+        code.recorded(used, status: 200)
+    }
 
     package static let code = ResponseSchema<PromoCodes.Used>(
         "PromoCode",
@@ -126,4 +162,7 @@ package struct PromoCodeRoutes: RouteGroup {
 
 extension Endpoint {
     package static let createPromoCode = Endpoint.post("/v1/events/{event}/promo-codes")
+    // The code is in the body, because paths are logged and a code may be `..` or contain a slash.
+    package static let replacePromoCode = Endpoint.post("/v1/events/{event}/promo-codes/replace")
+    package static let endPromoCode = Endpoint.post("/v1/events/{event}/promo-codes/end")
 }

@@ -7,7 +7,7 @@ extension String {
     /// apostrophes, quotes, dashes and spaces, and drops invisible characters. `CHILDREN’S CAFÉ` is `children's cafe`.
     ///
     /// Stored keys contain this form, so a change needs a new index. Identifiers have narrower rules of their own:
-    /// user names, mail addresses and promo codes.
+    /// user names and mail addresses.
     package var searchable: String {
         if utf8.allSatisfy({ $0 < 0x80 }) { return lowercased() }
         var text = UnicodeScalarView()

@@ -78,6 +78,9 @@ package struct DispatchPromoCodes: Sendable {
         let terms = try admit(draft, by: actor)
         let id: DispatchPromoID = try await services.ids.mint()
         return try await Requests(services).run(key, .init(.dispatchPromo, id)) { txn in
+            guard try await txn.dispatchPromo(terms.code) == nil else {
+                throw DomainError(.conflict, "promo-code-taken", "This promo code exists already.")
+            }
             let budget = Money(draft.budget, draft.currency)
             var promo = DispatchPromo(
                 id,
@@ -88,11 +91,8 @@ package struct DispatchPromoCodes: Sendable {
                 createdAt: try await txn.now()
             )
             promo.organization = draft.organization
-            try txn.insert(promo, at: BillingKeys.promo(terms.code))
+            txn.put(promo, at: BillingKeys.promo(terms.code))
             return answer(promo)
-        } explaining: { _, refused in
-            guard refused == BillingKeys.promo(terms.code).bytes else { return nil }
-            return DomainError(.conflict, "promo-code-taken", "This promo code exists already.")
         }
     }
 
@@ -106,15 +106,14 @@ package struct DispatchPromoCodes: Sendable {
         answer: (DispatchPromo) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try actor.require(.admin)
-        let place = BillingKeys.promo(DispatchPromo.normalized(code))
         let id: DispatchPromoID = try await services.ids.mint()
         return try await Requests(services).run(key, .init(.dispatchPromo, id)) { txn in
-            guard var promo = try await txn.record(DispatchPromo.self, at: place)?.record else {
+            guard var promo = try await txn.dispatchPromo(code) else {
                 throw DomainError.notFound
             }
             let now = try await txn.now()
             promo.endsAt = min(promo.endsAt ?? now, now)
-            txn.put(promo, at: place)
+            txn.put(promo, at: BillingKeys.promo(promo.terms.code))
             return answer(promo)
         }
     }
@@ -134,8 +133,7 @@ package struct DispatchPromoCodes: Sendable {
     /// Returns whether a code exists and is valid now, even if it is used up.
     package func isValid(_ code: String) async throws -> Bool {
         let snapshot = try await services.database.snapshot()
-        let found = try await snapshot.record(DispatchPromo.self, at: BillingKeys.promo(DispatchPromo.normalized(code)))
-        return found?.record.isValid(at: snapshot.timestamp.instant) ?? false
+        return try await snapshot.dispatchPromo(code)?.isValid(at: snapshot.timestamp.instant) ?? false
     }
 
     @inline(never) private func admit(_ draft: DispatchPromoDraft, by actor: Actor) throws(DomainError) -> PromoTerms {

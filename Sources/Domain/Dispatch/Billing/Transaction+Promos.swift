@@ -17,10 +17,9 @@ extension Transaction {
         under terms: RequestTerms,
         at now: Instant
     ) async throws -> PromoTerms {
-        let key = BillingKeys.promo(DispatchPromo.normalized(code))
-        var promo = try Self.usable(try await record(DispatchPromo.self, at: key)?.record, under: terms, at: now)
+        var promo = try Self.usable(try await dispatchPromo(code), under: terms, at: now)
         promo.reserved += promo.terms.maxDiscount
-        put(promo, at: key)
+        put(promo, at: BillingKeys.promo(promo.terms.code))
         let use = PromoUse(code: promo.terms.code, request: request, amount: promo.terms.maxDiscount)
         try insert(use, at: BillingKeys.use(of: use.code, by: request))
         return promo.terms
@@ -69,6 +68,14 @@ extension Transaction {
             throw DomainError(.conflict, "promo-exhausted", "The promo code is used up.")
         }
         return promo
+    }
+}
+
+extension RecordView {
+    func dispatchPromo(_ typed: String) async throws(TransactionError) -> DispatchPromo? {
+        let spelling = DispatchPromo.normalized
+        return try await record(DispatchPromo.self, under: BillingKeys.promos, matching: typed, spelling: spelling)?
+            .record
     }
 }
 

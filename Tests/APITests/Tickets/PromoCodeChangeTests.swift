@@ -1,0 +1,92 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@Suite struct PromoCodeChangeTests {
+    /// An event with tickets at 1,000 and one code.
+    private struct Sale {
+        let world: CharityWorld
+        let type: String
+        let uri: String
+
+        init(_ world: CharityWorld, code: String) async throws {
+            self.world = world
+            uri = "/v1/events/\(world.event)/promo-codes"
+            type = try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "A", "price": 1000}"#)
+            let made = try await world.post(uri, code)
+            try #require(made.status == 201)
+        }
+
+        func reserve(_ code: String) async throws -> Answer {
+            let items = #""items": [{"ticketTypeId": "\#(type)", "quantity": 1}]"#
+            return try await world.post(
+                "/v1/reservations",
+                #"{"eventId": "\#(world.event)", \#(items), "promoCode": "\#(code)"}"#
+            )
+        }
+
+        func price(_ code: String) async throws -> String? {
+            let answer = try await reserve(code)
+            return answer.json["total"]["amount"].int.map { "\($0)" } ?? answer.code
+        }
+    }
+
+    @Test(arguments: [("İZMİR", "izmir"), ("ΦΙΛΟΣ", "φιλος"), ("straße", "STRASSE"), ("STRASSE", "straße")])
+    func aCodeMatchesHoweverItIsTyped(stored: String, typed: String) async throws {
+        try await CharityWorld.run { world in
+            let sale = try await Sale(world, code: #"{"code": "\#(stored)", "percentOff": 10, "maxTickets": 2}"#)
+            #expect(try await sale.price(typed) == "900")
+            #expect(try await sale.price(stored) == "900")
+            #expect(try await sale.price(typed) == "promo-exhausted")
+            #expect(
+                try await world.post(sale.uri, #"{"code": "\#(typed)", "percentOff": 5}"#).code == "promo-code-taken"
+            )
+        }
+    }
+
+    @Test func changesApplyToLaterReservationsAndKeepTheUsage() async throws {
+        try await CharityWorld.run { world in
+            let sale = try await Sale(world, code: #"{"code": "VIP", "percentOff": 50}"#)
+            let held = try #require(try await sale.reserve("VIP").json["id"].string)
+            let changed = try await world.post(
+                sale.uri + "/replace",
+                #"{"code": "vip", "amountOff": 100, "maxTickets": 2}"#
+            )
+            #expect(changed.json["code"].string == "VIP" && changed.json["tickets"].int == 1)
+            #expect(try await sale.price("VIP") == "900")
+            #expect(try await sale.price("VIP") == "promo-exhausted")
+
+            let (end, code) = (sale.uri + "/end", #"{"code": "vip"}"#)
+            #expect(try await world.post(end, code, as: world.client.user("berta")).status == 404)
+            #expect(try await world.post(end, #"{"code": "other"}"#).status == 404)
+            let ended = try #require(try await world.post(end, code).json["endsAt"].string)
+            #expect(try await sale.price("VIP") == "invalid")
+            try await world.runJobs(after: .seconds(5))
+            #expect(try await world.post(end, code).json["endsAt"].string == ended)
+            #expect(try await world.get("/v1/reservations/\(held)").json["total"]["amount"].int == 500)
+            let log = try await world.get(world.uri + "/activity").json["items"].array ?? []
+            #expect(log.prefix(2).map { $0["action"].string } == ["promo-code-ended", "promo-code-changed"])
+        }
+    }
+
+    @Test(arguments: [("percent", "20"), ("amount", "2.00")])
+    func thePageChangesEndsAndRevivesACode(field: String, value: String) async throws {
+        try await CharityWorld.run { world in
+            let sale = try await Sale(world, code: #"{"code": "A/B&C", "\#(field)Off": 50, "budget": 9000}"#)
+            let (browser, path) = (try await world.browser(world.owner), "/organize/\(world.event)/codes")
+            let address = path + "/edit?code=A%2FB%26C"
+            #expect(try await browser.open(path).html.contains(address))
+            #expect(try await browser.send(browser.open(address).form(), [field: ""]).status == 422)
+            _ = try await browser.send(browser.open(address).form(), [field: value])
+            #expect(try await sale.price("a/b&c") == "800")
+            #expect(try await world.get(sale.uri).json["items"][0]["budget"]["amount"].int == 9_000)
+
+            let stale = try await browser.open(address).form()
+            #expect(try await browser.send(browser.open(address).form(path + "/end")).text.contains("Ended"))
+            #expect(try await browser.send(stale, ["limit": "5"]).text.contains("1 of 5 used"))
+            #expect(try await sale.price("a/b&c") == "invalid")
+            _ = try await browser.send(browser.open(address).form(), ["endsAt": ""])
+            #expect(try await sale.price("a/b&c") == "800")
+        }
+    }
+}

@@ -1,0 +1,27 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainTickets
+
+@Suite struct PromoCodeLookupTests {
+    @Test func storedCodesThatFoldAlikeKeepTheirOwnTerms() async throws {
+        let (database, event) = (Database(ModelBackend()), EventID(5))
+        let stored = ["Maße", "MASSE", "café", "cafè", "cafés", "ΦΙΛΟΣ", "ΦΙΛΟΙ"]
+        _ = try await database.transact { txn in
+            for text in stored {
+                let key = TicketKeys.promoCode(text.lowercased(), of: event)
+                txn.put(PromoCode(text, for: event, discount: .percent(1)), at: key)
+            }
+        }
+        let snapshot = try await database.snapshot()
+        for text in stored { #expect(try await snapshot.promoCode(text, of: event)?.code == text) }
+        #expect(try await snapshot.promoCode("CAFES", of: event)?.code == "cafés")
+        #expect(try await snapshot.promoCode("φίλος", of: event)?.code == "ΦΙΛΟΣ")
+        for text in ["caf", "mass", "φιλο", "\u{200B}"] {
+            #expect(try await snapshot.promoCode(text, of: event) == nil)
+        }
+        #expect(try await snapshot.promoCode("cafes", of: EventID(6)) == nil)
+    }
+}
