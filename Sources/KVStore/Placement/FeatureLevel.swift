@@ -11,6 +11,7 @@
 /// | 1 | the first release |
 /// | 2 | records of the cluster's level |
 /// | 3 | hosted checkout, reconciliation, debts, confirmed addresses, second factors, moderation, erasure |
+/// | 4 | the risks that a payout's override has accepted |
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
     /// At least 1.
     public let rawValue: UInt32
@@ -18,7 +19,7 @@ public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByInteger
     /// The level of the first release, and of any node that advertises no levels.
     public static let first: FeatureLevel = 1
     /// The newest level that this program supports.
-    public static let newest: FeatureLevel = 3
+    public static let newest: FeatureLevel = 4
 
     /// Creates a level. `rawValue` must be at least 1.
     public init(_ rawValue: UInt32) {

@@ -93,7 +93,8 @@ import Testing
         let server = try await Self.restoringServer()
         try await server.test { client async throws in
             let before = server.backend.contents
-            #expect(try await Self.begin(backup, client, level: 4).text.contains("newer release"))
+            let newer = Int(FeatureLevel.newest.rawValue) + 1
+            #expect(try await Self.begin(backup, client, level: newer).text.contains("newer release"))
             #expect(try await Self.begin(backup, client, timestamp: "\(1 << 61)").text.contains("clocks"))
             #expect(server.backend.contents == before)
             #expect(try await Self.begin(backup, client, level: 2).status == 200)

@@ -29,7 +29,7 @@ extension TicketPlatform: BooksPlatform {
 extension BooksPlatform {
     static var admin: UserID { UserID(1) }
 
-    var payouts: Payouts { Payouts(services, organizers: TestPlatform.OneOrganizer()) }
+    var payouts: Payouts { Payouts(services, organizers: refunds.organizers) }
     var debts: Debts { Debts(services) }
 
     /// Runs the jobs that are due, including those of payouts.

@@ -188,7 +188,10 @@ import Testing
             return outcome
         }
         #expect(cluster.join(1).refusal?.contains("Finalize the upgrade") == true)
-        #expect(try finalize(lost: []) == .refused("The cluster cannot go to level 3: node 3 is down: start it."))
+        #expect(
+            try finalize(lost: [])
+                == .refused("The cluster cannot go to level \(FeatureLevel.newest): node 3 is down: start it.")
+        )
         #expect(try finalize(lost: [2]) == .refused("Node 2 is running, so it is not lost."))
         #expect(try cluster.loop(1).level == .first)
         #expect(cluster[1].disk.fileNames("log").allSatisfy { $0 != "members" })

@@ -240,6 +240,7 @@ package struct PayoutRoutes: RouteGroup {
         [
             .text("code", "If `approve` or `pay` would be refused, the code of that problem.") { $0.code },
             .text("detail") { $0.detail },
+            .text("reason", .orAbsent, "With `override-needed`: the kind of risk, such as `event-debt`.") { $0.reason },
         ]
     )
 }

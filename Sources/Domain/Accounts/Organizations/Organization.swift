@@ -92,5 +92,7 @@ extension DomainKey {
     }
 
     /// Returns the prefix of a user's memberships.
-    static func memberships(_ id: UserID) -> DomainKey { DomainKey(.memberships, in: Bucket(of: id)).appending(id) }
+    package static func memberships(_ id: UserID) -> DomainKey {
+        DomainKey(.memberships, in: Bucket(of: id)).appending(id)
+    }
 }

@@ -8,6 +8,8 @@ extension FeatureLevel {
     package static let tickets: FeatureLevel = 2
     /// Hosted checkout, reconciliation, debts, and the records that protect accounts and personal data.
     package static let realMoney: FeatureLevel = 3
+    /// The risks that a payout's override has accepted. Below this level, each step needs its own override.
+    package static let payoutRisks: FeatureLevel = 4
 }
 
 extension DomainError {

@@ -73,6 +73,7 @@ enum DebtKeys {
     private static let bucket = Bucket(of: "debts")
 
     static let debtors = DomainKey(.debtors, in: bucket)
+    static let eventDebtors = debtors.appending(byte: 2)
     static let settlements = DomainKey(.debtSettlements, in: bucket)
 
     static func debtor(_ account: DebtAccount) -> DomainKey { key(debtors, account) }

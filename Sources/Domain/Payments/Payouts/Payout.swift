@@ -34,7 +34,9 @@ public struct Payout: Record, Hashable {
     package let transfers: [TransferID]
     /// The commit timestamp of the newest ``PayoutFlag`` that an override has accepted.
     var overriddenThrough: UInt64?
-    /// The administrator that last overrode a flag.
+    /// The other risks that overrides have accepted.
+    var acceptedRisks: [AcceptedRisk] = []
+    /// The administrator that gave the last override.
     package internal(set) var overrider: UserID?
     public var unknownFields = UnknownFields()
 
@@ -146,6 +148,7 @@ public struct Payout: Record, Hashable {
         transfers = try reader.numbers(12).map { TransferID($0) }
         overriddenThrough = try reader.number(ifPresent: 13)
         overrider = try reader.id(ifPresent: 14)
+        acceptedRisks = try reader.records(15)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -163,6 +166,7 @@ public struct Payout: Record, Hashable {
         writer.numbers(12, transfers.map(\.rawValue))
         writer.number(13, overriddenThrough)
         writer.id(14, overrider)
+        writer.records(15, acceptedRisks)
     }
 }
 

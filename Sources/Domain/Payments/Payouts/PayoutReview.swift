@@ -21,13 +21,15 @@ package struct PayoutReview: Hashable, Sendable {
     }
 
     /// Whether `approve` and `pay` are refused without ``Payouts/Decision/overrides``.
-    package var needsOverride: Bool { warnings.contains(PayoutWarning(.overrideNeeded)) }
+    package var needsOverride: Bool { warnings.contains { $0.reason != nil } }
 }
 
 /// A reason to look closely at a payout. If a step would be refused for it, the code is that of the refusal.
 package struct PayoutWarning: Hashable, Sendable {
     package let code: String
     package let detail: String
+    /// Why an override is needed, or nil for any other warning.
+    package private(set) var reason: String?
 
     init(_ code: String, _ detail: String) {
         self.code = code
@@ -35,6 +37,12 @@ package struct PayoutWarning: Hashable, Sendable {
     }
 
     init(_ refusal: DomainError) { self.init(refusal.code, refusal.detail) }
+
+    init(_ risk: PayoutRisk) {
+        let refusal = DomainError.overrideNeeded([risk])
+        self.init(refusal.code, refusal.detail)
+        reason = risk.reason.rawValue
+    }
 }
 
 extension DomainError {
@@ -42,13 +50,6 @@ extension DomainError {
         .conflict,
         "payout-uncovered",
         "The event no longer has this money, or buyers can still claim it. Do not send it."
-    )
-
-    static let overrideNeeded = DomainError(
-        .conflict,
-        "override-needed",
-        "A wallet has paid this recipient with card money that was later charged back or refunded, so the money may come "
-            + "from a stolen card. To pay it out anyway, repeat the step with an override."
     )
 }
 
@@ -68,30 +69,41 @@ extension Payouts {
 
     /// - Parameter withWarnings: True only for administrators: a warning would alert a fraudster.
     package func review(_ payout: Payout, withWarnings: Bool = true) async throws -> PayoutReview {
-        try await review(payout, withWarnings: withWarnings, services.database.snapshot())
+        try await reviews(of: [payout], withWarnings: withWarnings)[0]
     }
 
     package func reviews(of page: Page<Payout>, withWarnings: Bool) async throws -> Page<PayoutReview> {
-        let snapshot = try await services.database.snapshot().remembering()
-        var reviews: [PayoutReview] = []
-        for payout in page.items { reviews.append(try await review(payout, withWarnings: withWarnings, snapshot)) }
-        return Page(items: reviews, places: page.places, next: page.next)
+        Page(items: try await reviews(of: page.items, withWarnings: withWarnings), places: page.places, next: page.next)
     }
 
-    private func review(_ payout: Payout, withWarnings: Bool, _ snapshot: Snapshot) async throws -> PayoutReview {
+    private func reviews(of payouts: [Payout], withWarnings: Bool) async throws -> [PayoutReview] {
+        let snapshot = try await services.database.snapshot()
+        let isAssessed = withWarnings && payouts.contains(where: \.status.isOpen)
+        let assessor = isAssessed ? try await PayoutAssessor(snapshot, organizers: organizers) : nil
+        let cached = snapshot.remembering()
+        var reviews: [PayoutReview] = []
+        for payout in payouts { reviews.append(try await review(payout, assessor, cached)) }
+        return reviews
+    }
+
+    /// - Parameter assessor: Nil to leave out the warnings.
+    private func review(
+        _ payout: Payout,
+        _ assessor: PayoutAssessor?,
+        _ snapshot: Snapshot
+    ) async throws -> PayoutReview {
         let event = payout.associate == nil ? try await Self.event(payout.event, in: snapshot) : nil
         let requester = try await snapshot.record(User.self, at: .user(payout.requester))?.record
         var review = PayoutReview(payout, isTestMode: await isTestMode)
         review.eventName = event?.details.name
         review.requesterName = requester?.username.description
-        guard withWarnings, payout.status.isOpen else { return review }
+        guard let assessor, payout.status.isOpen else { return review }
         if let event {
             review.warnings = try await clearance(of: payout, event, snapshot).refusals.map { PayoutWarning($0) }
-        } else {
-            let isCovered = try await snapshot.payableEarnings(of: payout.requester, payout.money.currency) >= 0
-            let known = Clearance(refusals: isCovered ? [] : [.earningsUncovered])
-            review.warnings = try await addingFlags(of: payout, to: known, snapshot).refusals.map { PayoutWarning($0) }
+        } else if try await snapshot.payableEarnings(of: payout.requester, payout.money.currency) < 0 {
+            review.warnings = [PayoutWarning(DomainError.earningsUncovered)]
         }
+        review.warnings += try await assessor.risks(of: payout).map { PayoutWarning($0) }
         if try await ledger?.unreviewedTestMoney().isEmpty == false { review.warnings.append(.testMoney) }
         return review
     }
@@ -101,8 +113,6 @@ extension Payouts {
         var refusals: [DomainError] = []
         /// The conditions under which the payout is still covered at commit.
         var floors: [CounterFloor] = []
-        /// The time of the newest flag that no override has accepted yet.
-        var flagged: Timestamp?
     }
 
     func clearance(of payout: Payout, _ event: Event, _ snapshot: Snapshot) async throws -> Clearance {
@@ -115,17 +125,12 @@ extension Payouts {
         } else {
             clearance.floors = balance.floors
         }
-        return try await addingFlags(of: payout, to: clearance, snapshot)
+        return clearance
     }
 
-    func addingFlags(of payout: Payout, to known: Clearance, _ snapshot: Snapshot) async throws -> Clearance {
-        var clearance = known
-        if let newest = try await snapshot.flagTimes(of: payout).max(),
-            newest.rawValue > payout.overriddenThrough ?? 0
-        {
-            clearance.refusals.append(.overrideNeeded)
-            clearance.flagged = newest
-        }
-        return clearance
+    /// Returns the risks for which a step needs an override.
+    func risks(of payout: Payout, before step: Payout.Step, _ snapshot: Snapshot) async throws -> [PayoutRisk] {
+        guard payout.status.isOpen, step == .approve || step == .pay else { return [] }
+        return try await PayoutAssessor(snapshot, organizers: organizers).risks(of: payout)
     }
 }

@@ -75,7 +75,7 @@ extension Payouts {
 
     func apply(_ decision: Decision, to known: Payout, of associate: UserID) async throws -> Payout {
         let releasesMoney = decision.step == .approve || decision.step == .pay
-        let flagged = releasesMoney ? try await services.database.snapshot().flagTimes(of: known).max() : nil
+        let risks = try await risks(of: known, before: decision.step, services.database.snapshot())
         let entries = try await services.mintEntries(known.transfers.count)
         return try await services.database.transact { txn in
             guard var payout = try await txn.record(Payout.self, at: known.key)?.record else {
@@ -85,10 +85,7 @@ extension Payouts {
             if releasesMoney, try await txn.payableEarnings(of: associate, payout.money.currency) < 0 {
                 throw DomainError.earningsUncovered
             }
-            if let flagged, flagged.rawValue > payout.overriddenThrough ?? 0 {
-                guard decision.overrides else { throw DomainError.overrideNeeded }
-                (payout.overriddenThrough, payout.overrider) = (flagged.rawValue, decision.user)
-            }
+            try payout.accept(risks, by: decision, services)
             decision.record(in: &payout)
             try await Self.store(payout, entries: entries, in: txn)
             try AssociatePayoutChanged(payout).schedule(at: try await txn.now(), in: txn)

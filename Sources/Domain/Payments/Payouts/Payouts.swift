@@ -9,7 +9,7 @@ public struct Payouts: Sendable {
     private static let maxAttempts = 5
 
     let services: Services
-    private let organizers: any Organizers
+    let organizers: any Organizers
     let reserveProviders: [any SalesReserveProvider.Type]
     /// Nil if the service is used on its own, without payments.
     var ledger: LedgerIdentity?
@@ -111,7 +111,7 @@ public struct Payouts: Sendable {
         public var reason: String?
         /// The bank's reference for the payment.
         public var bankReference: String?
-        /// Whether the administrator approves or pays although the event is flagged.
+        /// Whether the administrator approves or pays despite the risks of the payout.
         package var overrides = false
 
         public init(
@@ -163,16 +163,15 @@ public struct Payouts: Sendable {
         let key = PayoutKeys.payout(known.id, of: known.event)
         let current = try await snapshot.record(Payout.self, at: key)?.record ?? known
         let clearance = releasesMoney ? try await clearance(of: current, event.record, snapshot) : Clearance()
+        let risks = try await risks(of: current, before: decision.step, snapshot)
         let entries = try await services.mintEntries(known.transfers.count)
         return try await services.database.transact { txn in
             guard var payout = try await txn.record(Payout.self, at: key)?.record else { throw DomainError.notFound }
             guard try payout.take(decision.step) else { return payout }
-            for refusal in clearance.refusals where refusal != .overrideNeeded || !decision.overrides { throw refusal }
+            if let refusal = clearance.refusals.first { throw refusal }
+            try payout.accept(risks, by: decision, services)
             txn.check(eventKey.bytes, .hasVersion(event.version))
             for floor in clearance.floors { try floor.require(in: txn) }
-            if let flagged = clearance.flagged {
-                (payout.overriddenThrough, payout.overrider) = (flagged.rawValue, decision.user)
-            }
             decision.record(in: &payout)
             if decision.step == .cancel {
                 try await recordActivity(.payoutCancelled, of: payout, event.record, by: decision.user, in: txn)

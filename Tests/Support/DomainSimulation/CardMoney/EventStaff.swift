@@ -38,8 +38,8 @@ struct EventStaff: Sendable {
     /// Cancels an event whose sales have left, which independent steps would rarely do.
     private func payAndCancel(_ event: EventID, _ name: String) async throws {
         for payout in try await openPayouts() where payout.event == event && payout.purse == .sales {
-            try await decide(.approve, payout)
-            try await decide(.pay, payout)
+            try await decide(.approve, payout, overrides: true)
+            try await decide(.pay, payout, overrides: true)
         }
         try await bring(event, to: .cancelled, name + "-later")
     }
@@ -125,9 +125,10 @@ struct EventStaff: Sendable {
     }
 
     @discardableResult
-    private func decide(_ step: Payout.Step, _ payout: Payout) async throws -> Bool {
+    private func decide(_ step: Payout.Step, _ payout: Payout, overrides: Bool = false) async throws -> Bool {
         var draft = Payouts.Decision(step, by: Self.admin, isPrivileged: true)
-        draft.overrides = cluster.draw(2) == 0
+        // All events have one organizer, so a single debt makes every payout need an override.
+        draft.overrides = cluster.draw(4) != 0 || overrides
         let decision = draft
         return try await client.attempt("a decision on \(payout.id)") {
             try await $0.payouts.decide(payout.id, decision)

@@ -1,0 +1,38 @@
+internal import DomainCore
+internal import DomainEvents
+internal import DomainLedger
+internal import KVStore
+
+/// An event for which the platform has advanced money that it has not recovered.
+struct EventShortfall: Sendable {
+    let event: EventID
+    let organization: OrganizationID
+    /// Zero if all of it was written off.
+    let debt: Money
+}
+
+extension Snapshot {
+    /// Returns the events that have a debt or a write-off, oldest first.
+    func eventShortfalls() async throws(TransactionError) -> [EventShortfall] {
+        let listed = try await allRecords(DebtAccount.self, under: DebtKeys.eventDebtors).map(\.record)
+        // The list keeps repaid debts. Only these two counters can be negative, so batched reads rule most of them out.
+        let gifts = try await counters(listed.map { LedgerKeys.balance(of: $0.debtor.account(.gifts), $0.currency) })
+        let sales = try await counters(listed.map { LedgerKeys.balance(of: $0.debtor.account(.sales), $0.currency) })
+        let writeOffKeys = listed.map(DebtKeys.writeOffs)
+        var shortfalls: [EventShortfall] = []
+        for (index, entry) in try await entries(at: writeOffKeys).enumerated() {
+            var isWrittenOff = false
+            if let entry {
+                isWrittenOff = try !Stored<WriteOffs>(entry, at: writeOffKeys[index].bytes).record.items.isEmpty
+            }
+            guard isWrittenOff || min(gifts[index], sales[index]) < 0, let id = listed[index].debtor.event else {
+                continue
+            }
+            let event = try await Payouts.event(id, in: self)
+            let debt = Money(try await debt(of: event), event.currency)
+            guard isWrittenOff || debt.amount > 0 else { continue }
+            shortfalls.append(EventShortfall(event: id, organization: event.organizationID, debt: debt))
+        }
+        return shortfalls
+    }
+}

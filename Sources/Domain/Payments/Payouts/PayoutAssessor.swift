@@ -1,0 +1,133 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainEvents
+internal import DomainLedger
+internal import KVStore
+
+/// Finds the risks of open payouts in one snapshot.
+///
+/// Events and accounts cost nothing to create, so a payout that its own event covers can still be the platform's loss.
+struct PayoutAssessor: Sendable {
+    private let snapshot: Snapshot
+    private let organizers: any Organizers
+    private let shortfalls: [EventShortfall]
+    private let trace: RefundTrace
+
+    init(
+        _ snapshot: Snapshot,
+        organizers: any Organizers,
+        maxTracedPages: Int = RefundTrace.maxPages
+    ) async throws(TransactionError) {
+        self.snapshot = snapshot
+        self.organizers = organizers
+        shortfalls = try await snapshot.eventShortfalls()
+        trace = try await RefundTrace(from: shortfalls.map(\.event), in: snapshot, maxPages: maxTracedPages)
+    }
+
+    /// Returns the risks that no override has accepted yet.
+    func risks(of payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
+        var risks = try await flags(on: payout)
+        if let block = try await snapshot.get(UserBlock.key(payout.requester).bytes) {
+            risks.append(PayoutRisk(.requesterBlocked, extent: block.version.rawValue, "The requester is blocked."))
+        }
+        if let associate = payout.associate {
+            // The wallet's debt is already deducted from the payable earnings.
+            risks += try await eventDebts(of: .personal(associate), owners: [associate], except: nil)
+        } else {
+            let event = try await Payouts.event(payout.event, in: snapshot)
+            let owners = try await owners(of: event)
+            risks += try await standing(of: event, for: payout)
+            risks += try await eventDebts(of: event.organizationID, owners: owners, except: event.id)
+            risks += try await walletDebts(of: owners)
+        }
+        return risks.filter { !payout.hasAccepted($0) }
+    }
+
+    /// Names no wallet and no amount, because the payment may be an anonymous donation.
+    private func flags(on payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
+        var risks: [PayoutRisk] = []
+        if let newest = try await snapshot.flagTimes(of: payout).max() {
+            let detail =
+                "A wallet has paid this recipient with card money that was later charged back or refunded, so the money "
+                + "may come from a stolen card."
+            risks.append(PayoutRisk(.reversedPayment, extent: newest.rawValue, detail))
+        }
+        for (origin, newest) in trace.origins(of: payout.associate.map { .associate($0) } ?? .event(payout.event)) {
+            let detail =
+                "A wallet has paid this recipient with money from a refund that event \(origin) could not cover, so the "
+                + "same money may be paid out twice."
+            risks.append(PayoutRisk(.uncoveredRefund, subject: "\(origin)", extent: newest.rawValue, detail))
+        }
+        if !trace.isComplete {
+            let detail = "There are too many uncovered refunds to check whether their money has reached this recipient."
+            risks.append(PayoutRisk(.traceIncomplete, detail))
+        }
+        return risks
+    }
+
+    private func standing(of event: Event, for payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
+        var risks: [PayoutRisk] = []
+        if try await !organizers.mayOrganize(payout.requester, event, in: snapshot) {
+            risks.append(PayoutRisk(.requesterRemoved, "The requester no longer manages this event."))
+        }
+        if event.isHiddenByAdmin { risks.append(PayoutRisk(.eventHidden, "An administrator has hidden this event.")) }
+        if payout.purse == .sales, event.status == .closed, let date = event.details.ends ?? event.details.starts,
+            date > snapshot.timestamp.instant
+        {
+            let detail =
+                "The event was closed before its date, \(date). If it is cancelled after this payout, the platform "
+                + "advances the buyers' refunds."
+            risks.append(PayoutRisk(.closedEarly, extent: date.milliseconds, detail))
+        }
+        return risks
+    }
+
+    // MARK: Debts
+
+    private func owners(of event: Event) async throws(TransactionError) -> [UserID] {
+        guard let organization = event.namedOrganization else { return [event.owner] }
+        return try await snapshot.allRecords(Membership.self, under: .members(organization)).map(\.record)
+            .filter(\.isConsentingOwner).map(\.user)
+    }
+
+    /// - Parameter own: The payout's event. Its debt is a refusal, which no override lifts.
+    private func eventDebts(
+        of organization: OrganizationID,
+        owners: [UserID],
+        except own: EventID?
+    ) async throws(TransactionError) -> [PayoutRisk] {
+        let debtors = shortfalls.filter { $0.debt.amount > 0 && $0.event != own }
+        guard !debtors.isEmpty else { return [] }
+        var related = Set([organization] + owners.map(OrganizationID.personal))
+        for owner in owners {
+            let memberships = try await snapshot.allRecords(Membership.self, under: .memberships(owner))
+            related.formUnion(memberships.map(\.record).filter(\.isConsentingOwner).map(\.organization))
+        }
+        return debtors.filter { related.contains($0.organization) }.map { debtor in
+            let relation = debtor.organization == organization ? "the same organizer" : "an owner in common"
+            let detail = "Event \(debtor.event), which has \(relation), has a debt in \(debtor.debt.currency)."
+            return PayoutRisk(.eventDebt, subject: "\(debtor.event)", extent: debtor.debt.amount.magnitude, detail)
+        }
+    }
+
+    private func walletDebts(of owners: [UserID]) async throws(TransactionError) -> [PayoutRisk] {
+        var risks: [PayoutRisk] = []
+        for owner in owners {
+            risks += try await snapshot.debts(of: owner).map { debt in
+                let detail = "User \(owner), an owner, has a debt in \(debt.currency)."
+                return PayoutRisk(
+                    .ownerDebt,
+                    subject: "\(owner) \(debt.currency)",
+                    extent: debt.amount.magnitude,
+                    detail
+                )
+            }
+        }
+        return risks
+    }
+}
+
+extension Membership {
+    /// Anybody can name a user as an owner, which must not link that user to a stranger's debts.
+    fileprivate var isConsentingOwner: Bool { role == .owner && addedBy == nil }
+}

@@ -1,0 +1,93 @@
+internal import DomainCore
+internal import KVStore
+
+/// A reason why a payout needs an administrator's override.
+struct PayoutRisk: Hashable, Sendable {
+    /// The raw values are stored, and used in the API.
+    enum Reason: String, Sendable {
+        case reversedPayment = "reversed-payment"
+        case uncoveredRefund = "uncovered-refund"
+        case traceIncomplete = "trace-incomplete"
+        case eventDebt = "event-debt"
+        case ownerDebt = "owner-debt"
+        case closedEarly = "closed-early"
+        case eventHidden = "event-hidden"
+        case requesterBlocked = "requester-blocked"
+        case requesterRemoved = "requester-removed"
+    }
+
+    let reason: Reason
+    /// Distinguishes risks with the same reason, such as the debts of two events.
+    let subject: String
+    /// An amount or a timestamp. A risk that grows after an override needs another one.
+    let extent: UInt64
+    let detail: String
+
+    init(_ reason: Reason, subject: String = "", extent: UInt64 = 0, _ detail: String) {
+        self.reason = reason
+        self.subject = subject
+        self.extent = extent
+        self.detail = detail
+    }
+}
+
+/// A ``PayoutRisk`` that an override has accepted. Belongs to feature level 4.
+struct AcceptedRisk: Record, Hashable {
+    private let reason: String
+    private let subject: String
+    private let extent: UInt64
+    var unknownFields = UnknownFields()
+
+    init(_ risk: PayoutRisk) { (reason, subject, extent) = (risk.reason.rawValue, risk.subject, risk.extent) }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        reason = try reader.text(1)
+        subject = try reader.text(2)
+        extent = try reader.number(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.text(1, reason)
+        writer.text(2, subject)
+        writer.number(3, extent)
+    }
+
+    func covers(_ risk: PayoutRisk) -> Bool {
+        reason == risk.reason.rawValue && subject == risk.subject && extent >= risk.extent
+    }
+}
+
+extension Payout {
+    /// Limits the size of the record. Further risks need an override at each step.
+    private static let maxAcceptedRisks = 100
+
+    func hasAccepted(_ risk: PayoutRisk) -> Bool {
+        if risk.reason == .reversedPayment { return risk.extent <= overriddenThrough ?? 0 }
+        return acceptedRisks.contains { $0.covers(risk) }
+    }
+
+    /// Records a decision's override, as far as the cluster's feature level can store it.
+    ///
+    /// - Throws: `override-needed` if there are risks and the decision has no override.
+    mutating func accept(_ risks: [PayoutRisk], by decision: Payouts.Decision, _ services: Services) throws(DomainError)
+    {
+        guard !risks.isEmpty else { return }
+        guard decision.overrides else { throw .overrideNeeded(risks) }
+        let level = services.database.level
+        if level >= .realMoney { overrider = decision.user }
+        for risk in risks {
+            if risk.reason == .reversedPayment {
+                overriddenThrough = risk.extent
+            } else if level >= .payoutRisks, acceptedRisks.count < Self.maxAcceptedRisks {
+                acceptedRisks.append(AcceptedRisk(risk))
+            }
+        }
+    }
+}
+
+extension DomainError {
+    static func overrideNeeded(_ risks: [PayoutRisk]) -> DomainError {
+        let sentences = risks.map(\.detail) + ["To pay it out anyway, repeat the step with an override."]
+        return DomainError(.conflict, "override-needed", sentences.joined(separator: " "))
+    }
+}

@@ -1,0 +1,160 @@
+internal import DomainCore
+internal import DomainLedger
+internal import KVStore
+
+/// Follows wallet money from refunds that their events could not cover to the events and associates that it has paid.
+///
+///     event with a shortfall ──overdraft──▶ wallet ──payment──▶ payee ──later refund──▶ wallet ──▶ …
+///
+/// A wallet spends flagged money first, so what it spends afterwards is backed by real money. A flagged payee passes the
+/// flag to all its later refunds, whoever gets them, and to its earlier overdrafts, which the money may have repaid.
+/// Flags are only added, so cycles end.
+///
+/// It only reads the ledger: payments do no extra work, and no job has to run before a payout is safe.
+struct RefundTrace: Sendable {
+    enum Payee: Hashable, Comparable, Sendable {
+        case event(EventID)
+        case associate(UserID)
+    }
+
+    private struct Flag {
+        /// The event whose refund was not covered.
+        let origin: EventID
+        /// When the money arrived.
+        let since: Timestamp
+    }
+
+    /// Limits the work of one review.
+    static let maxPages = 5_000
+    private static let pageSize = 200
+
+    private let snapshot: Snapshot
+    private var pagesLeft: Int
+    /// False if the limit was reached, so that any payee may hold flagged money.
+    private(set) var isComplete = true
+    private var flaggedRefunds: [UserID: [RefundID: Flag]] = [:]
+    private var firstPayments: [Payee: Flag] = [:]
+    /// By origin.
+    private var newestPayments: [Payee: [EventID: Timestamp]] = [:]
+    private var pendingWallets: Set<UserID> = []
+
+    init(from origins: [EventID], in snapshot: Snapshot, maxPages: Int) async throws(TransactionError) {
+        self.snapshot = snapshot
+        pagesLeft = maxPages
+        for origin in origins { try await flagRefunds(of: origin, origin: origin, since: nil) }
+        while !pendingWallets.isEmpty, isComplete {
+            let known = firstPayments
+            for user in pendingWallets.sorted() { try await flagPayments(of: user) }
+            pendingWallets = []
+            for (payee, flag) in firstPayments.sorted(by: { $0.key < $1.key }) where flag.since != known[payee]?.since {
+                switch payee {
+                case .event(let event): try await flagRefunds(of: event, origin: flag.origin, since: flag.since)
+                case .associate(let user): try await flagRefunds(ofAssociate: user, flag)
+                }
+            }
+        }
+    }
+
+    /// Returns the events whose uncovered refunds have reached a payee, each with the time of the newest such payment.
+    func origins(of payee: Payee) -> [(EventID, Timestamp)] {
+        newestPayments[payee, default: [:]].map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+    }
+
+    // MARK: From payees to wallets
+
+    /// - Parameter since: Nil to flag only overdrafts.
+    private mutating func flagRefunds(
+        of event: EventID,
+        origin: EventID,
+        since: Timestamp?
+    ) async throws(TransactionError) {
+        var cursor: [UInt8]?
+        repeat {
+            guard let request = nextPage(after: cursor) else { return }
+            let page = try await snapshot.records(EventRefund.self, under: RefundKeys.refunds(of: event), request)
+            let refunds: [Stored<Refund>] = try await snapshot.records(
+                at: page.items.map { RefundKeys.refund($0.record.refund, of: $0.record.payer) }
+            )
+            // This includes refunds that a card could not take. All transfers of a share are in one commit.
+            let credits = refunds.map(\.record).filter { $0.target == .wallet }.compactMap { refund in
+                refund.shares.first { $0.event == event }?.transfers.first.map { (refund: refund, transfer: $0) }
+            }
+            let transfers: [Stored<Transfer>] =
+                try await snapshot.records(at: credits.map { LedgerKeys.transfer($0.transfer) })
+            for (credit, transfer) in zip(credits, transfers)
+            where transfer.record.mayOverdraw || since.map({ $0 <= transfer.version }) == true {
+                add(Flag(origin: origin, since: transfer.version), to: credit.refund.id, of: credit.refund.payer)
+            }
+            cursor = page.next
+        } while cursor != nil
+    }
+
+    private mutating func flagRefunds(ofAssociate user: UserID, _ flag: Flag) async throws(TransactionError) {
+        for posting in try await history(of: .associate(user), since: flag.since) where posting.entry.kind == .refund {
+            let payer = if case .wallet(let payer) = posting.entry.counterpart { payer } else { posting.entry.giver }
+            guard let payer else { continue }
+            add(Flag(origin: flag.origin, since: posting.at), to: RefundID(posting.entry.reference), of: payer)
+        }
+    }
+
+    private mutating func add(_ flag: Flag, to refund: RefundID, of payer: UserID) {
+        guard flaggedRefunds[payer]?[refund] == nil else { return }
+        flaggedRefunds[payer, default: [:]][refund] = flag
+        pendingWallets.insert(payer)
+    }
+
+    // MARK: From wallets to payees
+
+    private mutating func flagPayments(of user: UserID) async throws(TransactionError) {
+        guard let refunds = flaggedRefunds[user], let start = refunds.values.map(\.since).min() else { return }
+        // Money of several origins is attributed to the latest.
+        var unspent: [Currency: (origin: EventID, amount: Int128)] = [:]
+        for posting in try await history(of: .wallet(user), since: start) {
+            let (entry, currency) = (posting.entry, posting.entry.money.currency)
+            let amount = Int128(entry.money.amount)
+            if amount > 0 {
+                guard entry.kind == .refund, let flag = refunds[RefundID(entry.reference)] else { continue }
+                unspent[currency] = (flag.origin, amount + (unspent[currency]?.amount ?? 0))
+            } else if let (origin, left) = unspent[currency], let payee = Self.payee(of: entry.counterpart) {
+                unspent[currency] = left + amount > 0 ? (origin, left + amount) : nil
+                add(Flag(origin: origin, since: posting.at), to: payee)
+            }
+        }
+    }
+
+    private mutating func add(_ flag: Flag, to payee: Payee) {
+        if firstPayments[payee].map({ flag.since < $0.since }) ?? true { firstPayments[payee] = flag }
+        let newest = max(flag.since, newestPayments[payee]?[flag.origin] ?? flag.since)
+        newestPayments[payee, default: [:]][flag.origin] = newest
+    }
+
+    private static func payee(of account: LedgerAccount) -> Payee? {
+        if case .associate(let user) = account { .associate(user) } else { account.event.map { .event($0) } }
+    }
+
+    // MARK: Reading
+
+    /// Returns an account's entries in the order of their commits, with the credits of a commit before its debits.
+    private mutating func history(
+        of account: LedgerAccount,
+        since start: Timestamp
+    ) async throws(TransactionError) -> [Posting] {
+        var postings: [Posting] = []
+        var cursor: [UInt8]?
+        while let request = nextPage(after: cursor) {
+            let page = try await snapshot.entries(of: account, request)
+            let later = page.items.filter { $0.at >= start }
+            postings += later
+            cursor = page.next
+            // Histories are ordered by id, which only approximates the order of commits.
+            if cursor == nil || later.isEmpty && !page.items.isEmpty { break }
+        }
+        return postings.sorted { ($0.at, $1.entry.money.amount) < ($1.at, $0.entry.money.amount) }
+    }
+
+    private mutating func nextPage(after cursor: [UInt8]?) -> PageRequest? {
+        pagesLeft -= 1
+        isComplete = pagesLeft >= 0
+        return isComplete ? PageRequest(limit: Self.pageSize, after: cursor) : nil
+    }
+}

@@ -1,0 +1,39 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@Suite struct PayoutOverrideTests {
+    @Test(arguments: ["requester-blocked", "requester-removed", "event-hidden"])
+    func adminsSeeWhyAPayoutNeedsAnOverride(reason: String) async throws {
+        try await CharityWorld.run { world in
+            let (client, manager) = (world.client, try await world.client.user("berta"))
+            try await world.put("/members/\(manager.id)", #"{"role": "manager"}"#)
+            try await world.give(500, as: world.owner)
+            let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
+            let id = try await world.create("/v1/events/\(world.event)/payouts", order, as: manager)
+            let uri = "/v1/payouts/\(id)"
+            #expect(try await client.send(.get, uri).json["needsOverride"] == .bool(false))
+            switch reason {
+            case "requester-blocked": _ = try await client.send(.post, "/v1/users/\(manager.id)/block")
+            case "event-hidden": _ = try await client.send(.post, "/v1/events/\(world.event)/hide")
+            default: try await world.put("/members/\(manager.id)", #"{"role": "member"}"#)
+            }
+            let warnings = try await client.send(.get, uri).json["warnings"].array ?? []
+            let warning = try #require(warnings.first { $0["code"].string == "override-needed" })
+            let detail = try #require(warning["detail"].string)
+            #expect(warning["reason"].string == reason)
+            #expect(try await world.get(uri).json["warnings"].array == [])
+            let refusal = try await client.send(.post, uri + "/approve")
+            #expect(refusal.code == "override-needed" && refusal.json["detail"].string == detail)
+
+            let admin = try await client.user("carl")
+            try await world.setRole("admin", of: admin)
+            let browser = try await world.browser(admin)
+            let page = try await browser.open("/console/payouts/\(id)")
+            #expect(page.text.contains(detail))
+            #expect(try await browser.send(page.form(), ["step": "approve", "override": "on"]).status == 200)
+            let paid = try await client.send(.post, uri + "/pay", body: #"{"bankReference": "B-1"}"#)
+            #expect(paid.json["status"].string == "paid" && paid.json["overriddenBy"].string == admin.id)
+        }
+    }
+}
