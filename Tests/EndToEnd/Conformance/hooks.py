@@ -1,5 +1,6 @@
-"""Schemathesis hooks for this API, loaded through conformance.py."""
+"""Schemathesis hooks for this API, loaded through test_conformance.py."""
 import os
+import re
 
 import schemathesis
 
@@ -7,10 +8,27 @@ schemathesis.serializer.alias("message/rfc822", "text/plain")
 
 
 @schemathesis.hook
+def before_load_schema(context, raw_schema):
+    """A feed's schema describes the JSON in each event's `data`, but schemathesis would apply it to the whole event."""
+    for path in raw_schema["paths"].values():
+        content = path.get("get", {}).get("responses", {}).get("200", {}).get("content", {})
+        if feed := content.get("text/event-stream"):
+            data = {"type": "string", "contentMediaType": "application/json", "contentSchema": feed["schema"]}
+            feed["schema"] = {"type": "object", "properties": {"data": data}}
+
+
+@schemathesis.hook
 def before_call(context, case, kwargs):
-    """Leads all webhooks to the trial's own receiver: a made-up address may belong to somebody."""
-    if "webhooks" in case.path and isinstance(case.body, dict) and isinstance(case.body.get("url"), str):
-        url = case.body["url"]
-        # Other texts are no webhook's and must be refused, as must one that is too long: they stay so.
-        if url.lower().startswith(("http://", "https://")):
-            case.body = {**case.body, "url": os.environ["RECEIVER"].ljust(len(url) if len(url) > 2_000 else 0, "x")}
+    """Replaces each address that a node would connect to with one of the trial's: a made-up one may belong to somebody."""
+    if not isinstance(case.body, dict):
+        return
+    texts = {name: value for name, value in case.body.items() if isinstance(value, str)}
+    # Other texts are no addresses and must be refused, as must one that is too long: they stay so.
+    if "webhooks" in case.path or "push-subscriptions" in case.path:
+        for name in ("url", "endpoint"):
+            if re.match(r"\s*https?:", url := texts.get(name, ""), re.IGNORECASE):
+                case.body = {**case.body, name: os.environ["RECEIVER"].ljust(len(url) if len(url) > 2_000 else 0, "x")}
+    if case.path.startswith("/v1/cluster"):
+        for name, unused in zip(("address", "http"), os.environ["UNUSED_ADDRESSES"].split()):
+            if ":" in texts.get(name, ""):
+                case.body = {**case.body, name: unused}
