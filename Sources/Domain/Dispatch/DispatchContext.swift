@@ -3,7 +3,7 @@ package import DomainConfiguration
 package import DomainCore
 
 /// The dependencies that matching, orders and billing share. It can be built before any capability is registered.
-package struct DispatchContext: Sendable {
+package final class DispatchContext: Sendable {
     package let services: Services
     package let settings: ClusterSettings
     package let organizers: any Organizers

@@ -33,7 +33,7 @@ public struct TicketSettings: Hashable, Sendable {
 }
 
 /// The dependencies shared by the ticket services.
-struct TicketContext: Sendable {
+final class TicketContext: Sendable {
     let services: Services
     let organizers: any Organizers
     let signer: any TicketSigner
@@ -43,6 +43,26 @@ struct TicketContext: Sendable {
     let recentHolds = RecentHolds()
     let payments: Payments
     let refunds: Refunds
+
+    init(
+        services: Services,
+        organizers: any Organizers,
+        signer: any TicketSigner,
+        secrets: any SecretMaker,
+        settings: TicketSettings,
+        offers: Offers,
+        payments: Payments,
+        refunds: Refunds
+    ) {
+        self.services = services
+        self.organizers = organizers
+        self.signer = signer
+        self.secrets = secrets
+        self.settings = settings
+        self.offers = offers
+        self.payments = payments
+        self.refunds = refunds
+    }
 
     /// Returns this node's estimate of cluster time, for timers and sale periods, which tolerate an error of about a
     /// second. Only a node that has just started queries the store.

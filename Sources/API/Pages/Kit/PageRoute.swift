@@ -133,7 +133,7 @@ protocol PageGroup: Sendable {
 }
 
 /// The pages' dependencies: the same services that the API routes use.
-package struct PageServices: Sendable {
+package final class PageServices: Sendable {
     let api: APIServices
     let sessions: PageSessions
     let inspector: any ClusterInspector

@@ -9,24 +9,34 @@ protocol MailDocumentProvider: Capability {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter]
 }
 
-/// The printers of all capabilities. They need the platform's services, which in turn need ``printing``, so they are
-/// added afterwards.
+/// The printers of all capabilities. They need the platform's services, which in turn need ``printing``, so the platform
+/// is attached afterwards.
 final class MailPrinters: Sendable {
-    private let printers = Mutex<[String: MailPrinter]>([:])
+    private struct State {
+        /// Weak, because the platform's services hold the printers.
+        weak var platform: Platform?
+        var providers: [String: any MailDocumentProvider.Type] = [:]
+    }
 
-    /// Holds the printers weakly, because they hold the services that hold it.
+    private let state = Mutex(State())
+
     var printing: MailPrinting {
-        MailPrinting { [weak self] document, mail in
-            guard let printer = self?.printers.withLock({ $0[document.kind] }) else { return nil }
+        MailPrinting { document, mail in
+            let (platform, provider) = self.state.withLock { ($0.platform, $0.providers[document.kind]) }
+            guard let platform, let printer = provider?.mailPrinters(platform)[document.kind] else { return nil }
             return try await printer(document, mail)
         }
     }
 
-    func add(for platform: Platform) {
+    func attach(to platform: Platform) {
+        var attached = State(platform: platform)
         for case let provider as any MailDocumentProvider.Type in platform.registry.capabilities {
-            let added = provider.mailPrinters(platform)
-            printers.withLock { $0.merge(added) { _, _ in preconditionFailure("a kind of document has one printer") } }
+            for kind in provider.mailPrinters(platform).keys {
+                let previous = attached.providers.updateValue(provider, forKey: kind)
+                precondition(previous == nil, "a kind of document has one printer")
+            }
         }
+        state.withLock { [attached] in $0 = attached }
     }
 }
 

@@ -3,7 +3,10 @@ package import Domain
 package import Hummingbird
 
 /// The domain services that the API uses.
-public struct Platform: Sendable {
+///
+/// A class, because nearly every group of routes and pages holds it. As a struct it would be copied field by field, with
+/// 100 KB of generated code for each holder.
+public final class Platform: Sendable {
     package let services: Services
     /// Every domain service. Optional capabilities add their accessor in their own folder.
     package let registry: ServiceRegistry
@@ -47,8 +50,6 @@ public struct Platform: Sendable {
     public let maintenance: MaintenanceTasks
     /// The background job workers. Run them as one of the process's services.
     public let work: JobService
-    /// Keeps the printers alive. Nil in the copy that the printers hold.
-    private var mailPrinters: MailPrinters?
 
     /// Creates the services.
     ///
@@ -127,8 +128,7 @@ public struct Platform: Sendable {
         jobs = Jobs(services, handlers, effects: effects)
         work = JobService(services, handlers, effects, holdsEffects: holdsEffects)
         maintenance = MaintenanceTasks(services, topUps: topUps, backfill: registry[Analytics.self].backfill)
-        mailPrinters.add(for: self)
-        self.mailPrinters = mailPrinters
+        mailPrinters.attach(to: self)
     }
 
     /// Adds the ledger verification route, which is for operators.

@@ -73,7 +73,7 @@ extension RouteGroup {
 }
 
 /// The dependencies of the capabilities' routes.
-package struct APIServices: Sendable {
+package final class APIServices: Sendable {
     package let sessions: Sessions
     /// Limits sign-ups per client address.
     package let signUps: RateLimiter
