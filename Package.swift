@@ -356,6 +356,18 @@ enum Build: String {
     static let settings =
         language + [.treatAllWarnings(as: .error)] + (current == .testing ? [.unsafeFlags(["-enable-testing"])] : [])
 
+    /// The modules on the path of a store operation, a wallet donation or a scan, and the simulators.
+    static let hotModules: Set = [
+        "API", "APIKit", "BackupFormat", "DomainCore", "DomainDonations", "DomainLedger", "DomainPositions",
+        "DomainQueries", "GalaNode", "IDGen", "KVStore", "Raft", "RaftHarness", "Simulation", "TransactionExplorer",
+    ]
+
+    /// All other modules are optimized for size, which compiles faster.
+    static func settings(for module: String) -> [SwiftSetting] {
+        guard current != nil, !hotModules.contains(module) else { return settings }
+        return settings + [.unsafeFlags(["-Osize"], .when(configuration: .release))]
+    }
+
     static let testSettings = settings + (current == .testing ? [.unsafeFlags(["-Onone"])] : [])
 
     static let releaseClientFlags: [SwiftSetting] = [.unsafeFlags(["-suppress-warnings", "-Onone"])]
@@ -382,14 +394,20 @@ extension Target {
         _ dependencies: [Dependency],
         plugins: [PluginUsage] = []
     ) -> Target {
-        .target(name: name, dependencies: dependencies, path: path, swiftSettings: Build.settings, plugins: plugins)
+        .target(
+            name: name,
+            dependencies: dependencies,
+            path: path,
+            swiftSettings: Build.settings(for: name),
+            plugins: plugins
+        )
     }
 
     static func program(_ name: String, _ dependencies: [Dependency]) -> Target {
         .executableTarget(
             name: name,
             dependencies: dependencies,
-            swiftSettings: Build.settings,
+            swiftSettings: Build.settings(for: name),
             linkerSettings: Build.linkerSettings
         )
     }

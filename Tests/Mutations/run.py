@@ -6,6 +6,7 @@ import concurrent.futures
 import filecmp
 import os
 import pathlib
+import random
 import re
 import shlex
 import shutil
@@ -89,6 +90,15 @@ def trials(sets, names):
     if missing:
         sys.exit(f"run.py: no such mutation: {', '.join(sorted(missing))}, see --list")
     return found
+
+
+def sample(wanted, count):
+    """Picks random patches from each set. A patch keeps all its sets, because one of them need not detect it."""
+    chosen = set()
+    for name in {trial.set for trial in wanted}:
+        patches = [trial.patch for trial in wanted if trial.set == name]
+        chosen.update(random.sample(patches, min(count, len(patches))))
+    return [trial for trial in wanted if trial.patch in chosen]
 
 
 def copy_sources(place):
@@ -245,6 +255,7 @@ def main():
     )
     parser.add_argument("names", nargs="*", metavar="MUTATION", help="run only these mutations")
     parser.add_argument("--set", action="append", choices=SETS, dest="sets", help="run only this set; may be repeated")
+    parser.add_argument("--sample", type=int, metavar="N", help="run only N random mutations of each set")
     parser.add_argument("--seeds", type=int, help="try seeds 1 to SEEDS for each mutation, instead of the set's default")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="number of simulations to run in parallel")
     parser.add_argument("--scratch", type=pathlib.Path, default=ROOT / ".build/mutants",
@@ -257,6 +268,8 @@ def main():
         return check()
 
     wanted = trials(options.sets or SETS, options.names)
+    if options.sample:
+        wanted = sample(wanted, options.sample)
     if options.list:
         for trial in wanted:
             print(f"{trial.set}: {trial.patch.stem}\n    {prose(trial.patch)}")

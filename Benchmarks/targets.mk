@@ -1,0 +1,75 @@
+# The benchmarks, included by the Makefile. `make bench NAME=http` is `make bench-http`; OPTIONS go to its script.
+
+.PHONY: bench $(shell grep -oE '^bench-[a-z]+' Benchmarks/targets.mk)
+
+bench: ## run a benchmark: NAME=donations; NAME=list lists them
+	@$(MAKE) --no-print-directory $(addprefix bench-,$(or $(SELECTED),core))
+
+bench-list:
+	@sed -nE 's/^bench-([a-z]+):.* # /\1	/p' Benchmarks/targets.mk | expand -t 14
+
+bench-core: packages # benchmark the Raft core, the log, the engine and id generation
+	$(SWIFT) run -c release --package-path Benchmarks raft-benchmark
+	$(SWIFT) run -c release --package-path Benchmarks store-benchmark
+	$(SWIFT) run -c release --package-path Benchmarks id-benchmark
+
+bench-http: bench-programs # benchmark puts and gets over HTTP, compared with etcd if it is installed
+	Benchmarks/HTTP/throughput.py $(OPTIONS)
+
+bench-donations: bench-programs # benchmark donations over HTTP, compared with PostgreSQL if it is installed
+	Benchmarks/HTTP/donations.py $(OPTIONS)
+
+bench-sustained: bench-programs # send donations for twenty minutes, and check that garbage collection keeps up
+	Benchmarks/HTTP/sustained.py $(OPTIONS)
+
+bench-reports: bench-programs # benchmark large reports, compared with PostgreSQL's COPY if it is installed
+	Benchmarks/HTTP/reports.py $(OPTIONS)
+
+bench-dispatch: bench-programs # benchmark positions and the choice of an associate, compared with Redis
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES=redis-server
+	$(SWIFT_RELEASE) build --product bench-users
+	Benchmarks/HTTP/dispatch.py $(OPTIONS)
+
+bench-crowd: programs # measure the latency of 1,000 users through a failover, moves of a replica and backups
+	$(SWIFT_RELEASE) build --product bench-users
+	Benchmarks/HTTP/crowd.py $(OPTIONS)
+
+bench-idle: programs # measure the processor time and memory of idle nodes with 5 and with 1,000 partitions
+	Benchmarks/HTTP/idle.py $(OPTIONS)
+
+bench-limits: bench-programs # measure the cost of the timestamp oracle, and of donations in a home that is split
+	$(SWIFT_RELEASE) build --product bench-users
+	Benchmarks/HTTP/limits.py $(OPTIONS)
+
+bench-population: programs # benchmark profile reads and donations with up to ten million users
+	$(SWIFT_RELEASE) build --product bench-users
+	Benchmarks/HTTP/population.py $(OPTIONS)
+
+bench-verify: bench-programs # measure galactl verify at up to a million donations
+	Benchmarks/HTTP/verification.py $(OPTIONS)
+
+bench-pages: bench-programs # measure the processor time of public pages with 1,000 and 10,000 events
+	Benchmarks/HTTP/pages.py $(OPTIONS)
+
+bench-tickets: bench-programs # benchmark ticket sales over HTTP, compared with PostgreSQL if it is installed
+	Benchmarks/HTTP/tickets.py $(OPTIONS)
+
+bench-transactions: bench-programs # benchmark transactions over one, two and three partitions, and count their round trips
+	Benchmarks/HTTP/transactions.py $(OPTIONS)
+
+bench-failover: bench-programs # measure the write outage when the leader is killed or paused, compared with etcd
+	Benchmarks/HTTP/failover.py $(OPTIONS)
+
+bench-profile: bench-programs # profile a leader under load
+	Benchmarks/HTTP/profile.py $(OPTIONS)
+
+bench-timers: bench-programs # measure the cost of a million pending timers, and of ten thousand that are due at once
+	$(SWIFT_RELEASE) build --product job-timers
+	Benchmarks/HTTP/timers.py $(OPTIONS)
+
+bench-programs: programs
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES=wrk
+
+# Only checks that the Swift benchmarks compile, which needs no optimization.
+bench-build: packages
+	$(SWIFT) build --package-path Benchmarks

@@ -1,0 +1,14 @@
+#!/bin/sh
+# Builds gala and galactl of the latest release in Tests/Releases, unless they exist, and prints their directory.
+set -eu
+cd "$(dirname "$0")/../.."
+
+release=$(ls Tests/Releases | grep -xE '[0-9a-f]{7}' | xargs git rev-list --no-walk | head -n 1 | cut -c1-7)
+[ -n "$release" ] || { echo "The releases are not in this clone: run git fetch --unshallow" >&2; exit 1; }
+clone=$PWD/.build/releases/$release
+if [ ! -x "$clone/.build/release/gala" ] || [ ! -x "$clone/.build/release/galactl" ]; then
+    [ -d "$clone" ] || git clone --quiet --no-checkout . "$clone"
+    git -C "$clone" checkout --quiet --detach "$release"
+    make -C "$clone" programs >&2
+fi
+echo "$clone/.build/release"
