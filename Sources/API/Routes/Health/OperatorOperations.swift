@@ -255,7 +255,7 @@ struct OperatorOperations: RouteGroup {
                 about: "Nodes that are down for good. They become `gone`."
             )
         ]
-        operation.problems = [Self.refused]
+        operation.problems = [Self.refused, .notFound]
         return operation
     }
 
