@@ -119,6 +119,8 @@ smoke: python # run the main journeys on real nodes, with the programs that were
 	$(TRIAL) smoke $(OPTIONS)
 
 releases: python # check the programs built by `make test` against the data, responses and API of earlier releases
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES=faketime
+	Tests/Releases/test_comparisons.py
 	Tests/Releases/check.py
 	.build/release/release-f683285-library
 

@@ -254,7 +254,7 @@ let tests: [Target] = [
         "API",
         [
             "API", "APIKit", "APIPages", "APIRoutes", "BackupFormat", "CZlib", "Domain", "DomainHarness",
-            "GalaCertificates", "KVStore", "ModelStore", "Raft",
+            "GalaCertificates", "KVStore", "ModelStore", "PDF", "Raft",
             .httpTypes, .hummingbird(), .hummingbird("Testing"), .jwt, .lifecycle, .locks, .logging, .nio("Core"),
             .nio("Embedded"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
         ],
