@@ -47,7 +47,7 @@ def start_on_small_disks(cluster):
 def restart(cluster, days):
     for node in cluster:
         node.stop()
-        node.prefix = faketime(f"+{days}d") if days else []
+        node.prefix = faketime(cluster.host, f"+{days}d") if days else []
     cluster.start()
     cluster.sign_in_operator()
 

@@ -17,13 +17,16 @@ from .ports import is_listening, reserve_port
 _parent = concurrent.futures.ThreadPoolExecutor(1)
 
 
-def faketime(offset):
+def faketime(host, offset):
     """Returns a command prefix that shifts the wall clock, as in "+3d". Unlike faketime(1), it does not fork."""
     library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
     if not library:
         raise Failed("libfaketime is missing: install the Debian package faketime")
+    timers = host.directory / "real_timers.so"
+    if not timers.exists():
+        host.run(["clang", "-shared", "-fPIC", pathlib.Path(__file__).with_name("real_timers.c"), "-o", timers])
     # libfaketime moves the environment of the first process that loads it, and Swift would then lose its arguments.
-    return ["env", f"LD_PRELOAD={library}", f"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "env"]
+    return ["env", f"LD_PRELOAD={timers}:{library}", f"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "env"]
 
 
 def tail(log, count=25):

@@ -1,6 +1,5 @@
 """Runs a release's recorded command lines on the end-to-end harness."""
 import contextlib
-import pathlib
 import ssl
 import tempfile
 
@@ -61,17 +60,10 @@ class Deployment:
         """`clock` is the time that the nodes' clocks show at the start."""
         if self.sandbox.arguments and not self.sandbox.process:
             self.sandbox.start()
-        prefix = self.with_clock(clock) if clock else []
+        prefix = ["env", "TZ=UTC", *faketime(self.host, "@" + clock)] if clock else []
         for node in self.cluster:
             node.prefix = prefix
         self.cluster.start(*flags, **options)
-
-    def with_clock(self, time):
-        """Returns a command prefix that sets the wall clock, and leaves timers working."""
-        library = self.directory / "real_timers.so"
-        self.host.run(["clang", "-shared", "-fPIC", pathlib.Path(__file__).with_name("real_timers.c"), "-o", library])
-        prefix = [word.replace("LD_PRELOAD=", f"LD_PRELOAD={library}:") for word in faketime("@" + time)]
-        return ["env", "TZ=UTC", *prefix]
 
     def restart_sandbox(self, *flags):
         """The flags override those of the definition."""
