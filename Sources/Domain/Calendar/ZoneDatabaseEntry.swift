@@ -6,6 +6,8 @@ struct ZoneDatabaseEntry: Sendable {
 
     /// Fails if the database does not have the name.
     init?(_ name: String) {
+        // The database replaces a stub at startup. Without this reference to it, a static link would omit it.
+        precondition(!TimeZone.timeZoneDataVersion.isEmpty, "the time zone database is linked")
         guard let zone = TimeZone(identifier: name) else { return nil }
         self.zone = zone
     }
