@@ -56,6 +56,12 @@ let capabilities: [Target] = [
         ]
     ),
     .capability("Reports", uses: ["Accounts", "Calendar", "Configuration", "Notifications", "Payments", "Queries"]),
+    .capability("Backup", uses: ["Accounts"]),
+    .capability(
+        "Documents",
+        uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments", "Tickets"]
+    ),
+    .capability("PersonalData", uses: ["Accounts"]),
 ]
 
 let capabilityModules: [Target.Dependency] = capabilities.map { .target(name: $0.name) }
@@ -63,19 +69,19 @@ let capabilityModules: [Target.Dependency] = capabilities.map { .target(name: $0
 // MARK: Product
 
 let systemLibraries: [Target] = [
-    .systemLibrary(name: "CCmark", pkgConfig: "libcmark", providers: [.apt(["libcmark-dev"])]),
-    .systemLibrary(name: "CCurl", pkgConfig: "libcurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-    .systemLibrary(name: "CGMime", pkgConfig: "gmime-3.0", providers: [.apt(["libgmime-3.0-dev"])]),
-    .systemLibrary(name: "CLibXML", pkgConfig: "libxml-2.0", providers: [.apt(["libxml2-dev"])]),
-    .systemLibrary(name: "CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
-    .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-    .systemLibrary(name: "CPango", pkgConfig: "pangocairo", providers: [.apt(["libpango1.0-dev"])]),
-    .systemLibrary(name: "CPrefetch"),
-    .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
-    .systemLibrary(name: "CRocksDB", pkgConfig: "rocksdb", providers: [.apt(["librocksdb-dev"])]),
-    .systemLibrary(name: "CSpawn"),
-    .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-    .target(name: "CChecksum"),
+    .binding("CCmark", pkgConfig: "libcmark", apt: "libcmark-dev"),
+    .binding("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
+    .binding("CGMime", pkgConfig: "gmime-3.0", apt: "libgmime-3.0-dev"),
+    .binding("CLibXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
+    .binding("CLZ4", pkgConfig: "liblz4", apt: "liblz4-dev"),
+    .binding("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
+    .binding("CPango", pkgConfig: "pangocairo", apt: "libpango1.0-dev"),
+    .binding("CPrefetch"),
+    .binding("CQREncode", pkgConfig: "libqrencode", apt: "libqrencode-dev"),
+    .binding("CRocksDB", pkgConfig: "rocksdb", apt: "librocksdb-dev"),
+    .binding("CSpawn"),
+    .binding("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
+    .target(name: "CChecksum", path: "Sources/Bindings/CChecksum"),
 ]
 
 let store: [Target] = [
@@ -98,6 +104,7 @@ let domain: [Target] = [
     .module("DomainCore", in: "Sources/Domain/Core", ["KVStore"]),
     .module("Domain", in: "Sources/Domain/Domain", ["DomainCore", "KVStore"] + capabilityModules),
     .module("IDGen", ["DomainCore", "KVStore"]),
+    .module("ChildProcesses", ["CSpawn"]),
     .module("MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
     .module("Outbound", ["CCurl", "Domain", .crypto, .locks, .nio("Posix")]),
     .module("PaymentSandbox", []),
@@ -118,7 +125,8 @@ let api: [Target] = [
         "APIRoutes",
         in: "Sources/API/Routes",
         [
-            "APIKit", "BackupFormat", "COpenSSL", "CQREncode", "CSpawn", "Domain", "KVStore", "MailParsing", "PDF",
+            "APIKit", "BackupFormat", "ChildProcesses", "COpenSSL", "CQREncode", "Domain", "KVStore", "MailParsing",
+            "PDF",
             .httpTypes, .hummingbird(), .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"),
         ]
     ),
@@ -253,7 +261,8 @@ let tests: [Target] = [
     .tests(
         "API",
         [
-            "API", "APIKit", "APIPages", "APIRoutes", "BackupFormat", "CZlib", "Domain", "DomainHarness",
+            "API", "APIKit", "APIPages", "APIRoutes", "BackupFormat", "ChildProcesses", "CZlib", "Domain",
+            "DomainHarness",
             "GalaCertificates", "KVStore", "ModelStore", "PDF", "Raft",
             .httpTypes, .hummingbird(), .hummingbird("Testing"), .jwt, .lifecycle, .locks, .logging, .nio("Core"),
             .nio("Embedded"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
@@ -383,6 +392,15 @@ enum Build: String {
 }
 
 extension Target {
+    static func binding(_ name: String, pkgConfig: String? = nil, apt: String? = nil) -> Target {
+        .systemLibrary(
+            name: name,
+            path: "Sources/Bindings/\(name)",
+            pkgConfig: pkgConfig,
+            providers: apt.map { [.apt([$0])] }
+        )
+    }
+
     static func capability(_ name: String, uses others: [String] = [], libraries: [Dependency] = []) -> Target {
         let dependencies = others.map { Dependency.target(name: "Domain\($0)") } + libraries
         return module("Domain\(name)", in: "Sources/Domain/\(name)", ["DomainCore", "KVStore"] + dependencies)

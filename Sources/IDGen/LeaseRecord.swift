@@ -30,11 +30,6 @@ struct LeaseRecord: Record {
     }
 }
 
-extension Table {
-    /// Leases of workers, by worker.
-    static let workerLeases = Table(0x01)
-}
-
 extension LeaseRecord {
     /// All leases are in one bucket, so that a single scan finds a free worker.
     static let all = DomainKey(.workerLeases, in: Bucket(0))

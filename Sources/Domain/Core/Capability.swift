@@ -1,4 +1,4 @@
-/// One feature of the platform, such as tickets: its services, jobs, verification rules and idempotency subjects.
+/// One feature of the platform, such as tickets: its tables, services, jobs, verification rules and idempotency subjects.
 ///
 /// A capability is a caseless enum, listed once in `Capabilities.all`. It calls the capabilities below it directly. A
 /// lower capability reaches a higher one only through a protocol of its own that refines this one, for example
@@ -6,6 +6,12 @@
 package protocol Capability: Sendable {
     /// Adds the capability's services and job handlers. The services of earlier capabilities are available.
     static func register(in registry: inout ServiceRegistry)
+
+    /// Every table that the capability writes.
+    static var tables: [any DeclaredTables] { get }
+
+    /// The backfills of derived rows that are not indexes.
+    static var backfillScans: [BackfillScan] { get }
 
     /// Returns rules in their initial state, for one run of ``Verification``.
     static func verificationRules() -> [any VerificationRule]
@@ -15,6 +21,10 @@ package protocol Capability: Sendable {
 }
 
 extension Capability {
+    package static var tables: [any DeclaredTables] { [] }
+
+    package static var backfillScans: [BackfillScan] { [] }
+
     package static func verificationRules() -> [any VerificationRule] { [] }
 
     package static var requestSubjects: [RequestSubjectRule] { [] }

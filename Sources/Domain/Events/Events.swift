@@ -117,11 +117,11 @@ public struct Events: Sendable {
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         var index: WordSearch?
         if !search.isEmpty, organizations == nil, try await EventIndex.isComplete(in: snapshot) {
-            index = try await WordSearch(search, in: snapshot)
+            index = try await WordSearch(search, scopes: [EventWords.table], in: snapshot)
         }
         let matches = { (event: Event) in search.isEmpty || EventWords(event.details).matches(search) }
         return try await select(page, filter, snapshot, where: matches) { part throws(TransactionError) in
-            if let index { return try await snapshot.events(index.candidates(part)) }
+            if let index { return try await snapshot.events(index.candidates(part).map { EventID(~$0) }) }
             guard let organizations else { return try await snapshot.allEvents(part) }
             return try await snapshot.events(of: organizations, part)
         }

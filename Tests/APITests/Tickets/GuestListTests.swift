@@ -1,3 +1,4 @@
+import ChildProcesses
 import Domain
 import HTTPTypes
 import Testing

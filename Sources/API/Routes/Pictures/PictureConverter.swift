@@ -1,4 +1,5 @@
 package import APIKit
+internal import ChildProcesses
 package import Domain
 internal import HTTPTypes
 

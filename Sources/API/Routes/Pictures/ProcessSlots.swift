@@ -1,4 +1,5 @@
 internal import APIKit
+internal import ChildProcesses
 
 /// Limits how many child processes run at once, and how many requests wait for their turn.
 package actor ProcessSlots {
@@ -13,7 +14,7 @@ package actor ProcessSlots {
 
     /// Runs `work` once a slot is free.
     ///
-    /// - Throws: 503 if too many requests are waiting.
+    /// - Throws: 503 if too many requests are waiting, or if no process can be started.
     package nonisolated func run<Value>(_ work: () async throws -> Value) async throws -> Value {
         try await acquire()
         do {
@@ -23,7 +24,7 @@ package actor ProcessSlots {
             return value
         } catch {
             await release()
-            throw error
+            throw error is ChildProcess.SpawnError ? Problem.overloaded("The node cannot start a process.") : error
         }
     }
 

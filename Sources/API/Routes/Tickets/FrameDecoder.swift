@@ -1,4 +1,5 @@
 package import APIKit
+internal import ChildProcesses
 internal import Domain
 internal import HTTPTypes
 

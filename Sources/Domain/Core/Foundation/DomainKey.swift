@@ -2,7 +2,7 @@ public import KVStore
 
 /// A domain key: a tuple in an order-preserving encoding.
 ///
-///     0x10 │ bucket: 2 bytes │ table: 1 byte │ part │ part │ …
+///     0x10 │ bucket: 2 bytes │ table: 1 or 3 bytes │ part │ part │ …
 ///
 /// All records and histories of an entity share its bucket, whatever their table. They therefore share a partition,
 /// because partitions are never split inside a bucket. Build a key by appending parts:
@@ -33,7 +33,14 @@ public struct DomainKey: Hashable, Sendable {
         bytes.append(UInt8(bucket.rawValue >> 8))
         bytes.append(UInt8(truncatingIfNeeded: bucket.rawValue))
         bytes.append(table.rawValue)
+        guard table.extendedNumber > 0 else { return }
+        bytes.append(UInt8(table.extendedNumber >> 8))
+        bytes.append(UInt8(truncatingIfNeeded: table.extendedNumber))
     }
+
+    package var bucket: Bucket { Bucket(UInt16(bytes[1]) << 8 | UInt16(bytes[2])) }
+
+    package var table: Table { (try? KeyReader(bytes))?.table ?? Table(bytes[3]) }
 
     /// Returns the prefix shared by all keys of a bucket.
     static func beginning(of bucket: Bucket) -> [UInt8] {
@@ -67,6 +74,12 @@ public struct DomainKey: Hashable, Sendable {
     /// Appends one byte that sorts in ascending order.
     public consuming func appending(byte: UInt8) -> DomainKey {
         bytes.append(byte)
+        return self
+    }
+
+    /// Appends bytes without a terminator.
+    consuming func appending(raw: ArraySlice<UInt8>) -> DomainKey {
+        bytes += raw
         return self
     }
 

@@ -10,6 +10,8 @@ extension FeatureLevel {
     package static let realMoney: FeatureLevel = 3
     /// The risks that a payout's override has accepted. Below this level, each step needs its own override.
     package static let payoutRisks: FeatureLevel = 4
+    /// Extended table numbers, and the indexes and backfill cursors that use them.
+    package static let declaredTables: FeatureLevel = 4
 }
 
 extension DomainError {

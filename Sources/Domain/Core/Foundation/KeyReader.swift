@@ -2,7 +2,7 @@
 public struct KeyReader {
     public let bucket: Bucket
     public let table: Table
-    private var rest: ArraySlice<UInt8>
+    private(set) var rest: ArraySlice<UInt8>
 
     /// Reads the header of a key.
     ///
@@ -12,8 +12,10 @@ public struct KeyReader {
             throw RecordError("not a domain key")
         }
         bucket = Bucket(UInt16(key[1]) << 8 | UInt16(key[2]))
-        table = Table(key[3])
-        rest = key[DomainKey.headerBytes...]
+        let isEscaped = key[3] == Table.escape && key.count >= DomainKey.headerBytes + 2
+        let extendedNumber = isEscaped ? UInt16(key[4]) << 8 | UInt16(key[5]) : 0
+        table = extendedNumber > 0 ? .extended(extendedNumber) : Table(key[3])
+        rest = key[(DomainKey.headerBytes + (extendedNumber > 0 ? 2 : 0))...]
     }
 
     /// Whether all parts have been read.

@@ -39,4 +39,10 @@ public struct Page<Item> {
     }
 }
 
+extension Page {
+    package func map<Other, Failure>(_ transform: (Item) throws(Failure) -> Other) throws(Failure) -> Page<Other> {
+        Page<Other>(items: try items.map(transform), places: places, next: next)
+    }
+}
+
 extension Page: Sendable where Item: Sendable {}

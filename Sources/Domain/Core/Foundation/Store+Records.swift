@@ -59,17 +59,7 @@ extension RecordView {
         _ type: R.Type = R.self,
         under prefix: DomainKey
     ) async throws(TransactionError) -> [Stored<R>] {
-        var all: [Stored<R>] = []
-        var after: [UInt8]?
-        repeat {
-            let page: Page<Stored<R>> = try await records(
-                under: prefix,
-                PageRequest(limit: PageRequest.limits.upperBound, after: after)
-            )
-            all += page.items
-            after = page.next
-        } while after != nil
-        return all
+        try await all(under: prefix).collect()
     }
 
     /// Returns one page of the entries under a prefix.

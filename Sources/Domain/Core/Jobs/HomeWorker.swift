@@ -27,6 +27,8 @@ actor HomeWorker {
     private let isTakingOver: Bool
     /// The timestamp up to which the home's jobs are known. Nil before the first load.
     private var cursor: Timestamp?
+    /// The latest time that the store has issued to this worker.
+    private var confirmedTime = Instant(milliseconds: 0)
     private var batchDelay: BatchDelay
     private var isBatching = false
     private var dead = DeadJobs()
@@ -67,7 +69,7 @@ actor HomeWorker {
             }
             _ = try result.get()
             try await follow(wait: .zero)
-            let now = services.now
+            let now = try await confirmedNow()
             let kinds = await workers.effects.isOpen(now) ? handlers.kinds : []
             isDone =
                 dueQueues.unread(at: now) == nil
@@ -89,7 +91,7 @@ actor HomeWorker {
     private func work(_ group: inout DiscardingTaskGroup, allowsBatchDelay: Bool) async throws -> Duration {
         dueQueues.resume(at: services.now)
         if let place = dueQueues.unread(at: services.now) { try await load(behind: place) }
-        let now = services.now
+        let now = try await confirmedNow()
         await reportState(now)
         let due = dueQueues.commits.due(at: now, limit: Self.maxBatchableJobs) { !isSuspect($0, now) }
         let areBatched = due.allSatisfy { handlers.areBatched($0.place.kind) }
@@ -105,6 +107,16 @@ actor HomeWorker {
         if due.count >= maxJobs || dueQueues.unread(at: now) != nil { return .zero }
         let next = dueQueues.next(after: now)?.duration(since: now) ?? Self.pollTimeout
         return min(next, suspects ?? Self.pollTimeout, isWaiting ? Self.retryInterval : Self.pollTimeout)
+    }
+
+    /// Returns the time by which jobs are due. The node's estimate can be ahead after a failover, so it makes no job
+    /// due unless the store has confirmed that time. For a job that was due when it was written, the change feed has.
+    private func confirmedNow() async throws -> Instant {
+        let estimate = services.now
+        confirmedTime = max(confirmedTime, cursor?.instant ?? confirmedTime)
+        guard let next = dueQueues.next(after: confirmedTime), next <= estimate else { return estimate }
+        confirmedTime = try await services.database.snapshot().timestamp.instant
+        return min(estimate, confirmedTime)
     }
 
     /// Reports the home's health if it has changed.

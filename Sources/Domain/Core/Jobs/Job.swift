@@ -48,6 +48,8 @@ struct JobRecord: Record, Hashable {
     var lostClaims: UInt64 = 0
     var unknownFields = UnknownFields()
 
+    init(content: [UInt8]) { self.content = content }
+
     init(_ job: some Job, line: UInt64? = nil) {
         content = job.encoded
         self.line = line

@@ -44,7 +44,7 @@ public struct MaintenanceLease: Sendable {
 }
 
 /// The holder of the lease and its expiry.
-private struct MaintenanceLeaseRecord: Record {
+struct MaintenanceLeaseRecord: Record {
     let holder: UInt64
     let until: Instant
     var unknownFields = UnknownFields()

@@ -95,7 +95,7 @@ extension Transaction {
 }
 
 /// A job that waits its turn in a serial queue.
-private struct QueuedJob: Record {
+struct QueuedJob: Record {
     let place: JobIdentity
     let record: JobRecord
     var unknownFields = UnknownFields()

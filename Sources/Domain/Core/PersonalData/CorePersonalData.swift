@@ -6,9 +6,6 @@ package enum CorePersonalData {
         .export("storedResponses", storedResponses),
         .delete(under: Table.requests.rows(of:)),
         .delete(under: Table.outbox.rows(of:)),
-        .tables([.jobs, .deadJobs, .jobLines], "ids; the capabilities drop the jobs that hold more"),
-        .tables([.erasures], "ids and times, once the first pass has ended"),
-        .tables([.maintenanceLease, .settings], "a node's lease, and operators' settings"),
     ]
 
     @Sendable private static func storedResponses(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {

@@ -11,6 +11,7 @@ package struct ErasureContext: Sendable {
     /// The homes whose deliveries and jobs may concern the user. Steps add to it, and later steps search these homes.
     package var homes: Set<Home>
     package private(set) var changes: [JobChanges] = []
+    private var indexOperations = 0
 
     /// The number of records that a step reads at a time.
     package static let pageSize = 200
@@ -43,6 +44,23 @@ package struct ErasureContext: Sendable {
         }
     }
 
+    @available(*, deprecated, message: "use replace(_:with:), which keeps indexes and timers up to date")
+    package mutating func replace(_ key: DomainKey, version: Timestamp, with record: some TableRecord) {
+        preconditionFailure("a table record is replaced together with its indexes")
+    }
+
+    /// Replaces or, for nil, removes a record that was read from the snapshot, with its index entries and timers.
+    package mutating func replace<R: TableRecord>(_ old: Stored<R>, with record: R?) {
+        for index in R.table.indexes {
+            indexOperations += Set(index.entries(old.record)).symmetricDifference(record.map(index.entries) ?? []).count
+        }
+        change { txn in
+            txn.check(R.table.key(old.record).bytes, .hasVersion(old.version))
+            guard let record else { return try await txn.remove(old.record) }
+            try await txn.save(record, replacing: old.record)
+        }
+    }
+
     // MARK: Paging
 
     package typealias Visitor = (EntryPage.Entry, inout ErasureContext) async throws -> Void
@@ -65,7 +83,7 @@ package struct ErasureContext: Sendable {
     private mutating func visit(_ range: KeyRange, from start: [UInt8]?, _ visit: Visitor) async throws -> [UInt8]? {
         let page = try await snapshot.scan(KeyRange(start ?? range.lower, range.upper), limit: Self.pageSize)
         for item in page.entries {
-            guard changes.count < Self.changeLimit else { return item.key }
+            guard changes.count + indexOperations / 2 < Self.changeLimit else { return item.key }
             try await visit(item, &self)
         }
         return page.next

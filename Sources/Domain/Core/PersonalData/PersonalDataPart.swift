@@ -41,7 +41,7 @@ extension PersonalDataPart {
     package var coveredTables: [Table] {
         switch self {
         case .tables(let tables, _): tables
-        case .delete(let prefix): [Table(prefix(UserID(1)).bytes[DomainKey.headerBytes - 1])]
+        case .delete(let prefix): [prefix(UserID(1)).table]
         case .section, .concealed, .begin, .step, .jobs: []
         }
     }
@@ -109,5 +109,5 @@ extension PersonalDataPart {
 
 extension Table {
     /// Returns the prefix of a user's rows, in a table whose keys are in the user's bucket and begin with their id.
-    @Sendable package func rows(of user: UserID) -> DomainKey { DomainKey(self, in: Bucket(of: user)).appending(user) }
+    @Sendable package func rows(of user: UserID) -> DomainKey { rows(ownedBy: user) }
 }

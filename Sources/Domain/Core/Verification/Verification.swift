@@ -7,10 +7,11 @@ public import KVStore
 ///                 └──────────┴───────────┴───────────┴──▶ sums that span homes are merged and compared
 ///
 /// A lane reads its keys once, in order. Only sums are kept in memory, and those of accounts only until the end of
-/// their bucket. References between records are checked in both directions: those of transfers and donations by a
+/// their bucket. References between records are checked in both directions: those of indexes, transfers and donations by a
 /// ``LinkChecksum``, the others by lookups, a page at a time. A side of a transfer can therefore be neither missing nor
 /// duplicated, since it has only one possible key.
 ///
+/// - each row matches its table's declaration, each index is exact, and each record has its timers
 /// - each account's balance is the sum of its history minus its pending debits, and is not below its floor
 /// - for each currency, posted and pending debits each equal their credits, and all balances sum to zero
 /// - each transfer has the two sides that its state requires, and each side has its transfer
@@ -67,8 +68,10 @@ public struct Verification: Sendable {
         // After a failure the pin is left to expire, because the store may be unreachable or shutting down.
         var pin = SnapshotPin(snapshot, in: database)
         var pass = firstPass
+        let catalog = TableCatalog(capabilities)
+        let incomplete = try await Self.incompleteIndexes(of: catalog, snapshot)
         while true {
-            let lanes = makeLanes(laneCount, for: pass, snapshot)
+            let lanes = makeLanes(laneCount, for: pass, snapshot) { TableRule(catalog, incomplete: incomplete) }
             if let failure = await Self.scan(lanes, pass, &pin, progress: progress) { throw failure }
             if lanes.reduce(0, { $0 &+ ($1.links?.sum ?? 0) }) == 0 {
                 await pin.release()
@@ -78,12 +81,28 @@ public struct Verification: Sendable {
         }
     }
 
-    private func makeLanes(_ count: Int, for pass: Pass, _ snapshot: Snapshot) -> [VerificationLane] {
+    private static func incompleteIndexes(
+        of catalog: TableCatalog,
+        _ snapshot: Snapshot
+    ) async throws(TransactionError) -> Set<String> {
+        let indexes = catalog.indexes.compactMap { index in index.backfill.map { (name: index.name, backfill: $0) } }
+        let states = try await VerificationLane.retrying { () throws(TransactionError) in
+            try await snapshot.entries(at: indexes.map(\.backfill.stateKey))
+        }
+        return Set(zip(indexes, states).filter { (try? $0.backfill.state(from: $1)) != .readable }.map(\.0.name))
+    }
+
+    private func makeLanes(
+        _ count: Int,
+        for pass: Pass,
+        _ snapshot: Snapshot,
+        tableRule: () -> TableRule
+    ) -> [VerificationLane] {
         let requests = RequestRule(capabilities.flatMap { $0.requestSubjects })
         return (0..<count).map { number in
             VerificationLane(
                 homes: (number * Home.count / count)..<((number + 1) * Home.count / count),
-                rules: [requests] + capabilities.flatMap { $0.verificationRules() },
+                rules: [requests] + capabilities.flatMap { $0.verificationRules() } + [tableRule()],
                 links: pass == .checksum ? LinkChecksum() : nil,
                 snapshot
             )

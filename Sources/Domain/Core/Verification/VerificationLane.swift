@@ -49,7 +49,7 @@ final class VerificationLane: @unchecked Sendable {
     /// Checks the next page. After an error, the lane must not be used again.
     func advance() async throws(TransactionError) {
         guard let range = rest else { return }
-        let page = try await retrying { () throws(TransactionError) in
+        let page = try await Self.retrying { () throws(TransactionError) in
             try await snapshot.scan(range, limit: Self.pageEntries)
         }
         try await lookUp(check(page))
@@ -75,7 +75,7 @@ final class VerificationLane: @unchecked Sendable {
         for start in stride(from: 0, to: expectations.count, by: TransactionLimits.operations) {
             let part = expectations[start...].prefix(TransactionLimits.operations)
             let wanted = part.map(\.key.bytes)
-            let found = try await retrying { () throws(TransactionError) in try await snapshot.get(wanted) }
+            let found = try await Self.retrying { () throws(TransactionError) in try await snapshot.get(wanted) }
             for (expectation, entry) in zip(part, found) {
                 if let violation = expectation.violation(entry) { report.breach(expectation.rule, violation) }
             }
@@ -86,7 +86,7 @@ final class VerificationLane: @unchecked Sendable {
         for index in rules.indices { rules[index].finish(&report) }
     }
 
-    private func retrying<Value>(
+    static func retrying<Value>(
         _ read: () async throws(TransactionError) -> Value
     ) async throws(TransactionError) -> Value {
         var attempts = 0

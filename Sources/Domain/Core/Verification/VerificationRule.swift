@@ -41,7 +41,7 @@ extension GlobalVerificationRule {
     }
 }
 
-/// An entry under verification. Its record is decoded once, however many rules read it.
+/// A stored entry with its parsed key. Its record is decoded once, however many rules read it.
 package final class ScannedEntry {
     /// A reader positioned after the key's table.
     package let key: KeyReader
@@ -50,7 +50,7 @@ package final class ScannedEntry {
     private let item: EntryPage.Entry
     private var decoded: (any Record)?
 
-    init(_ item: EntryPage.Entry, links: LinkChecksum?) throws(RecordError) {
+    package init(_ item: EntryPage.Entry, links: LinkChecksum? = nil) throws(RecordError) {
         key = try KeyReader(item.key)
         self.item = item
         self.links = links
@@ -70,6 +70,18 @@ package final class ScannedEntry {
         let record = try Stored<R>(item.entry, at: item.key).record
         decoded = record
         return record
+    }
+
+    /// Returns the number at an offset in bytes from the key's table.
+    package func number(at offset: Int) throws(RecordError) -> UInt64 {
+        var key = key
+        for _ in 0..<offset { _ = try key.byte() }
+        return try key.number()
+    }
+
+    package func bytes() throws -> [UInt8] {
+        guard case .bytes(let value) = item.entry.content else { throw RecordError("expected bytes, found a counter") }
+        return value
     }
 
     package func counter() throws -> Int64 {

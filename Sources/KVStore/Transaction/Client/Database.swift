@@ -18,6 +18,7 @@ public struct Database: Sendable {
     public static let lockingAfter = 3
 
     let backend: any TransactionBackend
+    private let permanentKeys = PermanentKeys()
 
     public init(_ backend: any TransactionBackend) { self.backend = backend }
 
@@ -40,7 +41,8 @@ public struct Database: Sendable {
                 backend,
                 attempt: attempt,
                 isLocking: failures >= Self.lockingAfter,
-                deadline: deadline
+                deadline: deadline,
+                permanentKeys: permanentKeys
             )
             do {
                 return try await run(body, transaction, deadline)

@@ -18,18 +18,24 @@ public final class Transaction {
     private(set) var lockFailure: TransactionError?
     /// Whether reads take locks, because earlier attempts conflicted too often.
     private let isLocking: Bool
+    private let permanentKeys: PermanentKeys?
 
     init(
         _ backend: any TransactionBackend,
         attempt: TransactionAttempt,
         isLocking: Bool,
-        deadline: MonotonicTime
+        deadline: MonotonicTime,
+        permanentKeys: PermanentKeys? = nil
     ) {
         self.backend = backend
         self.attempt = attempt
         self.isLocking = isLocking
         self.deadline = deadline
+        self.permanentKeys = permanentKeys
     }
+
+    /// See ``Database/level``.
+    package var level: FeatureLevel { backend.level }
 
     // MARK: Reading
 
@@ -37,6 +43,15 @@ public final class Transaction {
     public func get(_ key: [UInt8]) async throws(TransactionError) -> StoredEntry? {
         if let change = changes[key]?.kind { return try await withChange(change, at: key) }
         return try await stored(key)
+    }
+
+    /// Returns whether a key that is never deleted exists at commit, regardless of this transaction's writes. Once a
+    /// transaction of the same ``Database`` has found it, this reads nothing.
+    package func exists(permanentKey key: [UInt8]) async throws(TransactionError) -> Bool {
+        if permanentKeys?.contains(key) == true { return true }
+        guard try await stored(key) != nil else { return false }
+        permanentKeys?.insert(key)
+        return true
     }
 
     /// Returns a key's bytes, or nil if it is absent.

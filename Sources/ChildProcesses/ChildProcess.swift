@@ -1,4 +1,3 @@
-internal import APIKit
 internal import CSpawn
 internal import Dispatch
 internal import Glibc
@@ -8,6 +7,8 @@ internal import Glibc
 /// The child inherits no environment and no open file. Its input and output are in-memory files, so it needs no
 /// writable directory. `timeout` of coreutils and `prlimit` of util-linux enforce the limits.
 package struct ChildProcess: Sendable {
+    package struct SpawnError: Error {}
+
     /// The exit status if the program is not installed.
     package static let notFound: Int32 = 127
 
@@ -27,10 +28,10 @@ package struct ChildProcess: Sendable {
         self.environment = environment + ["PATH=/usr/local/bin:/usr/bin:/bin", "LC_ALL=C", "MALLOC_ARENA_MAX=1"]
     }
 
-    /// Runs a command on a thread of its own. Limit the concurrency with ``ProcessSlots``.
+    /// Runs a command on a thread of its own. The caller limits the concurrency.
     ///
     /// - Returns: The exit status, which is above 128 if a limit has ended the program, and the standard output.
-    /// - Throws: 503 if no process can be started.
+    /// - Throws: ``SpawnError`` if no process can be started.
     package func run(
         _ command: [String],
         input: ArraySlice<UInt8>
@@ -38,7 +39,7 @@ package struct ChildProcess: Sendable {
         let result = await withCheckedContinuation { continuation in
             DispatchQueue(label: "child-process").async { continuation.resume(returning: runBlocking(command, input)) }
         }
-        guard let result else { throw Problem.overloaded("The node cannot start a process.") }
+        guard let result else { throw SpawnError() }
         return result
     }
 

@@ -17,7 +17,7 @@ struct ErasureSteps: Sendable {
             switch part {
             case .step(let name, let run): steps.append(Step(name: name, run: run))
             case .delete(let prefix):
-                let step = Step(name: "table-\(part.coveredTables[0].rawValue)") { context in
+                let step = Step(name: "table-\(prefix(UserID(1)).table.ordinal)") { context in
                     try await context.visit(under: prefix(context.user), after: context.cursor) { item, context in
                         context.change { $0.delete(item.key) }
                     }
