@@ -28,7 +28,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 # Lists the targets that are described with `##`.
 help:
 	@sed -nE 's/^([a-z-]+):.*## /make \1	/p' $(MAKEFILE_LIST) | expand -t 20
-	@echo; echo "docs/TESTING.md has the other targets."
+	@echo; echo "docs/internals/testing.md has the other targets."
 
 packages: # install the missing Debian packages that the build needs
 	@missing=$$(for p in $(PACKAGES) $(MORE_PACKAGES); do dpkg -s $$p >/dev/null 2>&1 || echo $$p; done); \

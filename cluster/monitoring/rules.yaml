@@ -1,4 +1,4 @@
-# Alerts for Prometheus. docs/TROUBLESHOOTING.md says for each what to do.
+# Alerts for Prometheus. docs/operating/troubleshooting.md says for each what to do.
 #
 # prometheus.yml: a job for each cluster, with all of its nodes.
 #

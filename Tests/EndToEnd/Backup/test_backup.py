@@ -30,9 +30,9 @@ HISTORY_PAGES = 10
 SETTINGS = {"security": {"tokenSeconds": 86_400}, "log": {"level": "notice"}}
 
 
-def documented(host, page, heading):
+def documented(host, heading):
     """Returns the commands in a section of the manual, with their paths in the trial's directory."""
-    commands = manual(heading, document=f"docs/{page}")
+    commands = manual(heading)
     return [re.sub(r" /(var|etc)/", rf" {host.directory}/\1/", command) for command in commands]
 
 
@@ -101,7 +101,7 @@ def manifest(folder):
 
 def make_backups(old, donors, root):
     """Follows the manual while donations go on."""
-    full, incremental, verify = documented(old.host, "BACKUP.md", "Make and verify a backup")
+    full, incremental, verify = documented(old.host, "Make and verify a backup")
     old.run("galactl kv put kept 1 && galactl kv put deleted 1 && galactl kv put changed 1")
     with donors.giving() as statuses:
         result = json.loads(old.run(full + " --output json").stdout)
@@ -109,7 +109,7 @@ def make_backups(old, donors, root):
         old.run("galactl kv delete deleted && galactl kv put changed 2")
         old.run(incremental)
         old.run(verify)
-        for command in documented(old.host, "BACKUP.md", "Encrypt it"):
+        for command in documented(old.host, "Encrypt it"):
             old.run(command)
     check(set(statuses) == {201}, f"{len(statuses)} donations meanwhile have all succeeded", set(statuses))
     rows, keys = sum(file["rows"] for file in manifest(root / "tuesday")["files"]), manifest(root / "tuesday")["keys"]
@@ -184,7 +184,7 @@ def check_s3(old, donors, key):
     """Returns the address and the timestamp of an incremental backup."""
     address = "s3://backups/gala/tuesday"
     with donors.giving():
-        for command in documented(old.host, "BACKUP.md", "Store it in S3"):
+        for command in documented(old.host, "Store it in S3"):
             old.run(command)
         result = old.run(f"galactl backup create {address} --base s3://backups/gala/monday {key} --output json").stdout
     say("ok: a full and an incremental backup to S3")
@@ -271,7 +271,7 @@ def restore_with_interruptions(old, donors, source, damaged, expected):
 def restore_by_the_manual(old, donors, expected, last_id):
     new = new_cluster(old, "five-nodes", 5, partitions=8)
     new.sign_in_operator()
-    *restoring, reconcile, release, backup = documented(old.host, "OPERATIONS.md", "Restore a lost cluster")
+    *restoring, reconcile, release, backup = documented(old.host, "Restore a lost cluster")
     for command in restoring:
         new.run(command)
     users = check_restored(new, donors, expected)

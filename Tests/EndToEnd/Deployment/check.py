@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Checks the deployment files (systemd units, containers, Kubernetes, monitoring, manuals) against the programs.
 
-  - every option and setting that they use exists, and docs/CONFIGURATION.md documents every setting;
-  - the secret files of docs/GOING-LIVE.md reach each Kubernetes pod;
+  - every option and setting that they use exists, and docs/operating/configuration.md documents every setting;
+  - the secret files of docs/operating/going-live.md reach each Kubernetes pod;
   - every metric in the rules, dashboard and manuals is exported by a running node;
-  - every alert has a row in docs/TROUBLESHOOTING.md.
+  - every alert has a row in docs/operating/troubleshooting.md.
 
 Also validates the files with promtool, Docker Compose, Kubernetes and actionlint if they are installed, and reports
 skipped checks.
@@ -79,10 +79,10 @@ def settings_in(members, prefix=""):
 
 def check_settings(programs, settings):
     options = programs.options("gala", "serve")
-    manual = (ROOT / "docs/CONFIGURATION.md").read_text()
+    manual = (ROOT / "docs/operating/configuration.md").read_text()
     for name in settings:
         expect("--" + words(name, "-") in options, f"gala serve has no option for {name}")
-        expect(f"`{name}`" in manual, f"docs/CONFIGURATION.md does not document {name}")
+        expect(f"`{name}`" in manual, f"docs/operating/configuration.md does not document {name}")
     with tempfile.TemporaryDirectory() as place:
         made = programs.run(CLUSTER / "package/new-cluster", "--directory", f"{place}/cluster", "a.example.org", "b.example.org")
         expect(made.returncode == 0, f"new-cluster: {made.stderr}")
@@ -146,7 +146,7 @@ def check_commands(programs):
 
 def check_variables(settings):
     known = {"GALA_" + words(name, "_").upper() for name in settings} | VARIABLES
-    for file in [*CLUSTER.rglob("*.yaml"), *CLUSTER.glob("systemd/*"), CLUSTER / "container/Containerfile", ROOT / "docs/INSTALL.md"]:
+    for file in [*CLUSTER.rglob("*.yaml"), *CLUSTER.glob("systemd/*"), CLUSTER / "container/Containerfile", ROOT / "docs/operating/install.md"]:
         for line in file.read_text().splitlines():
             if line.lstrip().startswith("#"):
                 continue
@@ -182,8 +182,8 @@ def files_in_pod(node, secrets):
 
 
 def check_secrets_reach_pods():
-    shared = set(re.findall(r"/etc/gala/([\w-]+\.json)", (ROOT / "docs/GOING-LIVE.md").read_text())) - {"node.json"}
-    expect("gateway.json" in shared, f"the secret files of docs/GOING-LIVE.md were not found: {shared}")
+    shared = set(re.findall(r"/etc/gala/([\w-]+\.json)", (ROOT / "docs/operating/going-live.md").read_text())) - {"node.json"}
+    expect("gateway.json" in shared, f"the secret files of docs/operating/going-live.md were not found: {shared}")
     for count, more in ((3, {}), (7, {"gala-shared": shared})):
         nodes = range(1, count + 1)
         secrets = {f"gala-{node}": ["node.json", "node.key"] for node in nodes} | more
@@ -257,14 +257,14 @@ def check_metrics(text):
     dashboard = json.loads((CLUSTER / "monitoring/dashboard.json").read_text())
     expressions = {f"alert {rule['alert']}": rule["expr"] for rule in alerts}
     expressions |= {f"panel {panel['title']}": " ".join(target["expr"] for target in panel["targets"]) for panel in dashboard["panels"]}
-    for page in ("OPERATIONS", "TROUBLESHOOTING", "INSTALL"):
-        expressions[f"docs/{page}.md"] = " ".join(re.findall(r"`(gala_[a-z_]+)`", (ROOT / f"docs/{page}.md").read_text()))
+    for page in (ROOT / "docs/operating").glob("*.md"):
+        expressions[str(page.relative_to(ROOT))] = " ".join(re.findall(r"`(gala_[a-z_]+)`", page.read_text()))
     for place, expression in expressions.items():
         for name in re.findall(r"\bgala_[a-z_]+", expression):
             expect(name in names, f"{place}: no node exports {name}")
-    manual = (ROOT / "docs/TROUBLESHOOTING.md").read_text()
+    manual = (ROOT / "docs/operating/troubleshooting.md").read_text()
     for rule in alerts:
-        expect(f"| `{rule['alert']}` |" in manual, f"docs/TROUBLESHOOTING.md has no row for the alert {rule['alert']}")
+        expect(f"| `{rule['alert']}` |" in manual, f"docs/operating/troubleshooting.md has no row for the alert {rule['alert']}")
 
 
 def have_tools_say(programs, metrics):

@@ -1,5 +1,5 @@
-"""Follows docs/GOING-LIVE.md from the package's settings to the first gift. The sandbox, with a live key, takes the
-place of Stripe and of the mail server.
+"""Follows docs/operating/going-live.md from the package's settings to the first gift. The sandbox, with a live key,
+takes the place of Stripe and of the mail server.
 """
 
 import json
@@ -12,7 +12,7 @@ DECLINES_PER_ADDRESS = 3
 
 def follow_manual(cluster: Cluster, sandbox: Sandbox) -> None:
     """Applies the manual's JSON fragments, with its hosts and secrets replaced by local ones."""
-    text = (ROOT / "docs/GOING-LIVE.md").read_text().replace("/etc/gala", str(cluster.directory))
+    text = (ROOT / "docs/operating/going-live.md").read_text().replace("/etc/gala", str(cluster.directory))
     fragments = []
     for fragment in map(json.loads, re.findall(r"```json\n(.*?)```", text, re.DOTALL)):
         if "apiKey" in fragment:

@@ -1,4 +1,4 @@
-"""Holds a support conversation by mail, through a private Exim that is configured as in docs/INBOUND-MAIL.md."""
+"""Holds a support conversation by mail, through a private Exim configured as in docs/operating/inbound-mail.md."""
 
 import concurrent.futures
 import email.message
@@ -42,10 +42,10 @@ class ForwardingExim(Exim):
         self.endpoints = cluster.endpoints()
 
     def forwarding(self):
-        text = (ROOT / "docs/INBOUND-MAIL.md").read_text()
+        text = (ROOT / "docs/operating/inbound-mail.md").read_text()
         blocks = re.search(r"```exim\nbegin routers\n(.*?)begin transports\n(.*?)```", text, re.DOTALL)
         if not blocks:
-            raise Failed("docs/INBOUND-MAIL.md has no Exim configuration")
+            raise Failed("docs/operating/inbound-mail.md has no Exim configuration")
         transport = blocks[2]
         for documented, own in (
             ("/usr/bin/galactl", self.galactl),
@@ -54,7 +54,7 @@ class ForwardingExim(Exim):
             ("Debian-exim", f"{self.user}\n  group = {self.group}"),
         ):
             if documented not in transport:
-                raise Failed(f"the transport in docs/INBOUND-MAIL.md lacks {documented}")
+                raise Failed(f"the transport in docs/operating/inbound-mail.md lacks {documented}")
             transport = transport.replace(documented, str(own))
         return self.running(router=blocks[1], transport=transport)
 

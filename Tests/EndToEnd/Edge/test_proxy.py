@@ -1,4 +1,4 @@
-"""A private nginx with TLS, configured as in docs/OPERATIONS.md, in front of one node."""
+"""A private nginx with TLS, configured as in docs/operating/proxy.md, in front of one node."""
 
 import contextlib
 import html
@@ -122,7 +122,7 @@ def visitor(host, cluster, port, options):
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -keyout key.pem -out chain.pem"
         f" -subj /CN=trial -addext subjectAltName=IP:{PROXY}"
     )
-    manual = (options.manual or ROOT / "docs/OPERATIONS.md").read_text()
+    manual = (options.manual or ROOT / "docs/operating/proxy.md").read_text()
     (host.directory / "nginx.conf").write_text(configuration(manual, host.directory, port, cluster[1]))
     # SIGKILL would leave the worker behind.
     command = ["setpriv", "--pdeathsig", "TERM", "prlimit", f"--nofile={DEFAULT_OPEN_FILES}:", "/usr/sbin/nginx"]

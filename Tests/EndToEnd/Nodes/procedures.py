@@ -93,7 +93,7 @@ def move_by_order(cluster):
     source = partition["leader"]
     target = next(node for node in cluster.serving() if str(node) not in partition["replicas"])
     order = {"move 6 --from 1 --to 4": f"move {partition['id']} --from {source} --to {target}"}
-    follow(cluster, manual("Move a replica", order, "docs/SCALING.md"))
+    follow(cluster, manual("Move a replica", order))
     await_calm(cluster)
     replicas = next(each["replicas"] for each in data_partitions(cluster) if each["id"] == partition["id"])
     assert str(target) in replicas and len(replicas) == 3, f"partition {partition['id']} is on {replicas}"

@@ -1,4 +1,4 @@
-"""Follows "Grow a cluster" of docs/SCALING.md on real processes, under donations, ticket sales and a live feed.
+"""Follows "Grow a cluster" of docs/operating/scaling.md on real nodes, under donations, ticket sales and a live feed.
 
 Partitions split as data is written, and three nodes grow into six, until each holds about half of it. The busiest
 partition is split, merged and moved by order. A node is then killed for good, and its replicas must come back on the

@@ -1,4 +1,4 @@
-"""Follows "Change the nodes" of docs/OPERATIONS.md on real processes, under donations and ticket sales.
+"""Follows "Change the nodes" of docs/operating/nodes.md on real processes, under donations and ticket sales.
 
 One node without certificates grows into three. A node is started on an older copy, on another node's directory and on a
 wiped one, and is replaced. Another is killed for good and replaced. A fourth and a fifth node join, and two leave.

@@ -1,4 +1,4 @@
-"""Follows "Recover from the loss of a majority" of docs/OPERATIONS.md on real processes.
+"""Follows "Recover from the loss of a majority" of docs/operating/recovery.md on real processes.
 
 After donations and ticket sales, one node of three is stopped and misses a write. The other two are then lost. The
 survivor starts without a majority, is killed during the recovery, completes it, and grows into three nodes again.

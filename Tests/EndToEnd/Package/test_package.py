@@ -2,7 +2,7 @@
 
   one     a node serves after `apt install`, survives `kill -9`, a restart and a reboot, and keeps its data through an
           upgrade, a removal and a reinstallation; a card gift gets its PDF receipt; a purge leaves only backups
-  three   machines of both releases form a cluster as in docs/INSTALL.md, and keep serving when one is down
+  three   machines of both releases form a cluster as in docs/operating/install.md, and keep serving when one is down
   image   the steps of cluster/container are emulated in directories, without Docker: three nodes serve, also after
           a restart
 
@@ -158,7 +158,7 @@ def check_bundled_libraries(machine):
 
 
 def check_card_gift(host, site):
-    """Adds secrets as docs/GOING-LIVE.md says. The gift and its receipt use the system's curl, pango and cairo."""
+    """Adds secrets as docs/operating/going-live.md says. Gift and receipt use the system's curl, pango and cairo."""
     machine, etc = site.machine, site.machine.root / "etc/gala"
     sandbox = Site(machine, "http://127.0.0.1:7200")
     write_json(etc / "gateway.json", {"apiKey": "sk_test_trial", "callbackSecrets": ["whsec_trial"]})
@@ -254,7 +254,7 @@ def test_one_node(own_host, options, cache, package, suite):
 
 
 def test_three_machines(own_host, cache, package):
-    """As docs/INSTALL.md says, with the package's own tool."""
+    """As docs/operating/install.md says, with the package's own tool."""
     network = Network("gala-trial", 3)
     names = [f"node{number}.example.org" for number in (1, 2, 3)]
     machines = []

@@ -1,4 +1,4 @@
-"""Follows "Recover from a failed upgrade" of docs/OPERATIONS.md, under donations and ticket sales.
+"""Follows "Recover from a failed upgrade" of docs/operating/upgrade.md, under donations and ticket sales.
 
 Three nodes of an older release are upgraded one by one, and rolled back. During the second attempt, a node dies for
 good. The upgrade is finalized without it, and a new node takes its place.

@@ -1,4 +1,4 @@
-"""Follows "Upgrade" of docs/OPERATIONS.md and then "Grow a cluster" of docs/SCALING.md, under load.
+"""Follows docs/operating/upgrade.md and then "Grow a cluster" of docs/operating/scaling.md, under load.
 
 Three nodes of an older release take donations, ticket sales and operator keys. They are upgraded to each later release
 in turn, and grow into five. The partitions that the oldest release wrote are then split, a replica is moved, and every

@@ -33,11 +33,14 @@ def merged(*layers):
     return settings
 
 
-def manual(heading, replacements=None, document="docs/OPERATIONS.md"):
+def manual(heading, replacements=None):
     """Returns the commands under a heading that need no installed package, with the example's names replaced."""
-    parts = re.split(rf"\n#+ {re.escape(heading)}\n", (ROOT / document).read_text())
-    if len(parts) < 2:
-        raise Failed(f"{document} has no heading {heading!r}")
+    pattern = re.compile(rf"\n#+ {re.escape(heading)}\n")
+    pages = [page for page in (ROOT / "docs/operating").glob("*.md") if pattern.search(page.read_text())]
+    if len(pages) != 1:
+        raise Failed(f"one page of docs/operating must have the heading {heading!r}, but {len(pages)} do")
+    document = pages[0].relative_to(ROOT)
+    parts = pattern.split(pages[0].read_text())
     blocks = re.findall(r"```\n(.*?)```", re.split(r"\n#+ ", parts[1])[0], re.DOTALL)
     lines = [line.split("  #")[0].strip() for block in blocks for line in block.splitlines()]
     commands = [line for line in lines if line.startswith(("galactl ", "mkdir ", "cd ", "(umask "))]

@@ -5,7 +5,7 @@ import KVStore
 package import Logging
 import Raft
 
-/// The settings of a node, as far as its store needs them; see `docs/CONFIGURATION.md`.
+/// The settings of a node, as far as its store needs them; see `docs/operating/configuration.md`.
 package struct NodeFile {
     private struct Settings: Decodable {
         struct Cluster: Decodable {

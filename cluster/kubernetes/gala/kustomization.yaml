@@ -1,4 +1,4 @@
-# docs/INSTALL.md says how to use it.
+# docs/operating/install.md says how to use it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [statefulset.yaml, services.yaml, disruption.yaml, network.yaml]

@@ -19,7 +19,8 @@ struct Example {
         settings.loop.placement = PlacementOptions()
         let node = try await Node.start(settings, logger: Logger(label: "example"))
 
-        // The first start makes a new cluster. A node that has lost its data must not do that: see docs/OPERATIONS.md.
+        // The first start makes a new cluster. A node that has lost its data must not do that:
+        // see docs/operating/nodes.md.
         if try await node.withLoop({ $0.store.partitions.isEmpty }) {
             let refusal: CreationRefusal? = try await node.asking { loop, reply in
                 loop.create(StoreLoop.metaPartition, initial: Configuration(voters: [NodeID(1)]), reply: reply)

@@ -1,4 +1,4 @@
-/// A recursive-descent parser for the grammar in `docs/QUERIES.md`. Its errors have the code `syntax`.
+/// A recursive-descent parser for the grammar in `docs/api/queries.md`. Its errors have the code `syntax`.
 struct QueryParser {
     /// Words that cannot be names. Functions are not among them, so `month(at) as month` is valid.
     private static let keywords: Set<String> = [
