@@ -40,7 +40,7 @@ struct TicketsRefunded: Job {
             guard let reservation = try await run.snapshot.record(Reservation.self, at: key)?.record,
                 let refund = reservation.refunds.first(where: { $0.id == job.refund })
             else { throw RecordError("refund \(job.refund) is missing") }
-            let event = try await run.snapshot.event(reservation.event)
+            let event = try await run.snapshot.requiredEvent(reservation.event)
             let tickets: [Stored<Ticket>] = try await run.snapshot.records(
                 at: refund.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
             )
@@ -137,7 +137,7 @@ struct TicketTransferred: Job {
 
     static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(TicketTransferred.self) { job, run in
-            let event = try await run.snapshot.event(job.event)
+            let event = try await run.snapshot.requiredEvent(job.event)
             let facts = [
                 NoticeArgument("event", .text(event.details.name)),
                 NoticeArgument("giver", .text(try await run.snapshot.username(of: job.giver))),
@@ -187,7 +187,7 @@ struct PlacesOffered: Job {
             guard let reservation = try await run.snapshot.record(Reservation.self, at: key)?.record else {
                 throw RecordError("reservation \(job.reservation) is missing")
             }
-            let event = try await run.snapshot.event(reservation.event)
+            let event = try await run.snapshot.requiredEvent(reservation.event)
             let facts = [
                 NoticeArgument("event", .text(event.details.name)),
                 NoticeArgument("until", .instant(reservation.expires)),
@@ -221,7 +221,7 @@ struct TicketCheckedIn: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(TicketCheckedIn.self) { job, run in
-            let organization = try await run.snapshot.event(job.checkIn.event).organizationID
+            let organization = try await run.snapshot.requiredEvent(job.checkIn.event).organizationID
             guard try await run.snapshot.hasWebhook(organization, for: .ticketCheckedIn) else { return { _ in } }
             return { txn in
                 try await txn.notifyWebhooks(
@@ -247,13 +247,5 @@ extension Snapshot {
         return zip(reservation.items, types).map { item, type in
             NoticeArgument("places", .text("\(item.quantity) × \(type.record.details.name)"))
         }
-    }
-
-    /// Returns an event that another record refers to. Throws if it is missing.
-    func event(_ id: EventID) async throws(TransactionError) -> Event {
-        guard let found = try await record(Event.self, at: EventKeys.event(id)) else {
-            throw .unreadable("event \(id) is missing")
-        }
-        return found.record
     }
 }

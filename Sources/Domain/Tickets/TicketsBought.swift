@@ -73,7 +73,7 @@ private struct Purchase: Sendable {
         )
         var purchases: [Purchase] = []
         for reservation in reservations.map(\.record) {
-            let event = try await cached.event(reservation.event)
+            let event = try await cached.requiredEvent(reservation.event)
             let places = try await cached.places(of: reservation)
             purchases.append(Purchase(reservation: reservation, event: event, places: places))
         }

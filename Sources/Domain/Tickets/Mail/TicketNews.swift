@@ -73,7 +73,7 @@ struct TicketNews: Job {
 
     static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(TicketNews.self) { job, run in
-            let event = try await run.snapshot.event(job.event)
+            let event = try await run.snapshot.requiredEvent(job.event)
             if job.news == .moved, event.status == .cancelled { return { _ in } }
             let notice =
                 switch job.news {
