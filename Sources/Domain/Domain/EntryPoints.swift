@@ -7,6 +7,12 @@ public import KVStore
 
 // The public entry points of services that call into higher capabilities. Only this target knows all of them.
 
+extension Accounts {
+    public init(_ services: Services, secrets: any SecretMaker) {
+        self.init(services, secrets: secrets, capabilities: Capabilities.all)
+    }
+}
+
 extension Events {
     public init(_ services: Services, organizers: any Organizers) {
         self.init(services, organizers: organizers, capabilities: Capabilities.all)

@@ -67,7 +67,6 @@ struct MeetingRule: VerificationRule {
             sums[id]?.answers[answer, default: 0] -= try item.counter()
         case .meetingGuests, .meetingsOfUsers, .meetingsOfOrganizations: return try check(indexEntry: item)
         case .meetingFeedback, .meetingFeedbackLinks, .meetingFeedbackTotals: return try check(feedback: item)
-        case .guestAllowances: _ = try item.record(GuestAllowance.self)
         default: break
         }
         return []

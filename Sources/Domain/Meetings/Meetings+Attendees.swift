@@ -190,14 +190,11 @@ extension Meetings {
         in txn: Transaction
     ) async throws {
         guard needed > 0 else { return }
-        let key = Table.guestAllowances.rows(of: user)
-        var allowance = try await txn.record(GuestAllowance.self, at: key)?.record ?? GuestAllowance(since: now)
-        if now.duration(since: allowance.since) >= GuestAllowance.window { allowance = GuestAllowance(since: now) }
-        guard allowance.count + UInt64(needed) <= settings[.meetingGuestsPerDay] else {
-            throw GuestLimitReached(wait: GuestAllowance.window - now.duration(since: allowance.since))
+        let allowance = Allowance(key: Table.guestAllowances.rows(of: user), limit: settings[.meetingGuestsPerDay])
+        let remaining = try await allowance.remaining(at: now, txn)
+        guard needed <= remaining.amount, try await allowance.take(count, at: now, txn) else {
+            throw GuestLimitReached(wait: remaining.until.duration(since: now))
         }
-        allowance.count += UInt64(count)
-        txn.put(allowance, at: key)
     }
 
     // MARK: Listing and removing
@@ -247,27 +244,6 @@ extension Meetings {
             guard meeting.status == .scheduled else { return }
             try announce(MeetingFact(.removed(attendee), of: meeting, number: number, by: user), in: txn)
         }
-    }
-}
-
-/// The number of guests that a user has invited in a window that starts with the first of them.
-struct GuestAllowance: Record {
-    static let window = Duration.seconds(86_400)
-
-    let since: Instant
-    var count: UInt64 = 0
-    var unknownFields = UnknownFields()
-
-    init(since: Instant) { self.since = since }
-
-    init(from reader: inout RecordReader) throws(RecordError) {
-        since = try reader.instant(1)
-        count = try reader.number(2)
-    }
-
-    func write(to writer: inout RecordWriter) {
-        writer.instant(1, since)
-        writer.number(2, count)
     }
 }
 

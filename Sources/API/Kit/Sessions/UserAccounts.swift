@@ -22,7 +22,7 @@ public struct UserAccounts: Sendable {
         policy: SecurityPolicy = SecurityPolicy(),
         now: @escaping @Sendable () -> ContinuousClock.Instant
     ) {
-        let accounts = Accounts(services, secrets: SystemSecrets(), policy: policy)
+        let accounts = Accounts(services, secrets: SystemSecrets(), policy: policy, capabilities: Capabilities.all)
         self.accounts = accounts
         organizations = Organizations(services)
         revocations = RevocationFollower(

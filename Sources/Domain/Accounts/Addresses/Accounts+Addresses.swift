@@ -130,7 +130,7 @@ extension Accounts {
             if user.isEmailConfirmed, let holder, holder.record.user != id { user.emailStatus = .unconfirmed }
             var former = before
             former.rewind(to: change)
-            txn.put(user, at: .user(id))
+            try await saveProfile(of: user, replacing: old, txn)
             AddressIndex.update(from: (old, before), to: (user, former), txn)
             try await Self.endResets(of: id, txn)
             return try await Self.endSessions(of: id, Self.credentials(id, txn), txn)

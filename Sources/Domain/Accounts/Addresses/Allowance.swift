@@ -1,9 +1,9 @@
 package import DomainCore
 package import KVStore
 
-/// Counts the messages of one kind in a window that starts with the first of them.
+/// Limits a quantity, such as mails or uploaded bytes, in a window that starts with the first use.
 ///
-/// Nothing collects these records: there is at most one per notification, and notifications are kept too.
+/// Nothing collects these records: there are a few per user or organization, and at most one per notification.
 package struct Allowance: Sendable {
     private let key: DomainKey
     private let limit: Int
@@ -27,24 +27,28 @@ package struct Allowance: Sendable {
         }
     }
 
-    private static let day = Duration.seconds(86_400)
+    package init(key: DomainKey, limit: Int, window: Duration = .seconds(86_400)) {
+        self.key = key
+        self.limit = limit
+        self.window = window
+    }
 
     package static func confirmationMails(of user: UserID) -> Allowance {
         Allowance(key: keys(of: user).appending(byte: 1), limit: 5, window: .seconds(3_600))
     }
 
     package static func phoneCodes(of user: UserID) -> Allowance {
-        Allowance(key: keys(of: user).appending(byte: 2), limit: 5, window: day)
+        Allowance(key: keys(of: user).appending(byte: 2), limit: 5)
     }
 
     /// Undo links that are exempt from the recipient's daily limit.
     static func undoMails(of user: UserID) -> Allowance {
-        Allowance(key: keys(of: user).appending(byte: 3), limit: 3, window: day)
+        Allowance(key: keys(of: user).appending(byte: 3), limit: 3)
     }
 
     /// Invitations to the teams of organizations.
     package static func invitations(by user: UserID) -> Allowance {
-        Allowance(key: keys(of: user).appending(byte: 9), limit: 100, window: day)
+        Allowance(key: keys(of: user).appending(byte: 9), limit: 100)
     }
 
     /// The daily messages to an unconfirmed mailbox or phone number, over all accounts that name it. The key holds only
@@ -52,7 +56,7 @@ package struct Allowance: Sendable {
     package static func messages(to destination: String, perDay limit: Int) -> Allowance {
         let hash = destination.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         let key = DomainKey(.addressAllowances, in: Bucket(of: hash)).appending(hash)
-        return Allowance(key: key, limit: limit, window: day)
+        return Allowance(key: key, limit: limit)
     }
 
     /// Returns the prefix of a user's allowances.
@@ -60,31 +64,37 @@ package struct Allowance: Sendable {
         DomainKey(.userAllowances, in: Bucket(of: user)).appending(user)
     }
 
-    package func isUsedUp(at now: Instant, _ txn: Transaction) async throws -> Bool {
-        try await usage(at: now, txn).count >= limit
+    /// Returns how much is left, and the end of the window.
+    package func remaining(at now: Instant, _ view: some RecordView) async throws -> (amount: Int, until: Instant) {
+        let usage = try await usage(at: now, view)
+        return (remaining(after: usage), usage.since.advanced(by: window))
     }
 
-    /// Counts one message, unless the allowance is used up.
-    ///
-    /// - Returns: Whether the message may be sent.
-    package func take(at now: Instant, _ txn: Transaction) async throws -> Bool {
+    package func isUsedUp(at now: Instant, _ txn: Transaction) async throws -> Bool {
+        try await remaining(at: now, txn).amount == 0
+    }
+
+    /// Counts a use. Returns false instead if it would exceed the limit.
+    package func take(_ amount: Int = 1, at now: Instant, _ txn: Transaction) async throws -> Bool {
         var usage = try await usage(at: now, txn)
-        guard usage.count < limit else { return false }
-        usage.count += 1
+        guard amount <= remaining(after: usage) else { return false }
+        usage.count += UInt64(amount)
         txn.put(usage, at: key)
         return true
     }
 
-    /// Counts one message.
+    /// Counts one use.
     ///
     /// - Throws: ``TooManyAttempts`` if the allowance is used up.
     package func require(at now: Instant, _ txn: Transaction) async throws {
         if try await take(at: now, txn) { return }
-        throw TooManyAttempts(wait: window - now.duration(since: try await usage(at: now, txn).since))
+        throw TooManyAttempts(wait: try await remaining(at: now, txn).until.duration(since: now))
     }
 
-    private func usage(at now: Instant, _ txn: Transaction) async throws -> Usage {
-        guard let usage = try await txn.record(Usage.self, at: key)?.record, now.duration(since: usage.since) < window
+    private func remaining(after usage: Usage) -> Int { max(0, limit - Int(clamping: usage.count)) }
+
+    private func usage(at now: Instant, _ view: some RecordView) async throws -> Usage {
+        guard let usage = try await view.record(Usage.self, at: key)?.record, now.duration(since: usage.since) < window
         else { return Usage(since: now) }
         return usage
     }

@@ -1,4 +1,4 @@
-@_spi(_Unicode) internal import Swift
+internal import DomainCore
 
 /// An email address in the form by which addresses are compared.
 ///
@@ -11,9 +11,7 @@ package struct FoldedAddress: Hashable, Sendable {
         let all = Array(address.utf8)
         let at = all.lastIndex(of: UInt8(ascii: "@")) ?? all.endIndex
         let local = all[..<at].map { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) ? $0 | 0x20 : $0 }
-        var domain = ""
-        domain.unicodeScalars.append(contentsOf: String(decoding: all[at...], as: UTF8.self).lowercased()._nfc)
-        bytes = local + domain.utf8
+        bytes = local + String(decoding: all[at...], as: UTF8.self).lowercased().composed.utf8
     }
 
     package var text: String { String(decoding: bytes, as: UTF8.self) }

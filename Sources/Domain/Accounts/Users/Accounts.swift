@@ -8,13 +8,17 @@ public struct Accounts: Sendable {
     package let services: Services
     package let secrets: any SecretMaker
     package let policy: SecurityPolicy
+    let observers: [any ProfileObserver.Type]
     private let requests: Requests
 
-    public init(_ services: Services, secrets: any SecretMaker) {
-        self.init(services, secrets: secrets, policy: SecurityPolicy())
-    }
-
-    package init(_ services: Services, secrets: any SecretMaker, policy: SecurityPolicy) {
+    /// - Parameter capabilities: May be empty only for a caller that changes no profile.
+    package init(
+        _ services: Services,
+        secrets: any SecretMaker,
+        policy: SecurityPolicy = SecurityPolicy(),
+        capabilities: [any Capability.Type]
+    ) {
+        observers = capabilities.compactMap { $0 as? any ProfileObserver.Type }
         self.services = services
         self.policy = policy
         requests = Requests(services)
@@ -208,7 +212,7 @@ public struct Accounts: Sendable {
                 try await addressChanged(from: old, to: &user, wasVerified: verified != nil, transaction)
             }
             user.updatedAt = now
-            transaction.put(user, at: .user(id))
+            try await saveProfile(of: user, replacing: old, transaction)
             return user
         }
         return Stored(committed.value, version: committed.timestamp)

@@ -12,18 +12,22 @@ enum UserList {
     }
 
     /// Returns one page, merged from all shards.
-    static func page(_ page: PageRequest, _ snapshot: Snapshot) async throws -> Page<UserID> {
-        var found: [UserID] = []
-        var hasMore = false
-        for number in 0..<shards {
-            let entries: Page<Stored<UsernameEntry>> = try await snapshot.records(under: shard(number), page)
-            found += entries.items.map(\.record.user)
-            hasMore = hasMore || entries.next != nil
+    static func page(_ page: PageRequest, _ snapshot: Snapshot) async throws(TransactionError) -> Page<UserID> {
+        try await snapshot.entries(under: (0..<shards).map(shard), page).map { row throws(TransactionError) in
+            try Stored<UsernameEntry>(row.entry, at: row.key).record.user
         }
-        found.sort { $0 > $1 }
-        let items = Array(found.prefix(page.limit))
-        let key = shard(0)
-        let places = items.map { key.place(of: key.appendingNewestFirst($0).bytes) }
-        return Page(items: items, places: places, next: hasMore || found.count > page.limit ? places.last : nil)
+    }
+
+    /// Reads every user, and returns the selected ones, oldest first. It stands in for an index during its backfill.
+    static func search(
+        _ snapshot: Snapshot,
+        where isIncluded: (User) -> Bool
+    ) async throws(TransactionError) -> [UserID] {
+        var cursor = ListCursor { request throws(TransactionError) in try await page(request, snapshot) }
+        var found: [UserID] = []
+        while let page = try await cursor.nextPage() {
+            found += try await snapshot.users(page.items).compactMap(\.self).filter(isIncluded).map(\.id)
+        }
+        return found.reversed()
     }
 }

@@ -12,6 +12,14 @@ extension Snapshot {
         return found
     }
 
+    /// Returns the record or nil for each of any number of keys, in order.
+    package func optionalRecords<R: Record>(at keys: [DomainKey]) async throws(TransactionError) -> [R?] {
+        try await zip(keys, entries(at: keys)).map { key, entry throws(TransactionError) in
+            guard let entry else { return nil }
+            return try Stored(entry, at: key.bytes).record
+        }
+    }
+
     /// Reads any number of keys, in batches within the operation limit.
     package func entries(at keys: [DomainKey]) async throws(TransactionError) -> [StoredEntry?] {
         var found: [StoredEntry?] = []

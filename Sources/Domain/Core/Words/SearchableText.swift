@@ -1,5 +1,3 @@
-@_spi(_Unicode) internal import Swift
-
 extension String {
     /// The form in which typed text is compared: without the differences that keyboards cause or people ignore.
     ///
@@ -11,8 +9,7 @@ extension String {
     package var searchable: String {
         if utf8.allSatisfy({ $0 < 0x80 }) { return lowercased() }
         var text = UnicodeScalarView()
-        // The standard library implements canonical decomposition for string comparison.
-        for scalar in lowercased()._nfd { TextFolding.append(scalar, to: &text) }
+        for scalar in lowercased().decomposed.unicodeScalars { TextFolding.append(scalar, to: &text) }
         return String(text)
     }
 

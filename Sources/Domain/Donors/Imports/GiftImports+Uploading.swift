@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainEvents
 internal import KVStore
@@ -38,13 +39,8 @@ extension GiftImports {
         do {
             _ = try await context.database.transact { txn in
                 let now = try await txn.now()
-                guard
-                    try await txn.use(
-                        GiftImport.partBytes,
-                        of: Self.bytesPerDay,
-                        at: DonorKeys.uploads(of: user),
-                        now: now
-                    )
+                let allowance = Allowance(key: DonorKeys.uploads(of: user), limit: Self.bytesPerDay)
+                guard try await allowance.take(GiftImport.partBytes, at: now, txn)
                 else { throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.") }
                 if upload.partCount == 1 {
                     try txn.schedule(ImportExpiry(upload), at: Home(of: upload.id), due: upload.expiresAt)

@@ -64,15 +64,15 @@ extension OrganizerMessages {
         }
         var message = stored.record
         var batch: [(recipient: Recipient, marker: DomainKey)] = []
-        let limit = context.settings[.organizerMailsPerDay]
+        let allowance = Allowance.mails(of: organization, perDay: context.settings[.organizerMailsPerDay])
         if try await snapshot.isApproved(organization) {
             let (found, next) = try await recipients(of: message, snapshot)
             let unsent = try await unsent(found, job, snapshot)
-            let usage = try await snapshot.dailyUsage(at: DonorKeys.mails(of: organization), now: run.now)
-            batch = Array(unsent.prefix(max(0, limit - usage.used)))
+            let remaining = try await allowance.remaining(at: run.now, snapshot)
+            batch = Array(unsent.prefix(remaining.amount))
             message.recipients += batch.count
             if batch.count < unsent.count {
-                (message.status, message.resumesAt) = (.waiting, usage.resetsAt)
+                (message.status, message.resumesAt) = (.waiting, remaining.until)
             } else {
                 (message.status, message.resumesAt, message.cursor) = (next == nil ? .sent : .sending, nil, next)
             }
@@ -86,12 +86,7 @@ extension OrganizerMessages {
             // If the message was stopped or another one has used the quota, the next step decides anew.
             var isCurrent = try await txn.get(key.bytes)?.version == stored.version
             if isCurrent, !markers.isEmpty {
-                isCurrent = try await txn.use(
-                    markers.count,
-                    of: limit,
-                    at: DonorKeys.mails(of: organization),
-                    now: run.now
-                )
+                isCurrent = try await allowance.take(markers.count, at: run.now, txn)
             }
             if isCurrent {
                 for marker in markers { txn.put(DonorKeys.marker, at: marker.bytes) }

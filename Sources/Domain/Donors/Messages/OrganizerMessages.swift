@@ -23,15 +23,12 @@ package struct OrganizerMessages: Sendable {
     package func quota(of organization: OrganizationID, for user: UserID) async throws -> Quota {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let limit = try await context.mailLimit(of: organization, in: snapshot)
-        let usage = try await snapshot.dailyUsage(
-            at: DonorKeys.mails(of: organization),
-            now: snapshot.timestamp.instant
-        )
+        let allowance = Allowance.mails(of: organization, perDay: limit)
         return Quota(
             isApproved: try await snapshot.isApproved(organization),
             hasMail: context.notifications.hasMail,
             limit: limit,
-            remaining: max(0, limit - usage.used)
+            remaining: try await allowance.remaining(at: snapshot.timestamp.instant, snapshot).amount
         )
     }
 
@@ -76,14 +73,9 @@ package struct OrganizerMessages: Sendable {
 
     private func requireQuota(of organization: OrganizationID, at now: Instant, _ txn: Transaction) async throws {
         let limit = try await context.mailLimit(of: organization, in: txn)
-        let usage = try await txn.dailyUsage(at: DonorKeys.mails(of: organization), now: now)
-        let isUsedUp = usage.used >= limit
-        let hasRoom = try await txn.use(
-            1,
-            of: Self.messagesPerDay,
-            at: DonorKeys.messageCount(of: organization),
-            now: now
-        )
+        let isUsedUp = try await Allowance.mails(of: organization, perDay: limit).isUsedUp(at: now, txn)
+        let messages = Allowance(key: DonorKeys.messageCount(of: organization), limit: Self.messagesPerDay)
+        let hasRoom = try await messages.take(at: now, txn)
         guard isUsedUp || !hasRoom else { return }
         let what = isUsedUp ? "\(limit) mails" : "\(Self.messagesPerDay) messages"
         throw DomainError.dailyLimitReached("The organization has used its \(what) for today. Try again tomorrow.")

@@ -151,7 +151,7 @@ package struct OfflineGifts: Sendable {
         }
         try context.requireMail()
         let limit = try await context.mailLimit(of: gift.organization, in: txn)
-        guard try await txn.use(1, of: limit, at: DonorKeys.mails(of: gift.organization), now: gift.recordedAt) else {
+        guard try await Allowance.mails(of: gift.organization, perDay: limit).take(at: gift.recordedAt, txn) else {
             throw DomainError.dailyLimitReached("No more mails can be sent today. Record the gift without a mail.")
         }
         try txn.schedule(OfflineReceiptJob(gift), at: Home(of: gift.organization), due: context.services.now)

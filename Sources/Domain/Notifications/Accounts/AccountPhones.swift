@@ -16,7 +16,7 @@ package struct AccountPhones: Sendable {
     package let isAvailable: Bool
 
     init(_ services: Services, _ settings: NotificationSettings, secrets: any SecretMaker) {
-        accounts = Accounts(services, secrets: secrets)
+        accounts = Accounts(services, secrets: secrets, capabilities: [])
         self.settings = settings
         isAvailable = settings.hasTextMessages
     }

@@ -24,7 +24,7 @@ extension DeliveryService {
             ),
             let key = try await run.snapshot.record(VAPIDKey.self, at: VAPIDKey.key)
         else { return .refusedForGood(reason: "The subscription was removed.") }
-        let sessions = try await Accounts(services, secrets: secrets).sessions(of: user)
+        let sessions = try await Accounts(services, secrets: secrets, capabilities: []).sessions(of: user)
         guard sessions.contains(where: { $0.id == subscription.record.session }) else {
             return .refusedForGood(reason: "The browser's session has ended.", isRecipient: true)
         }

@@ -21,7 +21,7 @@ package struct PushSubscriptions: Sendable {
         secrets: any SecretMaker,
         outside: any OutboundTransport
     ) {
-        accounts = Accounts(services, secrets: secrets)
+        accounts = Accounts(services, secrets: secrets, capabilities: [])
         self.settings = settings
         transport = outside as? any WebPushTransport
     }

@@ -1,0 +1,18 @@
+package import DomainCore
+package import KVStore
+
+/// A capability that keeps rows derived from users' names or addresses, such as a search index.
+package protocol ProfileObserver: Capability {
+    /// Runs in the transaction that changes a user's name or address, after the user was saved. A user name never
+    /// changes. It does not run for a sign-up or an erasure.
+    static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws
+}
+
+extension Accounts {
+    /// Saves a user whose profile may have changed.
+    func saveProfile(of user: User, replacing old: User, _ txn: Transaction) async throws {
+        txn.put(user, at: .user(user.id))
+        guard user.profile.name != old.profile.name || user.profile.email != old.profile.email else { return }
+        for observer in observers { try await observer.profileChanged(from: old, to: user, in: txn) }
+    }
+}
