@@ -129,14 +129,10 @@ package enum Ledger {
 }
 
 extension Snapshot {
-    /// Returns the available balance of an account other than a cause. For causes, see ``CauseAccount``.
-    package func balance(of account: LedgerAccount, _ currency: Currency) async throws(TransactionError) -> Int64 {
-        try await counters([LedgerKeys.balance(of: account, currency)])[0]
-    }
 
     /// Returns a user's debts, sorted by currency. The amounts are positive.
     package func debts(of user: UserID) async throws(TransactionError) -> [Money] {
-        try await balances(ofWallet: user).filter { $0.amount < 0 }.map { Money(-$0.amount, $0.currency) }
+        try await balances(of: .wallet(user)).filter { $0.amount < 0 }.map { Money(-$0.amount, $0.currency) }
     }
 
     /// Returns a transfer, or nil if it does not exist.

@@ -27,11 +27,8 @@ public struct Wallets: Sendable {
         at timestamp: Timestamp? = nil
     ) async throws(TransactionError) -> [Balance] {
         let snapshot = try await services.database.snapshot(at: timestamp)
-        var available = try await snapshot.balances(ofWallet: user).map { ($0.currency, $0.amount) }
-        var pending: [LedgerEntry] = []
-        for item in try await snapshot.all(LedgerKeys.holds(at: .wallet(user))) {
-            pending.append(try Stored<LedgerEntry>(item.entry, at: item.key).record)
-        }
+        var available = try await snapshot.balances(of: .wallet(user)).map { ($0.currency, $0.amount) }
+        let pending = try await snapshot.holds(at: .wallet(user)).collect().map(\.record)
         for entry in pending where !available.contains(where: { $0.0 == entry.money.currency }) {
             available.append((entry.money.currency, 0))
         }
@@ -85,41 +82,5 @@ public struct Wallets: Sendable {
     /// Sums with saturation: each account bounds its own holds, but there may be several counterpart accounts.
     private static func sum(_ amounts: [Int64]) -> Int64 {
         Int64(clamping: amounts.reduce(Int128(0)) { $0 + Int128($1) })
-    }
-}
-
-extension Snapshot {
-    /// Returns a wallet's counters, sorted by currency. A negative amount is a debt.
-    func balances(ofWallet user: UserID) async throws(TransactionError) -> [Money] {
-        var balances: [Money] = []
-        for item in try await all(LedgerKeys.balances(of: .wallet(user))) {
-            guard case .counter(let value) = item.entry.content else {
-                throw .unreadable("a balance is not a counter")
-            }
-            balances.append(Money(value, try currency(of: item.key)))
-        }
-        return balances
-    }
-
-    fileprivate func all(_ prefix: DomainKey) async throws(TransactionError) -> [EntryPage.Entry] {
-        var found: [EntryPage.Entry] = []
-        var range = prefix.range
-        while true {
-            let page = try await scan(range, limit: 1_000)
-            found += page.entries
-            guard let next = page.next else { return found }
-            range = KeyRange(next, range.upper)
-        }
-    }
-
-    private func currency(of key: [UInt8]) throws(TransactionError) -> Currency {
-        do throws(RecordError) {
-            var reader = try KeyReader(key)
-            _ = try LedgerKeys.account(&reader)
-            guard let currency = Currency(try reader.text()) else { throw RecordError("it names no currency") }
-            return currency
-        } catch {
-            throw .unreadable("a key of a balance: \(error)")
-        }
     }
 }

@@ -43,7 +43,7 @@ struct DisputeChange: Sendable {
         _ snapshot: Snapshot
     ) async throws {
         let services = payments.services
-        payment = try await snapshot.payment(known.payment, of: known.payer)
+        payment = try await snapshot.existingPayment(known.payment, of: known.payer)
         dispute = known
         fee = movement?.fee(of: payment.record) ?? .zero(payment.record.money.currency)
         now = services.now

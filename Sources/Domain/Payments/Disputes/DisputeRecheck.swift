@@ -34,7 +34,7 @@ struct DisputeRecheck: Job {
 
     static func handler(_ payments: Payments) -> JobHandler {
         JobHandler.commit(DisputeRecheck.self) { job, run in
-            let payment = try await run.snapshot.payment(job.payment, of: job.payer).record
+            let payment = try await run.snapshot.existingPayment(job.payment, of: job.payer).record
             for dispute in try await run.snapshot.disputes(of: payment) {
                 let change = try await DisputeChange(dispute, to: dispute.amount, by: nil, payments, run.snapshot)
                 guard !change.isEmpty else { continue }

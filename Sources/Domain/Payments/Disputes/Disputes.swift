@@ -50,7 +50,7 @@ public struct Disputes: Sendable {
             guard let known = try await snapshot.dispute(id, of: payment), known.isOpen, !known.isWatched else {
                 return nil
             }
-            let stored = try await snapshot.payment(payment.id, of: payment.payer)
+            let stored = try await snapshot.existingPayment(payment.id, of: payment.payer)
             let job = DisputeWatch(known, revision: try await services.ids.mint(1)[0])
             return { txn in
                 try await txn.requireUnchanged(stored)
@@ -89,7 +89,7 @@ public struct Disputes: Sendable {
             guard let known = try await snapshot.dispute(id, of: payment), !known.isLost, known.amount > 0 else {
                 return nil
             }
-            let stored = try await snapshot.payment(payment.id, of: payment.payer)
+            let stored = try await snapshot.existingPayment(payment.id, of: payment.payer)
             let write = try await payments.purpose(of: payment).disputed(stored.record, .lost)
             let ids = try await PaymentBooking.mintIDs(for: payment.id, services)
             return { txn in

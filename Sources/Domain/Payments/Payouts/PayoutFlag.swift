@@ -143,7 +143,7 @@ struct TopUpReversed: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(TopUpReversed.self) { job, run in
-            let payment = try await run.snapshot.payment(job.payment, of: job.payer).record
+            let payment = try await run.snapshot.existingPayment(job.payment, of: job.payer).record
             let (found, cursor) = try await flags(of: payment, after: job.after, in: run.snapshot)
             // Writing a flag again would void the overrides given since.
             let stored = try await run.snapshot.entries(at: found.map(\.key))

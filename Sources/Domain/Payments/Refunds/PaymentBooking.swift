@@ -22,7 +22,7 @@ struct PaymentBooking {
 
     /// Reads the payment. ``finish()`` writes it back.
     init(_ id: PaymentID, of payer: UserID, _ ids: [TransferID], at now: Instant, in txn: Transaction) async throws {
-        guard let stored = try await txn.record(Payment.self, at: PaymentKeys.payment(id, of: payer)) else {
+        guard let stored = try await txn.payment(id, of: payer) else {
             throw TransactionError.unreadable("payment \(id) has no record")
         }
         payment = stored.record
@@ -178,9 +178,9 @@ extension Services {
 }
 
 extension Snapshot {
-    /// Returns the current version of a payment.
-    func payment(_ id: PaymentID, of payer: UserID) async throws(TransactionError) -> Stored<Payment> {
-        guard let stored = try await record(Payment.self, at: PaymentKeys.payment(id, of: payer)) else {
+    /// Returns a payment that another record refers to.
+    func existingPayment(_ id: PaymentID, of payer: UserID) async throws(TransactionError) -> Stored<Payment> {
+        guard let stored = try await payment(id, of: payer) else {
             throw .unreadable("payment \(id) has no record")
         }
         return stored

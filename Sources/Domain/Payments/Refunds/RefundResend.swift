@@ -38,7 +38,7 @@ struct RefundResend: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(RefundResend.self) { job, run in
-            let stored = try await run.snapshot.payment(job.payment, of: job.payer)
+            let stored = try await run.snapshot.existingPayment(job.payment, of: job.payer)
             guard let target = try await target(of: stored.record, run.snapshot) else { return { _ in } }
             let ids = try await run.mint(2)
             return { txn in

@@ -82,7 +82,7 @@ extension Refunds {
         _ snapshot: Snapshot
     ) async throws -> JobChanges? {
         guard try await external(id, of: known, in: snapshot) == nil else { return nil }
-        let stored = try await snapshot.payment(known.id, of: known.payer)
+        let stored = try await snapshot.existingPayment(known.id, of: known.payer)
         let payment = stored.record
         // Withheld money was refunded by the events already, and only waited for this.
         let rest = amount - min(amount, payment.withheld)

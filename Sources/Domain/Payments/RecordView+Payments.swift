@@ -1,0 +1,46 @@
+package import DomainCore
+package import KVStore
+
+extension RecordView {
+    package func payment(_ id: PaymentID, of payer: UserID) async throws(TransactionError) -> Stored<Payment>? {
+        try await record(at: PaymentKeys.payment(id, of: payer))
+    }
+
+    package func refund(_ id: RefundID, of payer: UserID) async throws(TransactionError) -> Stored<Refund>? {
+        try await record(at: RefundKeys.refund(id, of: payer))
+    }
+}
+
+extension Snapshot {
+    /// Returns payments in order. Throws if one is missing.
+    package func payments(_ ids: [(id: PaymentID, payer: UserID)]) async throws(TransactionError) -> [Stored<Payment>] {
+        try await records(at: ids.map { PaymentKeys.payment($0.id, of: $0.payer) })
+    }
+
+    /// Returns refunds in order. Throws if one is missing.
+    package func refunds(_ ids: [(id: RefundID, payer: UserID)]) async throws(TransactionError) -> [Stored<Refund>] {
+        try await records(at: ids.map { RefundKeys.refund($0.id, of: $0.payer) })
+    }
+}
+
+extension Expectation {
+    package init(
+        _ rule: String,
+        payment id: PaymentID,
+        of payer: UserID,
+        _ label: String,
+        _ holds: @escaping (Payment) -> Bool
+    ) {
+        self.init(rule, PaymentKeys.payment(id, of: payer), label, holds)
+    }
+
+    package init(
+        _ rule: String,
+        refund id: RefundID,
+        of payer: UserID,
+        _ label: String,
+        _ holds: @escaping (Refund) -> Bool
+    ) {
+        self.init(rule, RefundKeys.refund(id, of: payer), label, holds)
+    }
+}
