@@ -279,7 +279,10 @@ let tests: [Target] = [
     .tests("Gala", ["API", "Domain", "GalaCertificates", "GalaNode", "KVStore", "gala", .argumentParser, .logging]),
     .tests(
         "Galactl",
-        ["BackupFormat", "GalaCertificates", "galactl", .argumentParser, .httpClient, .nio("Core"), .nio("HTTP1")]
+        [
+            "BackupFormat", "Domain", "DomainHarness", "GalaCertificates", "KVStore", "ModelStore", "galactl",
+            .argumentParser, .httpClient, .nio("Core"), .nio("HTTP1"),
+        ]
     ),
 ]
 

@@ -30,8 +30,8 @@ struct Run: AsyncParsableCommand {
             The workload: store (registers, ledgers, lists), backup (a slow backup and its restore), \
             donations (services and donors), payments (cards and a \
             payment gateway that loses responses), tickets (buyers competing for few places, and check-in), mixed \
-            (card money together with meetings, support, reports and settings), or dispatch (requests, offers, \
-            orders and their money).
+            (card money together with meetings, support, reports and settings), dispatch (requests, offers, \
+            orders and their money), or indexes (backfills during a rolling upgrade).
             """
     )
     var workload = WorkloadName.store
@@ -207,7 +207,7 @@ struct Run: AsyncParsableCommand {
 
 /// The workloads that can be simulated.
 enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
-    case store, donations, payments, tickets, mixed, dispatch
+    case store, donations, payments, tickets, mixed, dispatch, indexes
     /// Two clusters, one after the other.
     case backup
 
@@ -219,6 +219,7 @@ enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
         case .payments: { PaymentSimulation.workload(seed: $0) }
         case .tickets: { TicketWorkload(seed: $0) }
         case .mixed: { MixedSimulation.workload(seed: $0) }
+        case .indexes: { IndexWorkload(seed: $0) }
         case .dispatch: { DispatchWorkload(seed: $0) }
         }
     }

@@ -85,9 +85,9 @@ import Testing
                 #expect(try await client.topUp(5, "tok_late", as: person, key: "a").status == 202)
             }
             server.model.advance(by: .seconds(5))
-            let store = DeafBackend(server.model, at: Home(of: donor.id))
+            let store = DegradedBackend(server.model, at: Home(of: donor.id))
             let services = Services(database: Database(store), ids: server.services.ids)
-            let maintenance = MaintenanceTasks(services, topUps: TopUps(services, gateway: SandboxGateway()))
+            let maintenance = MaintenanceService(services, topUps: TopUps(services, gateway: SandboxGateway()))
             await maintenance.round()
             #expect(maintenance.counts.failures == 1 && maintenance.counts.topUpsSettled == 0)
             await maintenance.round()
@@ -134,10 +134,10 @@ import Testing
                 key: "a",
                 fingerprint: []
             )
-            let shaken = TopUps(server.services, gateway: Earthquake(model: server.model))
+            let failing = TopUps(server.services, gateway: StoreFailingGateway(model: server.model))
             let currency = try #require(Currency("USD"))
             await #expect(throws: TransactionError.unknown) {
-                try await shaken.take(Money(5, currency), from: source, once: key, answer: WalletSchemas.answer)
+                try await failing.take(Money(5, currency), from: source, once: key, answer: WalletSchemas.answer)
             }
             server.model.failures = .none
             server.model.advance(by: .seconds(5))
@@ -153,7 +153,7 @@ import Testing
     }
 
     /// The sandbox, which takes the store down when it is asked.
-    private struct Earthquake: BuiltInGateway {
+    private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sandbox = SandboxGateway()
 

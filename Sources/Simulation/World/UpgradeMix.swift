@@ -18,4 +18,10 @@ struct UpgradeMix {
         finalize = .milliseconds(chance.from(100...1500))
         rollbackPercent = chance.pick([10, 30, 50])
     }
+
+    /// An upgrade that usually finishes early in the fault phase.
+    init() { (change, finalize, rollbackPercent) = (.milliseconds(300), .milliseconds(300), 0) }
 }
+
+/// A workload about the work that follows an upgrade. Each of its runs has one, and a fault phase of twice the length.
+package protocol UpgradeWorkload: ServiceWorkload {}

@@ -73,6 +73,10 @@ final class World {
         if services == nil { options.drawTransactions(seed: seed) } else { options.drawServices(seed: seed) }
         let conditions = (services as? any ConditionedWorkload)?.conditions
         if let conditions { options.apply(conditions) }
+        if services is any UpgradeWorkload {
+            (options.isStable, options.upgrade) = (false, options.upgrade ?? UpgradeMix())
+            options.faultDuration *= 2
+        }
         adjust(&options)
         plan = options.isStable ? FaultPlan() : FaultPlan(&chance, nodes: options.nodes)
         trace = Trace(scheduler, timelineLength: timelineLength)

@@ -18,14 +18,18 @@ struct UpgradeCommands: AsyncParsableCommand {
 
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show the cluster's feature level, the level each node supports, and any blockers.",
+            abstract: "Show the cluster's feature level, the level each node supports, blockers and backfills.",
             discussion: "EXAMPLE\n  galactl upgrade status --output json"
         )
 
         @OptionGroup var connection: ConnectionOptions
 
         func run() async throws {
-            let state = try await connection.withCluster { UpgradeState(try await $0.viewWithLevels()) }
+            let state = try await connection.withCluster { cluster in
+                var state = UpgradeState(try await cluster.viewWithLevels())
+                state.backfills = await BackfillView.fetch(cluster)
+                return state
+            }
             switch connection.output {
             case .table: Console.write(state.text)
             case .json: try JSONOutput.write(state)
@@ -46,6 +50,7 @@ struct UpgradeState: Encodable, Equatable {
     let level: Int
     let nodes: [Node]
     let upgrade: ClusterView.Upgrade?
+    var backfills: [BackfillView]?
 
     init(_ view: ClusterView) {
         // A first-release node reports no level and supports only level 1.
@@ -63,6 +68,7 @@ struct UpgradeState: Encodable, Equatable {
             nodes.map { [$0.id, $0.address, $0.state, $0.level.map { "\($0)" } ?? "unknown"] }
         )
         return "the cluster is at feature level \(level)\n\n\(table.text)\n\(next)"
+            + (backfills.map { "\n" + BackfillView.text($0, at: level) } ?? "")
     }
 
     private var next: String {

@@ -9,7 +9,7 @@ package struct HealthRoutes: Sendable {
     package let budget: MemoryBudget
     let connections: ConnectionCount
     /// Nil on a node without a platform.
-    package let maintenance: MaintenanceTasks?
+    package let maintenance: MaintenanceService?
     /// Nil on a node without a platform.
     package let work: JobService?
     /// Nil on a node without a platform.
@@ -21,7 +21,7 @@ package struct HealthRoutes: Sendable {
         requests: RequestMetrics,
         budget: MemoryBudget,
         connections: ConnectionCount,
-        maintenance: MaintenanceTasks?,
+        maintenance: MaintenanceService?,
         work: JobService?,
         verified: VerificationResult?,
         groups: [any RouteGroup]

@@ -47,7 +47,7 @@ public final class Platform: Sendable {
     /// The URL of the card entry page, or nil if the pages accept no cards.
     package let cardPage: String?
     /// The maintenance tasks. Run them as one of the process's services.
-    public let maintenance: MaintenanceTasks
+    public let maintenance: MaintenanceService
     /// The background job workers. Run them as one of the process's services.
     public let work: JobService
 
@@ -127,7 +127,7 @@ public final class Platform: Sendable {
         configurationFollower = ConfigurationFollower(services.database, settings: configuration.settings)
         jobs = Jobs(services, handlers, effects: effects)
         work = JobService(services, handlers, effects, holdsEffects: holdsEffects)
-        maintenance = MaintenanceTasks(services, topUps: topUps, backfill: registry[Analytics.self].backfill)
+        maintenance = MaintenanceService(services, topUps: topUps)
         mailPrinters.attach(to: self)
     }
 

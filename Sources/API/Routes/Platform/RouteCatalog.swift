@@ -9,7 +9,8 @@ package enum RouteCatalog {
     /// Groups that belong to no single domain capability.
     private static let shared: [any RouteGroup.Type] = [
         FeedRoutes.self, OutcomeRoutes.self, JobRoutes.self, ConfigRoutes.self, KeyValueOperations.self,
-        OperatorOperations.self, BackupRoutes.self, ClockRoutes.self, ComparisonRoutes.self, RecoveryRoutes.self,
+        OperatorOperations.self, BackupRoutes.self, ClockRoutes.self, BackfillRoutes.self, ComparisonRoutes.self,
+        RecoveryRoutes.self,
     ]
 
     /// Returns the routes and documentation chapters of the capabilities that this node supports.

@@ -1,0 +1,74 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import Testing
+
+@Suite struct BackfillTests {
+    private let store = ParcelStore()
+
+    @Test func nothingIsWrittenBelowItsFeatureLevel() async throws {
+        store.model.level = 3
+        try await store.add([Parcel(1, shelf: 1, label: "box")])
+        try await store.backfills.complete()
+        #expect(store.model.contents.map(\.key) == [Parcel.key(1).bytes])
+        #expect(try await store.backfills.statuses().map(\.state) == [.disabled, .disabled])
+    }
+
+    @Test func anotherNodeContinuesAtTheStoredCursor() async throws {
+        try await store.add((1...450).map { Parcel($0, shelf: 1) })
+        var percents: [Int] = []
+        while percents.last != 100, percents.count < 10 {
+            var fresh = store.backfills
+            _ = try await fresh.step()
+            percents.append(try await fresh.statuses()[0].percent)
+            #expect(try await store.breaches() == [])
+        }
+        #expect(percents.count > 3 && percents == Set(percents).sorted() && percents.last == 100)
+        #expect(try await store.ids(onShelf: 1) == Array(1...450))
+    }
+
+    @Test func aWriterThatSawNoStateRunsAgain() async throws {
+        var attempts = 0
+        _ = try await store.database.transact { txn in
+            attempts += 1
+            try await txn.insert(Parcel(1, shelf: 1))
+            try await store.backfills.complete()
+        }
+        #expect(attempts == 2)
+        #expect(try await store.ids(onShelf: 1) == [1])
+    }
+
+    @Test func aWriterThatLearnsOfTheLevelLateKeepsTheIndex() async throws {
+        try await store.backfills.complete()
+        store.model.level = 3
+        try await store.add([Parcel(1, shelf: 1)])
+        #expect(try await store.ids(onShelf: 1) == [1])
+    }
+
+    @Test func aNodeReadsTheStateOnlyUntilItHasSeenIt() async throws {
+        try await store.backfills.complete()
+        try await store.add([Parcel(1, shelf: 1)])
+        let reads = store.model.reads
+        try await store.add([Parcel(2, shelf: 1)])
+        #expect(store.model.reads == reads)
+    }
+
+    @Test func recordsWithManyEntriesAreSplitIntoTransactions() async throws {
+        let label = (0..<400).map { "w\($0)" }.joined(separator: " ")
+        try await store.add((1...4).map { Parcel($0, label: label) })
+        try await store.backfills.complete()
+        #expect(store.rows(in: Parcel.words.table).count == 1_600)
+    }
+
+    @Test func anErrorIsReportedUntilItsCauseIsGone() async throws {
+        store.model.damage(Parcel.key(1).bytes, .bytes([9]))
+        let services = Services(database: store.database, ids: CountingIDs())
+        var maintenance = Maintenance(services, holder: 1, tasks: [store.backfills])
+        #expect(await maintenance.round().map { ($0 as? BackfillError)?.name } == ["parcel-shelves"])
+        #expect(try await store.backfills.statuses().allSatisfy { $0.state == .writeOnly && $0.lastError != nil })
+        store.model.damage(Parcel.key(1).bytes, .bytes(Parcel(1, shelf: 1).encoded))
+        #expect(await maintenance.round().isEmpty)
+        #expect(try await store.backfills.statuses().allSatisfy { $0.state == .readable && $0.lastError == nil })
+    }
+}

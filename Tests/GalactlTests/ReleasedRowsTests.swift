@@ -1,0 +1,59 @@
+import BackupFormat
+import Domain
+import DomainHarness
+import Foundation
+import KVStore
+import ModelStore
+import Testing
+
+@testable import galactl
+
+/// The table declarations against the rows in the backup of release `a32339c`, which hand-written code has stored.
+@Suite struct ReleasedRowsTests {
+    private let model = ModelBackend(seed: 1)
+    private let catalog = TableCatalog(Capabilities.all)
+
+    init() throws {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: folder) }
+        let archive = URL(fileURLWithPath: #filePath + "/../../Releases/a32339c/backup.tar.xz").standardized.path
+        try Process.run(URL(fileURLWithPath: "/bin/tar"), arguments: ["-xf", archive, "-C", folder]).waitUntilExit()
+        let key = try BackupCipher.key(inFile: folder + "/backup.key")
+        var reader = ChainReader(
+            try BackupChain(FolderStorage(folder + "/backups/incremental"), key: key) { FolderStorage($0) }
+        )
+        var rows: [BackupRow] = []
+        while let row = try reader.next() { rows.append(row) }
+        for row in rows.sorted(by: { $0.version < $1.version }) where row.key.first == DomainKey.space {
+            switch row.content {
+            case .bytes(let value): model.damage(Array(row.key), .bytes(Array(value)))
+            case .counter(let value): model.damage(Array(row.key), .counter(value))
+            case .deleted: break
+            }
+        }
+    }
+
+    @Test func everyRowIsDeclaredAndBackfillsChangeNone() async throws {
+        let database = Database(model)
+        let before = model.contents
+        #expect(before.count > 3_000)
+        #expect(try await Verification(database).run().breaches == [])
+        try await Backfills(database, capabilities: Capabilities.all).complete()
+        #expect(try await Verification(database).run().breaches == [])
+
+        let after = Dictionary(uniqueKeysWithValues: model.contents.map { ($0.key, $0.entry.content) })
+        let undeclared = try after.keys.filter { try catalog.position(of: KeyReader($0)) == nil }
+        #expect(undeclared.map(Verification.text) == [])
+        let changed = before.filter { after[$0.key] != $0.entry.content }
+        #expect(changed.map { Verification.text($0.key) } == [])
+    }
+
+    @Test func verificationNamesAMissingAndADanglingEntryOfEveryIndex() async throws {
+        try await Backfills(Database(model), capabilities: Capabilities.all).complete()
+        for index in catalog.declarations where index.index != nil {
+            let found = try await IndexDamage(model).isDetected(in: index)
+            #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")
+        }
+    }
+}
