@@ -32,8 +32,6 @@ extension Donations {
         once key: RequestKey,
         answer: @Sendable (Donation) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        var gift = gift
-        gift.guest = key.guest
         let order = try await order(gift, by: source)
         return try await pay(order, once: key) { donation, _ in answer(donation) }
     }
@@ -58,13 +56,14 @@ extension Donations {
         let homes = [Home(of: gift.donor)] + gift.allocations.map { CauseAccount($0.event, gift.currency).home }
         let ids = try await services.ids.mint(at: homes)
         let donation = Donation(obscuring(ids, of: gift), gift)
-        let order = CardOrder(
+        var order = CardOrder(
             payer: gift.donor,
             money: money,
             source: source,
             item: source.isCheckout ? "\(title) to \(try await names(of: gift))" : title,
             for: .init(.donation, donation.id)
         )
+        order.guest = gift.guest
         return CardGift(payments: payments, gift: gift, donation: donation, order: order)
     }
 

@@ -41,8 +41,6 @@ public struct RecurringGifts: Sendable {
         answer: @Sendable (RecurringGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
         guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
-        var draft = draft
-        draft.gift.guest = key.guest
         try donations.validate(draft.gift)
         let id = RecurringGiftID(try await services.ids.mint(at: [Home(of: draft.gift.donor)])[0])
         let snapshot = try await services.database.snapshot()

@@ -31,6 +31,7 @@ extension Reservations {
     package func pay(
         _ id: ReservationID,
         by source: CardSource,
+        as guest: GuestMark? = nil,
         once key: RequestKey,
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -40,7 +41,9 @@ extension Reservations {
         else {
             throw DomainError.notFound
         }
-        guard found.total.amount > 0 else { return try await pay(id, fromWallet: true, once: key, answer: answer) }
+        guard found.total.amount > 0 else {
+            return try await pay(id, fromWallet: true, as: guest, once: key, answer: answer)
+        }
         var faults = ValidationErrorCollector()
         try context.payments.check(
             found.total,
@@ -60,6 +63,7 @@ extension Reservations {
             item: source.isCheckout ? try await itemName(of: found) : "Tickets",
             for: .init(.reservation, id)
         )
+        order.guest = guest
         order.keepsCard = found.addedGift != nil
         return try await context.payments.take(order, once: key) { payment, txn in
             guard let held = try await txn.record(Reservation.self, at: reservationKey)?.record else {

@@ -18,6 +18,17 @@ extension Reservations {
         once key: RequestKey,
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
+        try await pay(id, fromWallet: hasSource, as: nil, once: key, answer: answer)
+    }
+
+    /// - Parameter guest: The caller's visit, if they are a guest.
+    package func pay(
+        _ id: ReservationID,
+        fromWallet hasSource: Bool,
+        as guest: GuestMark?,
+        once key: RequestKey,
+        answer: (VisibleReservation) -> RecordedResponse
+    ) async throws -> IdempotentResult {
         let user = key.caller
         let reservationKey = TicketKeys.reservation(id, of: user)
         let (found, foundAt) = try await payable(id, of: user)
@@ -27,7 +38,7 @@ extension Reservations {
         let homes = Array(repeating: Home(of: found.record.event), count: Int(found.record.places) + 1)
         let ids = try await services.ids.mint(at: homes).sorted()
         var offer = try await offer(of: found.record)
-        try await admitWithoutCard(found.record, key.guest, offer)
+        try await admitWithoutCard(found.record, guest, offer)
         // The first attempt uses the known record and checks its version. Retries read it again.
         var known: Stored<Reservation>? = found
         let once = IdempotentRequest(database: services.database, key: key)

@@ -30,10 +30,20 @@ public struct Reservations: Sendable {
         once key: RequestKey,
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
+        try await reserve(draft, as: nil, once: key, answer: answer)
+    }
+
+    /// - Parameter guest: The caller's visit, if they are a guest.
+    package func reserve(
+        _ draft: ReservationDraft,
+        as guest: GuestMark?,
+        once key: RequestKey,
+        answer: (VisibleReservation) -> RecordedResponse
+    ) async throws -> IdempotentResult {
         try draft.validate(context.settings)
         let user = key.caller
         let id = ReservationID(try await services.ids.mint(at: [Home(of: user)])[0])
-        var plan = try await self.plan(draft, id, for: user, key.guest, insteadOf: nil)
+        var plan = try await self.plan(draft, id, for: user, guest, insteadOf: nil)
         var isFirstPlan = true
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.reservation, id)) { txn in
@@ -48,7 +58,7 @@ public struct Reservations: Sendable {
             // cannot know that the limit has changed. Plan again with the current offer.
             let version = try? plan.get().offer.version
             isFirstPlan = false
-            plan = try await self.plan(draft, id, for: user, key.guest, insteadOf: version)
+            plan = try await self.plan(draft, id, for: user, guest, insteadOf: version)
             return version == (try? plan.get().offer.version) ? refusal : nil
         }
         // After a second plan, the commit may still be that of the first, whose outcome was unknown.

@@ -35,6 +35,9 @@ extension APIContext {
         return user
     }
 
+    /// The caller's visit and name, if the request runs as a guest user.
+    package var guestMark: GuestMark? { caller?.guest?.mark }
+
     /// The caller's user ID, or nil if there is none.
     package var optionalUser: UserID? { caller?.user }
 

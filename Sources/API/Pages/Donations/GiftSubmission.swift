@@ -64,9 +64,11 @@ struct GiftSubmission: Sendable {
     private func make(
         _ form: GiftForm,
         from card: CardSource?,
+        by caller: APIContext,
         once key: RequestKey
     ) async throws -> IdempotentResult {
-        let gift = form.gift(from: key.caller)
+        var gift = form.gift(from: try caller.user())
+        gift.guest = caller.guestMark
         if let interval = form.interval { return try await interval.start(gift, card, key, platform) }
         guard let card else {
             return try await platform.donations.give(gift, once: key, answer: DonationSchemas.answer)
@@ -82,7 +84,7 @@ struct GiftSubmission: Sendable {
     ) async throws -> PageReply {
         let key = try call.key(for: GiftForm.route, gift.body(card: card?.name))
         do {
-            let answer = try await call.runIdempotent { try await make(gift, from: card, once: key) }
+            let answer = try await call.runIdempotent { try await make(gift, from: card, by: call.context, once: key) }
             let onward = card?.isCheckout == true ? "?" + CheckoutView.forward : "#go"
             return .redirect("/me/gifts/\(try answer.made(DonationID.self))" + onward)
         } catch let error as DomainError {

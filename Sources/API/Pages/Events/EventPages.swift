@@ -106,8 +106,9 @@ struct EventPages: PageGroup {
         let draft = ReservationDraft(event: event, items: choice.items, promoCode: choice.code)
         do {
             let answer = try await call.runIdempotent {
-                try await promoCodeLimit.check(draft, once: key)
-                return try await platform.tickets.reservations.reserve(draft, once: key) { shown in
+                try await promoCodeLimit.check(draft, by: call.context)
+                return try await platform.tickets.reservations.reserve(draft, as: call.context.guestMark, once: key) {
+                    shown in
                     let location = "/v1/reservations/\(shown.reservation.id)"
                     return ReservationSchemas.reservation.recorded(shown, location: location)
                 }

@@ -65,6 +65,7 @@ struct GuestConfirmationPages: PageGroup {
                 try await platform.tickets.reservations.pay(
                     id,
                     fromWallet: false,
+                    as: call.context.guestMark,
                     once: key,
                     answer: ReservationSchemas.answer
                 )

@@ -36,6 +36,7 @@ extension ReservationPages {
             try await platform.tickets.reservations.pay(
                 id,
                 by: .checkout(returnURL: back),
+                as: call.context.guestMark,
                 once: key,
                 answer: ReservationSchemas.answer
             )
@@ -103,8 +104,8 @@ extension ReservationPages {
         return try await conclude(call, id) {
             try await platform.tickets.reservations.pay(
                 id,
-                fromCard: card,
-                returnURL: call.site(or: platform.site) + "/reservations/\(id)",
+                by: .token(card, returnURL: call.site(or: platform.site) + "/reservations/\(id)"),
+                as: call.context.guestMark,
                 once: key,
                 answer: ReservationSchemas.answer
             )

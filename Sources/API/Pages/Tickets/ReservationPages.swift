@@ -177,6 +177,7 @@ struct ReservationPages: PageGroup {
             try await platform.tickets.reservations.pay(
                 id,
                 fromWallet: true,
+                as: call.context.guestMark,
                 once: key,
                 answer: ReservationSchemas.answer
             )

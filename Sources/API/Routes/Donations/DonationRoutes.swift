@@ -43,7 +43,8 @@ struct DonationRoutes: RouteGroup {
                 problems: [.insufficientFunds, .eventClosed, .balanceLimit, .paymentDeclined, .tooManyUnsettled]
                     + ProblemKind.cardProblems
             ) { call in
-                let gift = call.body.gift(from: try call.user(), fee: donations.cardFee)
+                var gift = call.body.gift(from: try call.user(), fee: donations.cardFee)
+                gift.guest = call.context.guestMark
                 switch call.body.source {
                 case .wallet:
                     return try await donations.give(gift, once: call.requiredKey, answer: DonationSchemas.answer)

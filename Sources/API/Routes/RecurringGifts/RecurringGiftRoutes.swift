@@ -44,11 +44,9 @@ struct RecurringGiftRoutes: RouteGroup {
                     .insufficientFunds, .eventClosed, .balanceLimit, .paymentDeclined, .tooManyUnsettled,
                 ] + ProblemKind.cardProblems
             ) { call in
-                try await gifts.make(
-                    call.body.draft(for: call.user(), fee: donations.cardFee),
-                    once: call.requiredKey,
-                    answer: RecurringGiftSchemas.answer
-                )
+                var draft = try call.body.draft(for: call.user(), fee: donations.cardFee)
+                draft.gift.guest = call.context.guestMark
+                return try await gifts.make(draft, once: call.requiredKey, answer: RecurringGiftSchemas.answer)
             },
             Route(
                 .get("/v1/users/me/recurring-gifts"),

@@ -19,12 +19,12 @@ package struct PromoCodeLimit: Sendable {
     /// Counts the draft's promo code if it is wrong. Call it before reserving, which reports the wrong code.
     ///
     /// - Throws: `rate-limited`, or a store error.
-    package func check(_ draft: ReservationDraft, once key: RequestKey) async throws {
+    package func check(_ draft: ReservationDraft, by caller: APIContext) async throws {
         guard draft.promoCode != nil else { return }
         // Look the code up first. Taking a token and returning it later would limit concurrent correct codes.
         let isValid = try await codes.isCodeValid(in: draft)
         // A guest's are counted per visit, so that a stranger's do not block the owner of the address.
-        let user = key.guest?.keyScope ?? key.caller.description
+        let user = try caller.guestMark?.keyScope ?? caller.user().description
         let allowance = isValid ? wrongCodes.peek(user) : wrongCodes.take(user)
         guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
     }

@@ -56,8 +56,8 @@ package struct ReservationRoutes: RouteGroup {
             if call.body.isComplimentary {
                 return try await reservations.giveAway(draft, to: call.body.receiver, once: key, answer: answer)
             }
-            try await promoCodeLimit.check(draft, once: key)
-            return try await reservations.reserve(draft, once: key, answer: answer)
+            try await promoCodeLimit.check(draft, by: call.context)
+            return try await reservations.reserve(draft, as: call.context.guestMark, once: key, answer: answer)
         }
     }
 
@@ -86,11 +86,18 @@ package struct ReservationRoutes: RouteGroup {
                 return try await reservations.pay(
                     id,
                     fromWallet: hasSource,
+                    as: call.context.guestMark,
                     once: key,
                     answer: ReservationSchemas.answer
                 )
             }
-            return try await reservations.pay(id, by: source, once: key, answer: ReservationSchemas.answer)
+            return try await reservations.pay(
+                id,
+                by: source,
+                as: call.context.guestMark,
+                once: key,
+                answer: ReservationSchemas.answer
+            )
         }
     }
 

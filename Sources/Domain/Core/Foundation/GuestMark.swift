@@ -49,16 +49,6 @@ extension UserID {
     package static func guest(_ random: UInt64) -> UserID { UserID(guestPrefix << 48 | random & (1 << 48 - 1)) }
 }
 
-extension RequestKey {
-    /// Returns the key as used by a guest's visit, or unchanged for nil.
-    package func scoped(to guest: GuestMark?) -> RequestKey {
-        guard let guest else { return self }
-        var scoped = RequestKey(caller: caller, route: route + guest.keyScope, key: key, fingerprint: fingerprint)
-        scoped.guest = guest
-        return scoped
-    }
-}
-
 extension DomainError {
     /// A guest user's wallet holds only refunds that a card could not take, which no visit may spend.
     package static func guestHasNoWallet(_ pointer: String = "/source/type") -> DomainError {

@@ -10,8 +10,6 @@ public struct RequestKey: Hashable, Sendable {
     public let key: String
     /// A digest of the normalized body.
     public let fingerprint: [UInt8]
-    /// The visit that makes the request, if the caller is a guest user. See ``scoped(to:)``.
-    package internal(set) var guest: GuestMark?
 
     /// The maximum key length in bytes. The minimum is 1.
     public static let keyBytesLimit = 255
@@ -23,6 +21,12 @@ public struct RequestKey: Hashable, Sendable {
         self.route = route
         self.key = key
         self.fingerprint = fingerprint
+    }
+
+    /// Returns the key in the namespace of a guest's visit, or unchanged for nil.
+    package func scoped(to guest: GuestMark?) -> RequestKey {
+        guard let guest else { return self }
+        return RequestKey(caller: caller, route: route + guest.keyScope, key: key, fingerprint: fingerprint)
     }
 
     /// The key of the request's record. It is in the caller's bucket, with the caller's wallet.

@@ -93,6 +93,8 @@ public struct CardOrder: Hashable, Sendable {
     public var keptCard: KeptCard?
     /// The payment's start time, or nil for the node's estimate of now, which may lag commit timestamps by seconds.
     package var begun: Instant?
+    /// The caller's visit, if the payer is a guest user. Declined cards are counted for each visit.
+    package var guest: GuestMark?
     /// Set if the payer enters the card on the gateway's hosted page.
     var checkout: Checkout?
 

@@ -12,8 +12,8 @@ extension Payments {
     }
 
     /// Checks a new payment, and marks it so that its decline is counted.
-    func admit(_ payment: inout Payment, once key: RequestKey) async throws {
-        try await services.unlessReplay(of: key) { payment.screening = try await screen(payment.payer, key.guest) }
+    func admit(_ payment: inout Payment, as guest: GuestMark?, once key: RequestKey) async throws {
+        try await services.unlessReplay(of: key) { payment.screening = try await screen(payment.payer, guest) }
     }
 
     private func screen(_ payer: UserID, _ guest: GuestMark?) async throws -> Screening? {

@@ -101,7 +101,7 @@ public struct Payments: Sendable {
     ) async throws -> IdempotentResult {
         precondition(key.caller == order.payer, "the caller must be the payer")
         var payment = try await new(order)
-        try await admit(&payment, once: key)
+        try await admit(&payment, as: order.guest, once: key)
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.payment, payment.id)) { txn in
             try write(payment, in: txn)
