@@ -5,7 +5,7 @@ extension Snapshot {
     package func records<R: Record>(at keys: [DomainKey]) async throws(TransactionError) -> [Stored<R>] {
         if keys.isEmpty { return [] }
         var found: [Stored<R>] = []
-        for (key, entry) in zip(keys, try await get(keys.map(\.bytes))) {
+        for (key, entry) in zip(keys, try await entries(at: keys)) {
             guard let entry else { throw .unreadable("a \(R.self) is listed that does not exist") }
             found.append(try Stored(entry, at: key.bytes))
         }
