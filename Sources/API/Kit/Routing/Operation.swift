@@ -9,6 +9,8 @@ package struct Operation: Sendable {
     package let summary: String
     package var details: String
     package let access: Access
+    /// Nil if the route refuses a guest's token.
+    package var guestAccess: GuestAccess?
     package var rate = Rate.usual
     package var key = KeyRule.none
     package var hasVersion = false

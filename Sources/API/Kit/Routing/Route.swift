@@ -70,6 +70,7 @@ package struct Route: Sendable {
     /// - Parameters:
     ///   - summary: A one-sentence description.
     ///   - details: Further documentation for API users.
+    ///   - guests: The guests' tokens that the route accepts; by default none.
     ///   - hasVersion: Whether the request must send the expected version in `If-Match`.
     ///   - acceptsTimestamp: Whether the route accepts `?at=` to read past state.
     ///   - texts: The schemas of path parameters that are not IDs.
@@ -81,6 +82,7 @@ package struct Route: Sendable {
         _ summary: String,
         details: String = "",
         for access: Access,
+        guests: GuestAccess? = nil,
         rate: Rate = .usual,
         key: KeyRule = .none,
         hasVersion: Bool = false,
@@ -95,6 +97,7 @@ package struct Route: Sendable {
         _ run: @escaping @Sendable (Call<Input>) async throws -> Result
     ) {
         var operation = Operation(endpoint, summary, details: details, for: access, responses: reply.responses)
+        operation.guestAccess = guests
         operation.rate = rate
         operation.key = key
         operation.hasVersion = hasVersion
@@ -124,6 +127,7 @@ package struct Route: Sendable {
         _ summary: String,
         details: String = "",
         for access: Access,
+        guests: GuestAccess? = nil,
         rate: Rate = .usual,
         key: KeyRule = .none,
         hasVersion: Bool = false,
@@ -137,6 +141,7 @@ package struct Route: Sendable {
         _ run: @escaping @Sendable (Call<Void>) async throws -> Result
     ) {
         var operation = Operation(endpoint, summary, details: details, for: access, responses: reply.responses)
+        operation.guestAccess = guests
         operation.rate = rate
         operation.key = key
         operation.hasVersion = hasVersion

@@ -61,6 +61,8 @@ struct PageRoute: Sendable {
     /// The router's path pattern, such as `/causes/{event}`.
     let path: String
     let access: Access
+    /// The pass with which a guest counts as a user. If nil, a guest is an anonymous visitor.
+    let guestAccess: GuestPageAccess?
     /// The access level for submitting the form.
     let sending: Access
     /// The fields that are preserved across sign-in.
@@ -96,6 +98,7 @@ struct PageRoute: Sendable {
     init(
         _ path: String,
         for access: Access = .everybody,
+        guests: GuestPageAccess? = nil,
         sending: Access? = nil,
         keeping kept: [String] = [],
         show: @escaping Handler,
@@ -103,6 +106,7 @@ struct PageRoute: Sendable {
     ) {
         self.path = path
         self.access = access
+        guestAccess = guests
         self.sending = sending ?? access
         self.kept = kept
         self.show = show
@@ -113,9 +117,15 @@ struct PageRoute: Sendable {
     /// Creates a POST-only route for a form or button on another page.
     ///
     /// - Parameter send: Handles the form. Its errors are rendered as error pages.
-    init(sendingTo path: String, for access: Access = .users, _ send: @escaping Handler) {
+    init(
+        sendingTo path: String,
+        for access: Access = .users,
+        guests: GuestPageAccess? = nil,
+        _ send: @escaping Handler
+    ) {
         self.path = path
         self.access = access
+        guestAccess = guests
         sending = access
         kept = []
         show = nil
