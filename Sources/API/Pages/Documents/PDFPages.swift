@@ -18,16 +18,16 @@ struct PDFPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            pdfRoute("/me/gifts/{donation}/receipt.pdf", .donationReceipt),
+            pdfRoute("/me/gifts/{donation}/receipt.pdf", .donationReceipt, guests: .object(.donation)),
             pdfRoute("/receipts/{transaction}/receipt.pdf", .transactionReceipt),
-            pdfRoute("/me/statements/{organization}/statement.pdf", .donorStatement),
+            pdfRoute("/me/statements/{organization}/statement.pdf", .donorStatement, guests: .address),
             pdfRoute("/organizations/{organization}/statements/{contact}/statement.pdf", .contactStatement),
-            pdfRoute("/tickets/{ticket}/ticket.pdf", .printedTicket),
+            pdfRoute("/tickets/{ticket}/ticket.pdf", .printedTicket, guests: .object(.ticket)),
         ]
     }
 
-    private func pdfRoute(_ path: String, _ route: Endpoint) -> PageRoute {
-        PageRoute(path, for: .users) { call in
+    private func pdfRoute(_ path: String, _ route: Endpoint, guests: GuestPageAccess? = nil) -> PageRoute {
+        PageRoute(path, for: .users, guests: guests) { call in
             guard let respond = pdfRoutes[route.path]?.respond else { throw Problem.notFound() }
             return .other(try await respond(call.request, call.context, dependencies))
         }

@@ -20,10 +20,10 @@ struct DonorPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/me/gifts", for: .users, show: showAll),
-            PageRoute("/me/gifts/{donation}", for: .users, show: showOne),
-            PageRoute("/me/gifts/{donation}/receipt", for: .users, show: showReceipt),
-            PageRoute("/me/gifts/by/{attempt}", for: .users, show: find),
+            PageRoute("/me/gifts", for: .users, guests: .address, show: showAll),
+            PageRoute("/me/gifts/{donation}", for: .users, guests: .object(.donation), show: showOne),
+            PageRoute("/me/gifts/{donation}/receipt", for: .users, guests: .object(.donation), show: showReceipt),
+            PageRoute("/me/gifts/by/{attempt}", for: .users, guests: .visit, show: find),
         ]
     }
 

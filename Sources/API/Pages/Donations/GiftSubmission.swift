@@ -33,6 +33,7 @@ struct GiftSubmission: Sendable {
             PageRoute(
                 "/causes/{event}/card",
                 for: .users,
+                guests: .visit,
                 keeping: GiftForm.names + ["card"],
                 show: showCard,
                 send: giveFromCard

@@ -30,8 +30,8 @@ struct GuestPages: PageGroup {
             PageRoute(sendingTo: "/guest/sign-out", for: .everybody) { _ in
                 sessions.removingGuestPasses(redirectingTo: "/")
             },
-            PageRoute("/guest/data", for: .users, show: showData, send: erase),
-            PageRoute("/guest/data/export.json", for: .users) { call in
+            PageRoute("/guest/data", for: .users, guests: .address, show: showData, send: erase),
+            PageRoute("/guest/data/export.json", for: .users, guests: .address) { call in
                 .other(try await personalData.export(of: Self.guest(call), for: call.user()))
             },
         ]

@@ -19,7 +19,7 @@ struct CheckoutPages: PageGroup {
         payments = platform.payments
     }
 
-    var routes: [PageRoute] { [PageRoute(sendingTo: "/payments/{payment}/cancel", cancel)] }
+    var routes: [PageRoute] { [PageRoute(sendingTo: "/payments/{payment}/cancel", guests: .object(.payment), cancel)] }
 
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
         let payment = try await RetryPolicy().run { try await payments.cancel(call.id("payment"), by: call.user()) }

@@ -18,8 +18,14 @@ struct RecurringChangePages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/me/recurring/{gift}/change", for: .users, show: show, send: change),
-            PageRoute("/me/recurring/{gift}/card", for: .users, show: showCard),
+            PageRoute(
+                "/me/recurring/{gift}/change",
+                for: .users,
+                guests: .object(.recurringGift),
+                show: show,
+                send: change
+            ),
+            PageRoute("/me/recurring/{gift}/card", for: .users, guests: .object(.recurringGift), show: showCard),
         ]
     }
 

@@ -27,9 +27,15 @@ struct RecurringPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: showAll, send: change),
-            PageRoute(Self.path + "/{gift}", for: .users, show: showOne, send: change),
-            PageRoute(Self.path + "/{gift}/end", for: .users, show: showEnding, send: end),
+            PageRoute(Self.path, for: .users, guests: .filtered, show: showAll, send: change),
+            PageRoute(Self.path + "/{gift}", for: .users, guests: .object(.recurringGift), show: showOne, send: change),
+            PageRoute(
+                Self.path + "/{gift}/end",
+                for: .users,
+                guests: .object(.recurringGift),
+                show: showEnding,
+                send: end
+            ),
         ]
     }
 

@@ -15,6 +15,7 @@ extension ReservationPages {
             PageRoute(
                 "/reservations/{reservation}/card",
                 for: .users,
+                guests: .object(.reservation),
                 keeping: ["card", "attempt"],
                 show: showCard,
                 send: payFromCard

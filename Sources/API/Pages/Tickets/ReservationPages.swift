@@ -19,9 +19,15 @@ struct ReservationPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/reservations/{reservation}", for: .users, show: show, send: pay),
-            PageRoute("/reservations/{reservation}/total", for: .users, keeping: ["gift"], show: showTotal),
-            PageRoute(sendingTo: "/reservations/{reservation}/release", release),
+            PageRoute("/reservations/{reservation}", for: .users, guests: .object(.reservation), show: show, send: pay),
+            PageRoute(
+                "/reservations/{reservation}/total",
+                for: .users,
+                guests: .object(.reservation),
+                keeping: ["gift"],
+                show: showTotal
+            ),
+            PageRoute(sendingTo: "/reservations/{reservation}/release", guests: .object(.reservation), release),
         ] + cardRoutes
     }
 

@@ -18,11 +18,29 @@ struct TicketPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/me/tickets", for: .users, show: showAll),
-            PageRoute("/tickets/{ticket}", for: .users, show: show),
-            PageRoute("/tickets/{ticket}/details", for: .users, show: showDetails, send: saveDetails),
-            PageRoute("/tickets/{ticket}/pass-on", for: .users, show: showPassingOn, send: passOn),
-            PageRoute("/tickets/{ticket}/give-back", for: .users, show: showGivingBack, send: giveBack),
+            PageRoute("/me/tickets", for: .users, guests: .address, show: showAll),
+            PageRoute("/tickets/{ticket}", for: .users, guests: .object(.ticket), show: show),
+            PageRoute(
+                "/tickets/{ticket}/details",
+                for: .users,
+                guests: .object(.ticket),
+                show: showDetails,
+                send: saveDetails
+            ),
+            PageRoute(
+                "/tickets/{ticket}/pass-on",
+                for: .users,
+                guests: .object(.ticket),
+                show: showPassingOn,
+                send: passOn
+            ),
+            PageRoute(
+                "/tickets/{ticket}/give-back",
+                for: .users,
+                guests: .object(.ticket),
+                show: showGivingBack,
+                send: giveBack
+            ),
         ]
     }
 

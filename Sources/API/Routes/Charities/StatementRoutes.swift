@@ -36,6 +36,7 @@ package struct StatementRoutes: RouteGroup {
                 .get("/v1/users/me/statements"),
                 "Lists the organizations and tax years in which the caller has given, newest year first.",
                 for: .users,
+                guests: .address,
                 reply: .value(Self.list)
             ) { call in
                 try await platform.services.database.snapshot().statements(of: call.user())
@@ -44,6 +45,7 @@ package struct StatementRoutes: RouteGroup {
                 .donorStatement,
                 "Returns the caller's statement from one organization.",
                 for: .users(foreign: 200),
+                guests: .address,
                 query: [Self.year, PDFRoutes.size],
                 reply: .paper,
                 problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts]

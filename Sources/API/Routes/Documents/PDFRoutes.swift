@@ -46,6 +46,7 @@ package struct PDFRoutes: RouteGroup {
                     the events' organizers may read it, unless it is anonymous.
                     """,
                 for: .users(foreign: 404),
+                guests: .object(.donation),
                 query: [Self.size],
                 reply: .paper,
                 problems: [.notPaid, Self.noFonts]
@@ -77,6 +78,7 @@ package struct PDFRoutes: RouteGroup {
                     that follow each organization's time zone and tax year.
                     """,
                 for: .users,
+                guests: .address,
                 query: [Self.year, Self.size],
                 reply: .paper,
                 problems: [Self.tooManyGifts, Self.noFonts]
@@ -94,6 +96,7 @@ package struct PDFRoutes: RouteGroup {
                 "Returns a printable ticket with its code. For its holder.",
                 details: "An invalid ticket is marked as such and has no code.",
                 for: .users(foreign: 404),
+                guests: .object(.ticket),
                 query: [Self.size],
                 reply: .paper,
                 problems: [Self.noFonts]

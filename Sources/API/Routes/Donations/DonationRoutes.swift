@@ -36,6 +36,7 @@ struct DonationRoutes: RouteGroup {
                 details:
                     "Returns 202 while a card payment is pending. The donation then settles automatically.",
                 for: .users,
+                guests: .creating,
                 key: .required,
                 bodyBytesLimit: DirectDonationHandler.bodyBytesLimit,
                 body: GiftRequest.read,
@@ -61,6 +62,7 @@ struct DonationRoutes: RouteGroup {
                 .get("/v1/donations/{donation}"),
                 "Returns a donation. For its donor.",
                 for: .users(foreign: 404),
+                guests: .object(.donation),
                 reply: .value(DonationSchemas.donation)
             ) { call in
                 let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
@@ -71,6 +73,7 @@ struct DonationRoutes: RouteGroup {
                 .get("/v1/transactions/{transaction}"),
                 "Returns a transaction. For its parties: the donor and the event's organizers.",
                 for: .users(foreign: 404),
+                guests: .object(.transaction),
                 reply: .value(DonationSchemas.transaction)
             ) { call in
                 let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
@@ -85,6 +88,7 @@ struct DonationRoutes: RouteGroup {
                 .get("/v1/users/me/donations"),
                 "Lists the caller's donations, newest first.",
                 for: .users,
+                guests: .address,
                 acceptsTimestamp: true,
                 reply: .page(DonationSchemas.donation.found())
             ) { call in

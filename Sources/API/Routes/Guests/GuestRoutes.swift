@@ -90,6 +90,7 @@ package struct GuestRoutes: RouteGroup {
                 .get("/v1/guests/me/export"),
                 "Returns all data about a guest's address. For the token of a sign-in link.",
                 for: .users,
+                guests: .address,
                 reply: PersonalDataRoutes.download(personalData)
             ) { call in
                 try await personalData.export(of: Self.guest(call), for: call.user())
@@ -99,6 +100,7 @@ package struct GuestRoutes: RouteGroup {
                 "Erases the data of a guest's address. For the token of a sign-in link. This cannot be undone.",
                 details: "Ends the guest's recurring donations, and invalidates their tokens and links.",
                 for: .users,
+                guests: .address,
                 reply: PersonalDataRoutes.erased,
                 problems: PersonalDataRoutes.problems
             ) { call in

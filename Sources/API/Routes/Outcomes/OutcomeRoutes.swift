@@ -90,6 +90,7 @@ struct OutcomeRoutes: RouteGroup {
                 .get("/v1/outcomes/{outcome}"),
                 "Returns the outcome of one of the caller's requests.",
                 for: .users(foreign: 200),
+                guests: .outcome,
                 texts: ["outcome": .string()],
                 reply: .value(Self.outcome)
             ) { call in

@@ -52,6 +52,7 @@ struct PaymentRoutes: RouteGroup {
                 .get("/v1/payments/{payment}"),
                 "Returns a payment. For its payer.",
                 for: .users(foreign: 404),
+                guests: .object(.payment),
                 reply: .value(PaymentSchemas.payment)
             ) { call in
                 let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
@@ -67,6 +68,7 @@ struct PaymentRoutes: RouteGroup {
                     the card had already been charged, or `processing` until the gateway responds.
                     """,
                 for: .users(foreign: 404),
+                guests: .object(.payment),
                 reply: .value(PaymentSchemas.payment)
             ) { call in
                 try await payments.cancel(call.id("payment"), by: call.user())

@@ -73,6 +73,7 @@ struct RefundRoutes: RouteGroup {
                 .get("/v1/refunds/{refund}"),
                 "Returns a refund. For its recipient and organizers of the refunding events.",
                 for: .users(foreign: 404),
+                guests: .object(.refund),
                 reply: .value(PaymentSchemas.refund)
             ) { call in
                 try await refunds.refund(call.id("refund"), for: call.user(), isPrivileged: call.context.isAdmin)

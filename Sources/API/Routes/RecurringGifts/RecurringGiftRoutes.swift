@@ -36,6 +36,7 @@ struct RecurringGiftRoutes: RouteGroup {
                     poll Location for the outcome. The gateway stores the card until the gift is ended.
                     """,
                 for: .users,
+                guests: .creating,
                 key: .required,
                 bodyBytesLimit: DirectDonationHandler.bodyBytesLimit,
                 body: RecurringGiftSchemas.Draft.read,
@@ -53,6 +54,7 @@ struct RecurringGiftRoutes: RouteGroup {
                 "Lists the caller's recurring gifts, newest first.",
                 details: "Omits gifts that have ended or never started.",
                 for: .users,
+                guests: .address,
                 reply: .page(RecurringGiftSchemas.gift.stored)
             ) { call in
                 try await gifts.list(of: call.user(), call.page)
@@ -67,6 +69,7 @@ struct RecurringGiftRoutes: RouteGroup {
                 .get(path),
                 "Returns a recurring gift. For its donor.",
                 for: .users(foreign: 404),
+                guests: .object(.recurringGift),
                 reply: .stored(RecurringGiftSchemas.gift.stored)
             ) { call in
                 try await gifts.gift(call.id("gift"), for: call.user())
@@ -76,6 +79,7 @@ struct RecurringGiftRoutes: RouteGroup {
                 "Pauses or resumes a recurring gift, or changes its amount or next date.",
                 details: "A donation in progress is not stopped.",
                 for: .users(foreign: 404),
+                guests: .confirmedObject(.recurringGift),
                 hasVersion: true,
                 body: RecurringGiftSchemas.change,
                 reply: .stored(RecurringGiftSchemas.gift.stored),
@@ -91,6 +95,7 @@ struct RecurringGiftRoutes: RouteGroup {
                     Nothing is charged. The card replaces the old one or the wallet. A paused gift stays paused.
                     """,
                 for: .users(foreign: 404),
+                guests: .confirmedObject(.recurringGift),
                 key: .optional,
                 body: RecurringGiftSchemas.cardChange,
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [202]),
@@ -110,6 +115,7 @@ struct RecurringGiftRoutes: RouteGroup {
                 details:
                     "Idempotent. A donation in progress is not stopped. The payment gateway deletes the card.",
                 for: .users(foreign: 404),
+                guests: .object(.recurringGift),
                 reply: .nothing
             ) { call in
                 try await gifts.end(call.id("gift"), by: call.user())

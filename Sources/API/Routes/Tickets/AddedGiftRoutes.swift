@@ -27,6 +27,7 @@ struct AddedGiftRoutes: RouteGroup {
                 .put(path),
                 "Adds a gift to held places, or changes its amount. For the holder.",
                 for: .users(foreign: 404),
+                guests: .object(.reservation),
                 body: Self.amount,
                 reply: .nothing,
                 problems: problems + [.eventClosed]
@@ -37,6 +38,7 @@ struct AddedGiftRoutes: RouteGroup {
                 .delete(path),
                 "Removes the gift from held places. For the holder.",
                 for: .users(foreign: 404),
+                guests: .object(.reservation),
                 reply: .nothing,
                 problems: problems
             ) { call in

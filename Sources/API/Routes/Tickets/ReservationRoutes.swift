@@ -43,6 +43,7 @@ package struct ReservationRoutes: RouteGroup {
             .createReservation,
             "Holds places of an event.",
             for: .users,
+            guests: .creating,
             key: .required,
             body: ReservationSchemas.wanted,
             reply: .recorded(ReservationSchemas.reservation),
@@ -71,6 +72,7 @@ package struct ReservationRoutes: RouteGroup {
                 becomes paid, or returns to held, without another request.
                 """,
             for: .users(foreign: 404),
+            guests: .object(.reservation),
             key: .required,
             body: ReservationSchemas.payment,
             reply: .recorded(ReservationSchemas.reservation, statuses: [200, 202]),
@@ -112,6 +114,7 @@ package struct ReservationRoutes: RouteGroup {
                 is `processing` until the payment gateway decides.
                 """,
             for: .users(foreign: 404),
+            guests: .confirmedObject(.reservation),
             key: .required,
             body: ReservationSchemas.refundDraft,
             reply: .recorded(ReservationSchemas.refund, statuses: [201, 202]),
@@ -132,6 +135,7 @@ package struct ReservationRoutes: RouteGroup {
                 .get("/v1/reservations/{reservation}"),
                 "Returns a reservation. For its holder and organizers of the event.",
                 for: .users(foreign: 404),
+                guests: .object(.reservation),
                 reply: .value(ReservationSchemas.reservation)
             ) { call in
                 try await reservations.reservation(call.id("reservation"), for: call.user())
@@ -140,6 +144,7 @@ package struct ReservationRoutes: RouteGroup {
                 .delete("/v1/reservations/{reservation}"),
                 "Releases held places. Idempotent. For the holder and for organizers of the event.",
                 for: .users(foreign: 404),
+                guests: .object(.reservation),
                 reply: .nothing,
                 problems: [Self.alreadyPaid, Self.inProgress]
             ) { call in
@@ -154,6 +159,7 @@ package struct ReservationRoutes: RouteGroup {
                 .get("/v1/users/me/reservations"),
                 "Lists the caller's reservations, newest first.",
                 for: .users,
+                guests: .address,
                 reply: .page(ReservationSchemas.reservation)
             ) { call in
                 try await reservations.list(of: call.user(), call.page)

@@ -65,6 +65,7 @@ package struct TicketGuestRoutes: RouteGroup {
                 .put("/v1/reservations/{reservation}/attendees"),
                 "Sets the names and answers for held places. For their holder.",
                 for: .users(foreign: 404),
+                guests: .object(.reservation),
                 bodyBytesLimit: 128 << 10,
                 body: TicketGuestSchemas.readAttendees,
                 reply: .nothing,
@@ -80,6 +81,7 @@ package struct TicketGuestRoutes: RouteGroup {
                 "Replaces the name and the answers on a ticket. For its holder and organizers of the event.",
                 details: "Only organizers can change the name on a ticket that is not transferable.",
                 for: .users(foreign: 404),
+                guests: .object(.ticket),
                 body: TicketGuestSchemas.readAttendee,
                 reply: .nothing,
                 problems: [Self.notChangeable, .upgradeNotFinished]

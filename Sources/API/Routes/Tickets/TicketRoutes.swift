@@ -31,6 +31,7 @@ struct TicketRoutes: RouteGroup {
                 .get("/v1/users/me/tickets"),
                 "Lists the caller's tickets, newest first.",
                 for: .users,
+                guests: .address,
                 reply: .page(TicketSchemas.ticket)
             ) { call in
                 try await holders.list(of: call.user(), call.page)
@@ -39,6 +40,7 @@ struct TicketRoutes: RouteGroup {
                 .get("/v1/tickets/{ticket}"),
                 "Returns a ticket. For its holder and, without the code, organizers of the event.",
                 for: .users(foreign: 404),
+                guests: .object(.ticket),
                 reply: .value(TicketSchemas.ticket)
             ) { call in
                 try await holders.ticket(call.id("ticket"), for: call.user())
@@ -47,6 +49,7 @@ struct TicketRoutes: RouteGroup {
                 .get("/v1/tickets/{ticket}/qr"),
                 "Returns a ticket's QR code. For its holder.",
                 for: .users(foreign: 404),
+                guests: .object(.ticket),
                 reply: .qrCode
             ) { call in
                 guard let code = try await holders.ticket(call.id("ticket"), for: call.user()).code else {
@@ -62,6 +65,7 @@ struct TicketRoutes: RouteGroup {
             .transferTicket,
             "Transfers a ticket to a user or a mail address. The ticket gets a new code, and the old one becomes invalid.",
             for: .users(foreign: 404),
+            guests: .confirmedObject(.ticket),
             key: .required,
             body: TicketSchemas.Receiver.read,
             reply: .recorded(TicketSchemas.ticket, statuses: [200]),
