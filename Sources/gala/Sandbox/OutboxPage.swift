@@ -1,3 +1,4 @@
+import Domain
 import FoundationEssentials
 
 /// Renders the outbox as HTML. All external text is escaped.
@@ -9,8 +10,8 @@ enum OutboxPage {
             let about = entry.subject ?? String(entry.text.prefix(120))
             rows += """
                 <tr><td><time>\(time(entry.receivedAt))</time></td><td>\(entry.kind.rawValue)</td>\
-                <td>\(escape(entry.to?.joined(separator: ", ") ?? entry.path ?? ""))</td>\
-                <td><a href="/outbox/\(entry.id)">\(escape(about.isEmpty ? "(nothing)" : about))</a></td></tr>
+                <td>\((entry.to?.joined(separator: ", ") ?? entry.path ?? "").htmlEscaped)</td>\
+                <td><a href="/outbox/\(entry.id)">\((about.isEmpty ? "(nothing)" : about).htmlEscaped)</a></td></tr>
 
                 """
         }
@@ -27,12 +28,12 @@ enum OutboxPage {
             var query = "cursor=\(cursor)&limit=\(filter.limit)"
             if let kind = filter.kind { query += "&kind=\(kind.rawValue)" }
             if let to = filter.to { query += "&to=\(encode(to))" }
-            more = "<p><a href=\"/outbox?\(escape(query))\">Older</a></p>"
+            more = "<p><a href=\"/outbox?\(query.htmlEscaped)\">Older</a></p>"
         }
         return page(
             "Outbox",
             """
-            <form action="/outbox"><label>Mails to <input name="to" type="text" value="\(escape(filter.to ?? ""))"></label>
+            <form action="/outbox"><label>Mails to <input name="to" type="text" value="\((filter.to ?? "").htmlEscaped)"></label>
             <button>Show</button> <a href="/outbox">All</a></form>
             \(list.items.isEmpty ? empty : table)
             \(more)
@@ -47,21 +48,21 @@ enum OutboxPage {
         if let to = entry.to { fields.append(("to", to.joined(separator: ", "))) }
         if let path = entry.path { fields.append(("path", path)) }
         if entry.kind != .mail { fields += entry.headers.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
-        let list = fields.map { "<dt>\(escape($0.0))</dt><dd>\(escape($0.1))</dd>" }.joined(separator: "\n")
+        let list = fields.map { "<dt>\($0.0.htmlEscaped)</dt><dd>\($0.1.htmlEscaped)</dd>" }.joined(separator: "\n")
         let links = entry.links.map { link in
-            "<li><a href=\"\(escape(link))\" rel=\"noreferrer\">\(escape(link))</a></li>"
+            "<li><a href=\"\(link.htmlEscaped)\" rel=\"noreferrer\">\(link.htmlEscaped)</a></li>"
         }
         let source = """
             <h2>Source</h2>
             <p><a href="/outbox/\(entry.id)/source">as it came</a>, \(entry.bytes) bytes</p>
-            <pre>\(escape(String(decoding: source.prefix(200_000), as: UTF8.self)))</pre>
+            <pre>\(String(decoding: source.prefix(200_000), as: UTF8.self).htmlEscaped)</pre>
             """
         return page(
             entry.subject ?? entry.path ?? "Outbox",
             """
             <p><a href="/outbox">Outbox</a></p>
             <dl>\(list)</dl>
-            <pre class="text">\(escape(entry.text))</pre>
+            <pre class="text">\(entry.text.htmlEscaped)</pre>
             \(links.isEmpty ? "" : "<h2>Links</h2>\n<ul>\(links.joined(separator: "\n"))</ul>")
             \(entry.kind == .mail ? source : "")
             """
@@ -72,7 +73,7 @@ enum OutboxPage {
         """
         <!doctype html>
         <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-        <title>\(escape(title))</title>
+        <title>\(title.htmlEscaped)</title>
         <style>
         :root { color-scheme: light dark; font: 1rem/1.5 system-ui, sans-serif }
         body { max-width: 70rem; margin: 1rem auto; padding: 0 1rem }
@@ -83,7 +84,7 @@ enum OutboxPage {
         pre { white-space: pre-wrap; overflow-wrap: anywhere; border: 1px solid #8886; padding: 1rem }
         .text { font: inherit }
         </style></head>
-        <body><h1>\(escape(title))</h1>
+        <body><h1>\(title.htmlEscaped)</h1>
         \(body)
         </body></html>
 
@@ -91,22 +92,6 @@ enum OutboxPage {
     }
 
     private static func time(_ date: Date) -> String { date.formatted(.iso8601) }
-
-    /// Escapes text for HTML content and attributes.
-    static func escape(_ text: String) -> String {
-        var escaped = ""
-        for character in text.unicodeScalars {
-            switch character {
-            case "&": escaped += "&amp;"
-            case "<": escaped += "&lt;"
-            case ">": escaped += "&gt;"
-            case "\"": escaped += "&quot;"
-            case "'": escaped += "&#39;"
-            default: escaped.unicodeScalars.append(character)
-            }
-        }
-        return escaped
-    }
 
     /// Percent-encodes a query value.
     private static func encode(_ text: String) -> String {

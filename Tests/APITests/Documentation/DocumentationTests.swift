@@ -88,4 +88,10 @@ import Testing
         page.paragraphs("a < b & `<c>` \"d\"")
         #expect(page.text == "<p>a &lt; b &amp; <code>&lt;c&gt;</code> &quot;d&quot;</p>")
     }
+
+    @Test func markupBeforeACombiningMarkIsEscaped() {
+        var page = HTMLText()
+        page.escaped("\"\u{301}<\u{301}")
+        #expect(page.text == "&quot;\u{301}&lt;\u{301}")
+    }
 }

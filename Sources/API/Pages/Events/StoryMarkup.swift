@@ -1,4 +1,5 @@
 internal import CCmark
+internal import Domain
 
 /// Renders an event's story, which is CommonMark, as HTML.
 ///
@@ -20,7 +21,7 @@ struct StoryMarkup {
     private var sectionLevel = Int32.max
 
     static func html(_ story: String) -> String {
-        guard let document = cmark_parse_document(story, story.utf8.count, 0) else { return escaped(story) }
+        guard let document = cmark_parse_document(story, story.utf8.count, 0) else { return story.htmlEscaped }
         defer { cmark_node_free(document) }
         cmark_consolidate_text_nodes(document)
         let iterator = cmark_iter_new(document)
@@ -38,10 +39,10 @@ struct StoryMarkup {
         switch cmark_node_get_type(node) {
         // cmark reports no exit for leaves.
         case CMARK_NODE_TEXT: write(Self.literal(node))
-        case CMARK_NODE_HTML_INLINE: html += Self.escaped(Self.literal(node))
-        case CMARK_NODE_CODE: html += "<code>\(Self.escaped(Self.literal(node)))</code>"
+        case CMARK_NODE_HTML_INLINE: html += Self.literal(node).htmlEscaped
+        case CMARK_NODE_CODE: html += "<code>\(Self.literal(node).htmlEscaped)</code>"
         case CMARK_NODE_CODE_BLOCK, CMARK_NODE_HTML_BLOCK:
-            let lines = Self.literal(node).split(separator: "\n").map { Self.escaped(String($0)) }
+            let lines = Self.literal(node).split(separator: "\n").map { String($0).htmlEscaped }
             if !lines.isEmpty { html += "<p dir=\"auto\">\(lines.joined(separator: "<br>"))</p>" }
         // People who do not know Markdown expect their line breaks to stay.
         case CMARK_NODE_SOFTBREAK, CMARK_NODE_LINEBREAK: html += "<br>"
@@ -61,7 +62,7 @@ struct StoryMarkup {
         case CMARK_NODE_STRONG: begin("strong")
         case CMARK_NODE_LINK, CMARK_NODE_IMAGE:
             let typed = cmark_node_get_url(node).map { String(cString: $0) } ?? ""
-            if openLink(to: typed), cmark_node_first_child(node) == nil { html += Self.escaped(typed) }
+            if openLink(to: typed), cmark_node_first_child(node) == nil { html += typed.htmlEscaped }
         default: begin(nil)
         }
     }
@@ -77,7 +78,7 @@ struct StoryMarkup {
             closers.append("")
             return false
         }
-        html += "<a href=\"\(Self.escaped(url))\" rel=\"nofollow ugc noopener\">"
+        html += "<a href=\"\(url.htmlEscaped)\" rel=\"nofollow ugc noopener\">"
         closers.append("</a>")
         isInLink = true
         return true
@@ -92,7 +93,7 @@ struct StoryMarkup {
     /// Writes text, and links the URLs that were pasted into it.
     private mutating func write(_ text: String) {
         guard text.utf8.contains(UInt8(ascii: "/")) else {
-            html += Self.escaped(text)
+            html += text.htmlEscaped
             return
         }
         for (index, word) in text.split(separator: " ", omittingEmptySubsequences: false).enumerated() {
@@ -101,10 +102,10 @@ struct StoryMarkup {
             while let last = url.last, ".,;:!?)".contains(last) { url = url.dropLast() }
             if !url.isEmpty {
                 _ = openLink(to: String(url))
-                html += Self.escaped(String(url))
+                html += String(url).htmlEscaped
                 leave()
             }
-            html += Self.escaped(String(word[url.endIndex...]))
+            html += String(word[url.endIndex...]).htmlEscaped
         }
     }
 
@@ -131,6 +132,4 @@ struct StoryMarkup {
     private static func literal(_ node: Node) -> String {
         cmark_node_get_literal(node).map { String(cString: $0) } ?? ""
     }
-
-    private static func escaped(_ text: String) -> String { EscapedText().escapeText(text) }
 }

@@ -93,26 +93,7 @@ enum PageTemplates {
 /// HTML escaping that is also safe in quoted attributes.
 ///
 /// The library's escaping compares grapheme clusters. A quotation mark followed by a combining accent is one cluster
-/// that does not equal a quotation mark, yet it ends an attribute in a browser. This type therefore compares bytes.
+/// that does not equal a quotation mark, yet it ends an attribute in a browser.
 struct EscapedText: MustacheContentType {
-    func escapeText(_ text: String) -> String {
-        let isPlain = text.utf8.allSatisfy { byte in
-            byte != UInt8(ascii: "<") && byte != UInt8(ascii: ">") && byte != UInt8(ascii: "&")
-                && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "'")
-        }
-        if isPlain { return text }
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(text.utf8.count + 32)
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "<"): bytes += "&lt;".utf8
-            case UInt8(ascii: ">"): bytes += "&gt;".utf8
-            case UInt8(ascii: "&"): bytes += "&amp;".utf8
-            case UInt8(ascii: "\""): bytes += "&quot;".utf8
-            case UInt8(ascii: "'"): bytes += "&#39;".utf8
-            default: bytes.append(byte)
-            }
-        }
-        return String(decoding: bytes, as: UTF8.self)
-    }
+    func escapeText(_ text: String) -> String { text.htmlEscaped }
 }

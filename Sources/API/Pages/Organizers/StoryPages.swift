@@ -142,7 +142,7 @@ struct StoryPages: OrganizerPageGroup {
 
     @Sendable private func showSharing(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let title = EscapedText().escapeText(event.details.name)
+        let title = event.details.name.htmlEscaped
         let view = Sharing(
             name: event.details.name,
             nav: OrganizerNav(event.id, at: .share),

@@ -1,3 +1,5 @@
+internal import Domain
+
 /// An HTML builder. Everything except markup goes through ``escaped(_:)``.
 struct HTMLText {
     private(set) var text = ""
@@ -5,17 +7,7 @@ struct HTMLText {
     /// Appends trusted markup without escaping.
     mutating func raw(_ markup: String) { text += markup }
 
-    mutating func escaped(_ plain: String) {
-        for character in plain {
-            switch character {
-            case "&": text += "&amp;"
-            case "<": text += "&lt;"
-            case ">": text += "&gt;"
-            case "\"": text += "&quot;"
-            default: text.append(character)
-            }
-        }
-    }
+    mutating func escaped(_ plain: String) { text += plain.htmlEscaped }
 
     mutating func element(_ name: String, _ plain: String, class style: String? = nil) {
         raw(style.map { "<\(name) class=\"\($0)\">" } ?? "<\(name)>")

@@ -1,5 +1,6 @@
 internal import APIKit
 internal import CQREncode
+internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
@@ -34,8 +35,7 @@ package struct QRCode: Sendable {
 
     /// Returns the code as SVG. Each run of dark modules is one rectangle.
     package func svg(label: String) -> String {
-        var name = HTMLText()
-        name.escaped(label)
+        let name = label.htmlEscaped
         let size = width + 2 * Self.margin
         var path = ""
         for row in 0..<width {
@@ -47,7 +47,7 @@ package struct QRCode: Sendable {
             }
         }
         return """
-            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(size) \(size)" role="img" aria-label="\(name.text)" \
+            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(size) \(size)" role="img" aria-label="\(name)" \
             shape-rendering="crispEdges"><path fill="#fff" d="M0 0h\(size)v\(size)H0z"/><path d="\(path)"/></svg>
             """
     }

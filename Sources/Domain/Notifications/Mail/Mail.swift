@@ -86,35 +86,19 @@ struct Mail: Sendable {
 
     private var html: String {
         let lines = wholeText.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-            let escaped = Self.escaped(line)
+            let escaped = String(line).htmlEscaped
             let isLink = (line.hasPrefix("https://") || line.hasPrefix("http://")) && !line.contains(" ")
             return isLink
                 ? "<a href=\"\(escaped)\">\(escaped)</a>" : escaped
         }
         return """
             <!doctype html>
-            <html><head><meta charset="utf-8"><title>\(Self.escaped(subject))</title></head>
+            <html><head><meta charset="utf-8"><title>\(subject.htmlEscaped)</title></head>
             <body style="font-family: sans-serif; line-height: 1.5; max-width: 40em">
             <p>\(lines.joined(separator: "<br>\n"))</p>
             </body></html>
 
             """
-    }
-
-    /// Escapes text for HTML.
-    static func escaped(_ text: some StringProtocol) -> String {
-        var escaped = ""
-        for character in text.unicodeScalars {
-            switch character {
-            case "&": escaped += "&amp;"
-            case "<": escaped += "&lt;"
-            case ">": escaped += "&gt;"
-            case "\"": escaped += "&quot;"
-            case "'": escaped += "&#39;"
-            default: escaped.unicodeScalars.append(character)
-            }
-        }
-        return escaped
     }
 
     private static func mailbox(_ sender: NotificationSettings.Sender) -> String {

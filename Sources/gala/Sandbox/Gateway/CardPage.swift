@@ -1,3 +1,4 @@
+import Domain
 import HTTPTypes
 import Hummingbird
 import NIOCore
@@ -18,7 +19,7 @@ enum CardPage {
         else { throw HTTPError(.badRequest, message: "Open this page with ?return= and an address.") }
         let mark = returnURL.contains("?") ? "&" : "?"
         let links = cards.map { token, name, about in
-            "<li><a href=\"\(escaped("\(returnURL)\(mark)card=\(token)"))\">\(name)<small>\(about)</small></a></li>"
+            "<li><a href=\"\("\(returnURL)\(mark)card=\(token)".htmlEscaped)\">\(name)<small>\(about)</small></a></li>"
         }
         let html = """
             <!doctype html><html lang="en"><head><meta charset="utf-8">
@@ -31,10 +32,6 @@ enum CardPage {
             headers: [.contentType: "text/html; charset=utf-8", .cacheControl: "no-store"],
             body: .init(byteBuffer: ByteBuffer(string: html))
         )
-    }
-
-    private static func escaped(_ text: String) -> String {
-        text.replacing("&", with: "&amp;").replacing("\"", with: "&quot;").replacing("<", with: "&lt;")
     }
 
     private static let style = """

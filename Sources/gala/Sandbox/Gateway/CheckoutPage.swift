@@ -1,3 +1,4 @@
+import Domain
 import HTTPTypes
 import Hummingbird
 import PaymentSandbox
@@ -41,18 +42,18 @@ struct CheckoutPage: Sendable {
             return SandboxHTML.page("Page not found", "<p>There is no such Checkout Session.</p>", status: .notFound)
         }
         let parameters = session.parameters
-        let back = parameters.cancelURL.map { "<p><a href=\"\(SandboxHTML.escaped($0))\">Back</a></p>" } ?? ""
+        let back = parameters.cancelURL.map { "<p><a href=\"\($0.htmlEscaped)\">Back</a></p>" } ?? ""
         switch session.status {
         case .expired:
             return SandboxHTML.page("This page has expired", "<p>Nothing was charged.</p>\(back)", status: .gone)
         case .complete:
-            let link = "<p><a href=\"\(SandboxHTML.escaped(Self.successURL(of: session)))\">Continue</a></p>"
+            let link = "<p><a href=\"\(Self.successURL(of: session).htmlEscaped)\">Continue</a></p>"
             return SandboxHTML.page(parameters.amount == nil ? "The card is saved" : "This payment is complete", link)
         case .open: break
         }
         let total =
             parameters.amount.map { "<p class=\"total\">\(SandboxHTML.money($0, parameters.currency))</p>" } ?? ""
-        let address = parameters.customerEmail.map { "<p>\(SandboxHTML.escaped($0))</p>" } ?? ""
+        let address = parameters.customerEmail.map { "<p>\($0.htmlEscaped)</p>" } ?? ""
         let consent =
             parameters.keepsCard || parameters.amount == nil ? "<p>The card is saved for later payments.</p>" : ""
         let button =

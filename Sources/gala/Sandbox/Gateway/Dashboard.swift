@@ -1,3 +1,4 @@
+import Domain
 import HTTPTypes
 import Hummingbird
 import PaymentSandbox
@@ -90,7 +91,7 @@ struct Dashboard: Sendable {
         _ hidden: [(String, String)],
         inputs: [(String, String)] = []
     ) -> String {
-        let values = hidden.map { "<input type=\"hidden\" name=\"\($0)\" value=\"\(SandboxHTML.escaped($1))\">" }
+        let values = hidden.map { "<input type=\"hidden\" name=\"\($0)\" value=\"\($1.htmlEscaped)\">" }
         let fields = inputs.map { "<label>\($1)<input name=\"\($0)\"></label>" }
         return
             "<form class=\"row\" method=\"post\" action=\"/dashboard/\(action)\">\((values + fields).joined())<button>\(button)</button></form>"
@@ -122,7 +123,7 @@ struct Dashboard: Sendable {
 
     private static func sessions(_ book: inout SandboxBook, _ now: Int64) -> String {
         let rows = book.allSessions(at: now).filter { $0.status == .open }.suffix(maxRows).reversed().map { session in
-            let name = SandboxHTML.escaped(session.parameters.item ?? "Save a card")
+            let name = (session.parameters.item ?? "Save a card").htmlEscaped
             return "<p><a href=\"/checkout/\(session.id)\">\(name)</a></p>"
                 + form("expire-session", "Expire", [("session", session.id)])
         }
@@ -133,7 +134,7 @@ struct Dashboard: Sendable {
         var html = ""
         for intent in book.allIntents(at: now).filter({ $0.status == .succeeded }).suffix(maxRows).reversed() {
             html += "<section><h2>Payment of \(SandboxHTML.money(intent.amount, intent.currency))</h2>"
-            html += "<p>\(SandboxHTML.escaped(intent.description ?? "")) <small>\(intent.id)</small></p>"
+            html += "<p>\((intent.description ?? "").htmlEscaped) <small>\(intent.id)</small></p>"
             for refund in book.refunds(of: intent.id, at: now) {
                 html +=
                     "<p>Refund of \(SandboxHTML.money(refund.amount, refund.currency)): \(refund.status.rawValue)</p>"

@@ -10,10 +10,10 @@ enum SandboxHTML {
     static func page(_ title: String, _ body: String, status: HTTPResponse.Status = .ok) -> Response {
         let html = """
             <!doctype html><html lang="en"><head><meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1"><title>\(escaped(title))</title>
+            <meta name="viewport" content="width=device-width, initial-scale=1"><title>\(title.htmlEscaped)</title>
             <link rel="icon" href="data:,"><style>\(style)</style></head><body><main>
             <p class="note">Gala sandbox. No money moves. Never enter a real card.</p>
-            <h1>\(escaped(title))</h1>\(body)</main></body></html>
+            <h1>\(title.htmlEscaped)</h1>\(body)</main></body></html>
             """
         return Response(
             status: status,
@@ -22,16 +22,11 @@ enum SandboxHTML {
         )
     }
 
-    static func escaped(_ text: String) -> String {
-        // By scalar, because a combining mark would hide a special character from a search by grapheme.
-        text.unicodeScalars.map { "&<>\"".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()
-    }
-
-    static func alert(_ message: String?) -> String { message.map { "<p role=\"alert\">\(escaped($0))</p>" } ?? "" }
+    static func alert(_ message: String?) -> String { message.map { "<p role=\"alert\">\($0.htmlEscaped)</p>" } ?? "" }
 
     /// Formats an amount in Stripe's units, as in `12.50 USD`.
     static func money(_ amount: Int64, _ currency: String) -> String {
-        guard let money = StripeAmount.money(amount, currency) else { return escaped("\(amount) \(currency)") }
+        guard let money = StripeAmount.money(amount, currency) else { return "\(amount) \(currency)".htmlEscaped }
         let exponent = money.currency.exponent
         let digits = String(money.amount.magnitude)
         let padded = String(repeating: "0", count: max(0, exponent + 1 - digits.count)) + digits

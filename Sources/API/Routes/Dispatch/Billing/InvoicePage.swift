@@ -21,12 +21,12 @@ struct InvoicePage {
     }()
 
     var html: String {
-        let (language, title) = (document.language, Self.escaped(document.title))
+        let (language, title) = (document.language, document.title.htmlEscaped)
         let facts = document.facts.map {
-            "<dt>\(Self.escaped($0.name))</dt><dd><bdi>\(Self.escaped($0.value))</bdi></dd>"
+            "<dt>\($0.name.htmlEscaped)</dt><dd><bdi>\($0.value.htmlEscaped)</bdi></dd>"
         }
         let rows = document.lines.map { line in
-            let (name, amount) = (Self.escaped(line.name), Self.escaped(line.amount.text(in: language)))
+            let (name, amount) = (line.name.htmlEscaped, line.amount.text(in: language).htmlEscaped)
             return "<tr\(line.isSum ? " class=\"sum\"" : "")><th scope=\"row\">\(name)</th><td>\(amount)</td></tr>"
         }
         let notice = isTestMode ? "<p class=\"test\">\(language.testNotice)</p>" : ""
@@ -42,28 +42,12 @@ struct InvoicePage {
             <thead><tr><th scope="col">\(document.columns.item)</th><th scope="col">\(document.columns.amount)</th></tr></thead>
             <tbody>\(rows.joined(separator: "\n"))</tbody>
             </table>
-            <p>\(Self.escaped(document.note))</p>
+            <p>\(document.note.htmlEscaped)</p>
             </main>
-            <footer><bdi>\(Self.escaped(document.platform))</bdi> · \(Self.escaped(document.site))</footer>
+            <footer><bdi>\(document.platform.htmlEscaped)</bdi> · \(document.site.htmlEscaped)</footer>
             </body></html>
 
             """
-    }
-
-    /// Works on scalars: a `<` that forms one character with its neighbour still opens a tag.
-    private static func escaped(_ text: String) -> String {
-        var result = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": result += "&amp;"
-            case "<": result += "&lt;"
-            case ">": result += "&gt;"
-            case "\"": result += "&quot;"
-            case "'": result += "&#39;"
-            default: result.unicodeScalars.append(scalar)
-            }
-        }
-        return result
     }
 
     private static let style = """
