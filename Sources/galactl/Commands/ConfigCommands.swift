@@ -48,10 +48,8 @@ struct ConfigCommands: AsyncParsableCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func run() async throws {
-            let settings = try await connection.withCluster { cluster in
-                guard let name else {
-                    return try await cluster.request(.GET, "/v1/config?limit=1000").decoded(SettingView.Page.self).items
-                }
+            let settings: [SettingView] = try await connection.withCluster { cluster in
+                guard let name else { return try await cluster.list("/v1/config") }
                 return [try await cluster.request(.GET, ConfigCommands.path(of: name)).decoded(SettingView.self)]
             }
             let shown = all || name != nil ? settings : settings.filter(\.isSet)
@@ -145,7 +143,7 @@ struct ConfigCommands: AsyncParsableCommand {
         func run() async throws {
             let query = name.map { "&name=\(PercentEncoding.encode($0.utf8))" } ?? ""
             let changes: [SettingChangeView] = try await connection.withCluster {
-                try await $0.list("/v1/config/history", query: query, limit: limit)
+                try await $0.list("/v1/config/history", query: query, limit: limit).reportingTruncation()
             }
             guard connection.output == .table else { return try JSONOutput.write(changes) }
             Console.write(changes.isEmpty ? "no changes\n" : SettingChangeView.table(changes).text)
@@ -204,17 +202,18 @@ extension ClusterConnection {
         if let response = try? await request(.GET, "/v1/config/effects") {
             waiting.effects = try? response.decoded(SettingView.self)
         }
-        if let response = try? await request(.GET, "/v1/jobs?status=dead&limit=1000") {
-            waiting.deadJobs = (try? response.decoded(JobCommands.View.Page.self))?.items.count ?? 0
-        }
+        let dead = try? await JobCommands.View.list(self, status: "dead", kind: nil, limit: PendingWork.maxDeadJobs)
+        waiting.deadJobs = dead?.items.count ?? 0
         return waiting
     }
 }
 
 /// Conditions that need an operator's attention.
 struct PendingWork {
+    static let maxDeadJobs = 1_000
+
     var effects: SettingView?
-    /// Capped at the size of one page.
+    /// Capped at ``maxDeadJobs``.
     var deadJobs = 0
 
     /// One line per condition.
@@ -225,7 +224,7 @@ struct PendingWork {
             lines.append("mails, messages and webhook requests are held back\(reason): galactl config set effects run")
         }
         if deadJobs > 0 {
-            let count = deadJobs < 1_000 ? "\(deadJobs)" : "at least \(deadJobs)"
+            let count = deadJobs < Self.maxDeadJobs ? "\(deadJobs)" : "at least \(deadJobs)"
             lines.append("dead jobs: \(count): galactl jobs list")
         }
         return lines

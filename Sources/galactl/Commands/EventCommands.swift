@@ -48,7 +48,7 @@ struct EventList: AsyncParsableCommand {
     func run() async throws {
         let query = listing.map { "&listing=\($0.rawValue)" } ?? ""
         let items: [Item] = try await connection.withCluster {
-            try await $0.items(at: "/v1/moderation/events", query: query, limit: limit)
+            try await $0.list("/v1/moderation/events", query: query, limit: limit).reportingTruncation()
         }
         guard connection.output == .table else { return try JSONOutput.write(["items": items]) }
         let rows = items.map {

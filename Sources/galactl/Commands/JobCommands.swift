@@ -18,29 +18,14 @@ struct JobCommands: AsyncParsableCommand {
         let lastError: String?
         var held: Bool?
 
-        struct Page: Decodable {
-            let items: [View]
-            let nextCursor: String?
-        }
-
-        /// Fetches up to `limit` jobs, following pagination.
         static func list(
             _ cluster: ClusterConnection,
             status: String,
             kind: String?,
-            limit: Int
-        ) async throws -> [View] {
-            var jobs: [View] = []
-            var cursor: String?
-            repeat {
-                var path = "/v1/jobs?status=\(status)&limit=\(min(limit - jobs.count, 1_000))"
-                if let kind { path += "&kind=\(PercentEncoding.encode(kind.utf8))" }
-                if let cursor { path += "&cursor=\(cursor)" }
-                let page = try await cluster.request(.GET, path).decoded(Page.self)
-                jobs += page.items
-                cursor = page.nextCursor
-            } while cursor != nil && jobs.count < limit
-            return jobs
+            limit: Int = .max
+        ) async throws -> ListPrefix<View> {
+            let query = "&status=\(status)" + (kind.map { "&kind=\(PercentEncoding.encode($0.utf8))" } ?? "")
+            return try await cluster.list("/v1/jobs", query: query, limit: limit)
         }
 
         static func table(_ jobs: [View]) -> Table {
@@ -83,7 +68,7 @@ struct JobCommands: AsyncParsableCommand {
 
         func run() async throws {
             let jobs = try await connection.withCluster { cluster in
-                try await View.list(cluster, status: status, kind: kind, limit: limit)
+                try await View.list(cluster, status: status, kind: kind, limit: limit).reportingTruncation()
             }
             guard connection.output == .table else { return try JSONOutput.write(jobs) }
             Console.write(jobs.isEmpty ? "no jobs are \(status)\n" : View.table(jobs).text)
@@ -156,7 +141,7 @@ struct JobCommands: AsyncParsableCommand {
                 try await body(job)
                 return 1
             }
-            let ids = try await View.list(cluster, status: "dead", kind: kind, limit: .max).map(\.id)
+            let ids = try await View.list(cluster, status: "dead", kind: kind).items.map(\.id)
             for id in ids { try await body(id) }
             return ids.count
         }

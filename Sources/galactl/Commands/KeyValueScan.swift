@@ -14,19 +14,12 @@ struct KeyValueScan: AsyncParsableCommand {
             """
     )
 
-    private struct Page: Decodable {
-        let items: [Item]
-        let nextCursor: String?
-    }
-
     fileprivate struct Item: Codable {
         let key: String?
         let keyBase64: String?
         let value: String
         let version: String
     }
-
-    private static let pageLimit = 1_000
 
     @Argument(help: "The key prefix.")
     var prefix = ""
@@ -41,28 +34,13 @@ struct KeyValueScan: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let items: [Item] = try await connection.withCluster { cluster in try await self.items(cluster) }
+        let query = "&prefix=\(PercentEncoding.encode(prefix.utf8))&consistency=\(consistency.rawValue)"
+        let items: [Item] = try await connection.withCluster {
+            try await $0.list("/v1/kv", query: query, limit: limit).reportingTruncation()
+        }
         guard connection.output == .table else { return try JSONOutput.write(["items": items]) }
         let rows = items.map { item in [item.shownKey, item.version, item.shownValue] }
         Console.write(Table(["KEY", "VERSION", "VALUE"], rows).text)
-    }
-
-    private func items(_ cluster: ClusterConnection) async throws -> [Item] {
-        var items: [Item] = []
-        var cursor: String?
-        repeat {
-            let count = min(limit - items.count, Self.pageLimit)
-            var path = "/v1/kv?prefix=\(PercentEncoding.encode(prefix.utf8))&limit=\(count)"
-            path += "&consistency=\(consistency.rawValue)"
-            if let cursor { path += "&cursor=\(cursor)" }
-            let response = try await cluster.request(.GET, path)
-            guard let page = try? JSONDecoder().decode(Page.self, from: Data(response.body)) else {
-                throw Failure.failed("\(response.endpoint): cannot parse the response")
-            }
-            items += page.items
-            cursor = page.nextCursor
-        } while cursor != nil && items.count < limit
-        return items
     }
 }
 

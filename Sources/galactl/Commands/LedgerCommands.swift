@@ -37,11 +37,6 @@ struct LedgerExport: AsyncParsableCommand {
         var label: String?
     }
 
-    private struct Page: Codable {
-        let items: [Transfer]
-        let nextCursor: String?
-    }
-
     private struct Snapshot: Codable { let at: String }
 
     @Option(help: "The export format.")
@@ -60,14 +55,10 @@ struct LedgerExport: AsyncParsableCommand {
                 Snapshot.self
             )
             Console.write(Self.head(format))
-            var cursor = ""
-            repeat {
-                let path =
-                    "/v1/ledger/transfers?limit=1000&at=\(snapshot.at)" + (cursor.isEmpty ? "" : "&cursor=\(cursor)")
-                let page = try await cluster.request(.GET, path, isSafeToRetry: true).decoded(Page.self)
-                Console.write(page.items.map { Self.text($0, format) }.joined())
-                cursor = page.nextCursor ?? ""
-            } while !cursor.isEmpty
+            try await cluster.forEachPage(of: "/v1/ledger/transfers", query: "&at=\(snapshot.at)") {
+                (page: [Transfer]) in
+                Console.write(page.map { Self.text($0, format) }.joined())
+            }
         }
     }
 

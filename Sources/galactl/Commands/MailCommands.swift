@@ -73,7 +73,7 @@ struct MailRetry: AsyncParsableCommand {
         let count = try await connection.withCluster { cluster in
             var count = 0
             for kind in ["account-mail", "mail"] {
-                let jobs = try await JobCommands.View.list(cluster, status: "waiting", kind: kind, limit: .max)
+                let jobs = try await JobCommands.View.list(cluster, status: "waiting", kind: kind).items
                 for job in jobs where job.lastError != nil {
                     if try await replay(job.id, cluster) { count += 1 }
                 }

@@ -26,7 +26,7 @@ struct OrganizerList: AsyncParsableCommand {
 
     func run() async throws {
         let items: [Item] = try await connection.withCluster {
-            try await $0.items(at: "/v1/moderation/approved-organizers")
+            try await $0.list("/v1/moderation/approved-organizers")
         }
         guard connection.output == .table else { return try JSONOutput.write(["items": items]) }
         Console.write(

@@ -111,12 +111,15 @@ struct PayoutCommands: AsyncParsableCommand {
 
         func run() async throws {
             let payouts = try await connection.withCluster { cluster in
-                var found: [View] = []
+                var found = ListPrefix<View>()
                 for status in status == .open ? [.requested, .approved] : [status] {
                     let query = status == .all ? "" : "&status=\(status.rawValue)"
-                    found += try await cluster.list("/v1/payouts", query: query, limit: limit)
+                    let part: ListPrefix<View> = try await cluster.list("/v1/payouts", query: query, limit: limit)
+                    let merged = (found.items + part.items).sorted { $0.createdAt > $1.createdAt }
+                    found.items = Array(merged.prefix(limit))
+                    found.isTruncated = found.isTruncated || part.isTruncated || merged.count > limit
                 }
-                return Array(found.sorted { $0.createdAt > $1.createdAt }.prefix(limit))
+                return found.reportingTruncation()
             }
             guard connection.output == .table else { return try JSONOutput.write(payouts) }
             let none = status == .all ? "there are no payouts\n" : "no payouts are \(status.rawValue)\n"

@@ -13,8 +13,6 @@ struct SettingView: Codable, Equatable {
     var changedAt: String?
     var changedBy: String?
 
-    struct Page: Decodable { let items: [SettingView] }
-
     /// Whether the cluster has a value for it, as it always has for `effects`.
     var isSet: Bool { name == "effects" || source == "cluster" }
 

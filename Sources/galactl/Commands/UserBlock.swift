@@ -59,7 +59,7 @@ struct UserBlocked: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        let items: [Item] = try await connection.withCluster { try await $0.items(at: "/v1/moderation/blocked-users") }
+        let items: [Item] = try await connection.withCluster { try await $0.list("/v1/moderation/blocked-users") }
         guard connection.output == .table else { return try JSONOutput.write(["items": items]) }
         Console.write(Table(["USER", "BLOCKED BY", "SINCE"], items.map { [$0.userId, $0.blockedBy, $0.since] }).text)
     }

@@ -24,11 +24,6 @@ struct UserView: Codable, Equatable {
     let roles: [String]
     let createdAt: String
 
-    struct Page: Decodable {
-        let items: [UserView]
-        let nextCursor: String?
-    }
-
     /// Escapes control characters in names to prevent terminal injection.
     static func table(_ users: [UserView]) -> Table {
         Table(
@@ -66,7 +61,7 @@ extension ClusterConnection {
 
     func user(named name: String) async throws -> UserView? {
         let named = try await request(.GET, "/v1/users?username=\(PercentEncoding.encode(name.utf8))")
-        return try named.decoded(UserView.Page.self).items.first
+        return try named.decoded(ListPage<UserView>.self).items.first
     }
 
     /// Replaces a user's roles.
@@ -100,8 +95,6 @@ struct UserList: AsyncParsableCommand {
         discussion: "EXAMPLE\n  galactl user list --limit 20"
     )
 
-    private static let pageLimit = 1_000
-
     @Option(help: "The maximum number of users to list.")
     var limit = 100
     @OptionGroup var connection: ConnectionOptions
@@ -111,22 +104,11 @@ struct UserList: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let found = try await connection.withCluster { try await users($0) }
+        let found: [UserView] = try await connection.withCluster {
+            try await $0.list("/v1/users", limit: limit).reportingTruncation()
+        }
         guard connection.output == .table else { return try JSONOutput.write(["items": found]) }
         Console.write(UserView.table(found).text)
-    }
-
-    private func users(_ cluster: ClusterConnection) async throws -> [UserView] {
-        var users: [UserView] = []
-        var cursor: String?
-        repeat {
-            var path = "/v1/users?limit=\(min(limit - users.count, Self.pageLimit))"
-            if let cursor { path += "&cursor=\(cursor)" }
-            let page = try await cluster.request(.GET, path).decoded(UserView.Page.self)
-            users += page.items
-            cursor = page.nextCursor
-        } while cursor != nil && users.count < limit
-        return users
     }
 }
 
