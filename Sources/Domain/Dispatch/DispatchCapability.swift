@@ -15,12 +15,14 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
         let notifier = Notifier(settings: registry[NotificationSettings.self])
         let facts = OrderFact.handler(notifier, registry[OrderWebhookEncoder.self], ids: registry.services.ids)
         let orders = Orders(context, positions: registry[Positions.self])
-        registry.add(orders, jobHandlers: [OrderTimer.handler(context), facts])
+        registry.add(orders, jobHandlers: [Order.timerHandler(context), facts])
         registry.add(OrderFeedbacks(context: context))
         registry.add(SocialPosts(services: registry.services))
         BillingPart.register(in: &registry)
         MatchingPart.register(in: &registry)
     }
+
+    package static let tables = MatchingPart.tables + Orders.tables + OrderFeedbacks.tables + BillingPart.tables
 
     package static func verificationRules() -> [any VerificationRule] {
         MatchingPart.verificationRules() + [OrderRule(), FeedbackRule()] + BillingPart.verificationRules()

@@ -42,7 +42,7 @@ package struct Report: Record, Hashable {
     package internal(set) var progress = ReportProgress()
     /// Counts the slices. Only the slice with this number may write, which fences off a node that was given up on.
     var generation: UInt64 = 0
-    /// The due time of its ``ReportTimer``. While it runs, this is the end of the current slice's lease.
+    /// The due time of its ``lifetimeTimer``. While it runs, this is the end of the current slice's lease.
     var timer: Instant?
     /// The number of leases that ran out since rows were last stored.
     var interruptions = 0
@@ -146,8 +146,6 @@ package struct Report: Record, Hashable {
     }
 
     var home: Home { Home(namedBy: id) }
-    var key: DomainKey { ReportKeys.report(id) }
-    var indexKey: DomainKey { ReportKeys.reports(of: organization).appendingNewestFirst(id) }
 
     var slotKey: DomainKey? {
         guard let schedule, let slot else { return nil }

@@ -36,19 +36,6 @@ struct ReportAccess: Sendable {
     }
 }
 
-extension Snapshot {
-    /// Returns the records that one page of an index lists.
-    func indexed<ID: Identifier, R: Record>(
-        under index: DomainKey,
-        _ page: PageRequest,
-        at key: (ID) -> DomainKey
-    ) async throws(TransactionError) -> Page<Stored<R>> {
-        let entries: Page<Stored<ReportIndexEntry>> = try await records(under: index, page)
-        let items: [Stored<R>] = try await records(at: entries.items.map { key(ID($0.record.id)) })
-        return Page(items: items, places: entries.places, next: entries.next)
-    }
-}
-
 extension RecordReader {
     /// Reads a count that is omitted if it is zero.
     mutating func tally(_ field: Int) throws(RecordError) -> Int {

@@ -1,26 +1,5 @@
 internal import DomainCore
 
-extension Table {
-    /// report → ``Report``
-    static let reports = Table(0xBC)
-    /// organization │ newest report first → ``ReportIndexEntry``
-    static let reportsOfOrganizations = Table(0xBD)
-    /// report │ number → ``ReportPart``
-    static let reportParts = Table(0xBE)
-    /// organization → ``ReportQueue``
-    static let reportQueues = Table(0xBF)
-    /// definition → ``ReportDefinition``
-    static let reportDefinitions = Table(0xC0)
-    /// organization │ definition → ``ReportIndexEntry``
-    static let reportDefinitionsOfOrganizations = Table(0xC1)
-    /// schedule → ``ReportSchedule``
-    static let reportSchedules = Table(0xC2)
-    /// organization │ schedule → ``ReportIndexEntry``
-    static let reportSchedulesOfOrganizations = Table(0xC3)
-    /// schedule │ latest slot first → ``ReportIndexEntry``
-    static let reportSlots = Table(0xC4)
-}
-
 /// The id of a ``Report``.
 package struct ReportID: HomedIdentifier {
     package let rawValue: UInt64
@@ -58,20 +37,18 @@ enum ReportKeys {
 
     static func slots(of id: ReportScheduleID) -> DomainKey { DomainKey(.reportSlots, in: id.bucket).appending(id) }
 
-    static func reports(of organization: OrganizationID) -> DomainKey { rows(.reportsOfOrganizations, organization) }
+    static func reports(of organization: OrganizationID) -> DomainKey {
+        Table.reportsOfOrganizations.rows(ownedBy: organization)
+    }
 
-    static func queue(of organization: OrganizationID) -> DomainKey { rows(.reportQueues, organization) }
+    static func queue(of organization: OrganizationID) -> DomainKey { Table.reportQueues.rows(ownedBy: organization) }
 
     static func definitions(of organization: OrganizationID) -> DomainKey {
-        rows(.reportDefinitionsOfOrganizations, organization)
+        Table.reportDefinitionsOfOrganizations.rows(ownedBy: organization)
     }
 
     static func schedules(of organization: OrganizationID) -> DomainKey {
-        rows(.reportSchedulesOfOrganizations, organization)
-    }
-
-    private static func rows(_ table: Table, _ organization: OrganizationID) -> DomainKey {
-        DomainKey(table, in: Bucket(of: organization)).appending(organization)
+        Table.reportSchedulesOfOrganizations.rows(ownedBy: organization)
     }
 }
 

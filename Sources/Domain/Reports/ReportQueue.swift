@@ -30,10 +30,7 @@ extension Reports {
     func enqueue(_ report: Report, waitingLimit: Int, in txn: Transaction) async throws(TransactionError) -> Bool {
         var queue = try await queue(of: report.organization, in: txn)
         guard queue.waiting.count < waitingLimit else { return false }
-        let entry = ReportIndexEntry(report.id, of: report.organization)
-        try txn.insert(report, at: report.key)
-        txn.put(entry, at: report.indexKey)
-        if let key = report.slotKey { try txn.insert(entry, at: key) }
+        try await txn.insert(report)
         queue.waiting.append(report.id)
         try admit(from: queue, of: report.organization, in: txn)
         return true

@@ -2,8 +2,7 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Checks that files are whole, that a slot has one report, that each recipient has one notification, and that the
-/// indexes and queues match the records.
+/// Checks that files are whole, that each recipient has one notification, and that the queues match the reports.
 struct ReportRule: GlobalVerificationRule {
     private struct Notified: Hashable, Comparable {
         let report: ReportID
@@ -40,17 +39,6 @@ struct ReportRule: GlobalVerificationRule {
         case .reportParts:
             try check(try entry.record(), of: ReportID(try key.number()), number: key.number(), &result)
         case .reportQueues: return try Self.check(queue: entry.record())
-        case .reportsOfOrganizations, .reportSlots:
-            let id = ReportID(try entry.record(ReportIndexEntry.self).id)
-            return [Expectation("report-index", ReportKeys.report(id), "listed report \(id)") { (_: Report) in true }]
-        case .reportDefinitions:
-            let definition: ReportDefinition = try entry.record()
-            try entry.require(definition.key)
-            return [Self.listing(definition.id, at: definition.indexKey, "definition")]
-        case .reportSchedules:
-            let schedule: ReportSchedule = try entry.record()
-            try entry.require(schedule.key)
-            return [Self.listing(schedule.id, at: schedule.indexKey, "schedule")]
         case .notifications: try check(entry.record(Notification.self), &result)
         case .erasures: erased.insert(UserID(try key.number()))
         default: break
@@ -77,29 +65,18 @@ struct ReportRule: GlobalVerificationRule {
 
     private mutating func check(report entry: ScannedEntry) throws -> [Expectation] {
         let report: Report = try entry.record()
-        try entry.require(report.key)
         count += 1
         if report.status == .ready { files[report.id] = File(expected: report.progress) }
         if report.status != .expired {
             for user in report.notified { expected.insert(Notified(report: report.id, user: user)) }
         }
-        var expectations = [Self.listing(report.id, at: report.indexKey, "report")]
-        if let key = report.slotKey {
-            expectations.append(
-                Expectation("report-slot", key, "the slot of report \(report.id)") { (slot: ReportIndexEntry) in
-                    slot.id == report.id.rawValue
-                }
-            )
-        }
-        if report.status.isUnfinished {
-            let key = ReportKeys.queue(of: report.organization)
-            expectations.append(
-                Expectation("report-queue", key, "the queue of report \(report.id)") { (queue: ReportQueue) in
-                    queue.admitted.contains(report.id) || report.status == .queued && queue.waiting.contains(report.id)
-                }
-            )
-        }
-        return expectations
+        guard report.status.isUnfinished else { return [] }
+        let key = ReportKeys.queue(of: report.organization)
+        return [
+            Expectation("report-queue", key, "the queue of report \(report.id)") { (queue: ReportQueue) in
+                queue.admitted.contains(report.id) || report.status == .queued && queue.waiting.contains(report.id)
+            }
+        ]
     }
 
     private mutating func check(_ part: ReportPart, of id: ReportID, number: UInt64, _ result: inout VerificationReport)
@@ -140,13 +117,6 @@ struct ReportRule: GlobalVerificationRule {
             Expectation("report-queue", ReportKeys.report(id), "queued report \(id)") { (report: Report) in
                 report.status.isUnfinished
             }
-        }
-    }
-
-    private static func listing(_ id: some Identifier, at key: DomainKey, _ name: String) -> Expectation {
-        let number = id.rawValue
-        return Expectation("report-index", key, "the index entry of \(name) \(id)") { (entry: ReportIndexEntry) in
-            entry.id == number
         }
     }
 }

@@ -8,20 +8,20 @@ extension ReportsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = exports + erasure
 
     private static let exports: [PersonalDataPart] = [
-        export("reports", ReportKeys.reports(of:), ReportKeys.report) { (report: Report) in
+        export("reports", Report.ofOrganization, ReportKeys.reports(of:)) { report in
             [
                 "id": .init(report.id), "title": .text(report.content.title), "query": .text(report.content.query),
                 "format": .text(report.format.name), "status": .text(report.status.name), "from": .init(report.from),
                 "to": .init(report.to), "createdAt": .init(report.createdAt),
             ]
         },
-        export("reportDefinitions", ReportKeys.definitions(of:), ReportKeys.definition) { (saved: ReportDefinition) in
+        export("reportDefinitions", ReportDefinition.ofOrganization, ReportKeys.definitions(of:)) { saved in
             [
                 "id": .init(saved.id), "name": .text(saved.name), "query": .text(saved.query),
                 "createdAt": .init(saved.createdAt),
             ]
         },
-        export("reportSchedules", ReportKeys.schedules(of:), ReportKeys.schedule) { (schedule: ReportSchedule) in
+        export("reportSchedules", ReportSchedule.ofOrganization, ReportKeys.schedules(of:)) { schedule in
             [
                 "id": .init(schedule.id), "report": .init(schedule.source.reference),
                 "query": .init(schedule.source.query), "format": .text(schedule.format.name),
@@ -43,32 +43,16 @@ extension ReportsCapability: PersonalDataProvider {
         delete("reports", ReportKeys.reports(of:)) { id, context in
             try await context.registry[Reports.self].delete(ReportID(id), by: context.user)
         },
-        .tables(
-            [.reports, .reportDefinitions, .reportSchedules],
-            "deleted for the personal organization; other organizations keep their own queries, and ids"
-        ),
-        .tables(
-            [
-                .reportsOfOrganizations, .reportDefinitionsOfOrganizations, .reportSchedulesOfOrganizations,
-                .reportSlots, .reportQueues,
-            ],
-            "ids"
-        ),
-        .tables([.reportParts], "organizers' files, which may name the user until they expire"),
     ]
 
-    private static func export<ID: Identifier, R: Record>(
+    private static func export<R>(
         _ name: String,
-        _ index: @escaping @Sendable (OrganizationID) -> DomainKey,
-        _ key: @escaping @Sendable (ID) -> DomainKey,
+        _ index: TableIndex<R>,
+        _ list: @escaping @Sendable (OrganizationID) -> DomainKey,
         _ row: @escaping @Sendable (R) -> ExportValue
     ) -> PersonalDataPart {
         .export(name) { context in
-            let page: Page<Stored<R>> = try await context.snapshot.indexed(
-                under: index(.personal(context.user)),
-                context.page,
-                at: key
-            )
+            let page = try await context.snapshot.page(index, under: list(.personal(context.user)), context.page)
             return (page.items.map { row($0.record) }, page.next)
         }
     }

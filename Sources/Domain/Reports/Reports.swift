@@ -144,19 +144,21 @@ package struct Reports: Sendable {
         guard var isOrganizer = try await isOrganizer(user, of: owner, in: snapshot) else {
             throw DomainError.forbidden
         }
-        let index = schedule.map(ReportKeys.slots(of:)) ?? ReportKeys.reports(of: owner)
+        let index = schedule == nil ? Report.ofOrganization : Report.bySlot
+        let list = schedule.map(ReportKeys.slots(of:)) ?? ReportKeys.reports(of: owner)
         if schedule != nil {
-            let first: Page<Stored<ReportIndexEntry>> = try await snapshot.records(under: index, PageRequest(limit: 1))
+            let slots = ListCursor(pageSize: 1) { try await snapshot.records(ReportIndexEntry.self, under: list, $0) }
+            let first = try await slots.collect(limit: 1)
             owner = first.items.first?.record.organization ?? owner
             guard owner == organization ?? owner, let role = try await self.isOrganizer(user, of: owner, in: snapshot)
             else { return Page(items: [], places: [], next: nil) }
             isOrganizer = role
         }
-        if isOrganizer { return try await snapshot.indexed(under: index, page, at: ReportKeys.report) }
+        if isOrganizer { return try await snapshot.page(index, under: list, page) }
         return try await page.select(
             where: { $0.record.recipients.contains(user) },
             in: { part throws(TransactionError) in
-                try await snapshot.indexed(under: index, part, at: ReportKeys.report)
+                try await snapshot.page(index, under: list, part)
             }
         )
     }
@@ -190,11 +192,8 @@ package struct Reports: Sendable {
     func remove(_ report: Report, in txn: Transaction) async throws(TransactionError) {
         var report = report
         if report.status.isUnfinished { try await dequeue(report, in: txn) }
-        try report.setTimer(nil, in: txn)
+        try await txn.remove(report)
         try report.deleteFile(at: services.now, in: txn)
-        txn.delete(report.key)
-        txn.delete(report.indexKey)
-        if let key = report.slotKey { txn.delete(key) }
     }
 }
 

@@ -11,7 +11,7 @@ package enum ReportsCapability: NotificationProvider, SettingsProvider {
         registry.add(
             reports,
             jobHandlers: [
-                ReportSlice.handler(reports), ReportTimer.handler(reports), ReportFileDeletion.handler,
+                ReportSlice.handler(reports), Report.timerHandler(reports), ReportFileDeletion.handler,
                 ReportSlotTimer.handler(reports),
             ]
         )

@@ -114,8 +114,7 @@ import Testing
                     associate.isOnline = true
                     let engagement = Engagement(user, in: world.organization, skills: [], zones: nil, since: world.now)
                     txn.put(associate, at: MatchingKeys.associate(user))
-                    txn.put(engagement, at: MatchingKeys.engagement(of: user, in: world.organization))
-                    txn.put(MatchingEntry(user), at: MatchingKeys.associates(of: world.organization).appending(user))
+                    try await txn.save(engagement, replacing: nil)
                 }
             }
         }

@@ -356,7 +356,7 @@ import Testing
             defer { world.model.damage(key.bytes, original) }
             return Set(try await Verification(world.services.database).run().breaches.map(\.rule))
         }
-        #expect(try await rules(with: nil, at: invoice.key) == ["invoice"])
+        #expect(try await rules(with: nil, at: invoice.key) == ["index", "invoice"])
         let skipped = InvoiceNumber(year: invoice.number.year, sequence: 3)
         #expect(
             try await rules(with: skipped, at: BillingKeys.sequence(of: invoice.seller, year: skipped.year)) == [

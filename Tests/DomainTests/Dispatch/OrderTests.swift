@@ -211,18 +211,20 @@ private struct OrderScene {
             try await scene.start()
             try await scene.take(.stop)
             let closed = try await scene.take(.waive(reason: "Charity"), by: scene.world.mia)
+            let key = OrderKeys.order(closed.id).bytes
             let damages: [(String, (inout Order) -> Void)] = [
                 ("not released", { $0.releasedAt = nil }), ("invoiced or waived", { $0.billing.payment = nil }),
-                ("last history entry", { $0.revision -= 1 }), ("index entry", { $0.outcome = .cancelled }),
+                ("last history entry", { $0.revision -= 1 }),
+                ("order-lists: missing entry", { $0.outcome = .cancelled }),
                 ("no timer", { $0.endedAt = $0.acceptedAt.advanced(by: .seconds(-1)) }),
             ]
             for (breach, damage) in damages {
                 var order = closed
                 damage(&order)
-                _ = try await scene.world.database.transact { $0.put(order, at: OrderKeys.order(closed.id)) }
+                _ = try await scene.world.database.transact { $0.put(order.encoded, at: key) }
                 #expect(try await scene.world.breaches().contains { $0.contains(breach) }, "\(breach)")
             }
-            _ = try await scene.world.database.transact { $0.put(closed, at: OrderKeys.order(closed.id)) }
+            _ = try await scene.world.database.transact { $0.put(closed.encoded, at: key) }
         }
     }
 }

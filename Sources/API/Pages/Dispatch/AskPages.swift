@@ -94,17 +94,13 @@ struct AskPages: PageGroup {
                 for: call.user(),
                 call.page(limit: 20)
             )
-            let snapshot = try await database.snapshot()
-            for item in page.items {
-                let provider = try await snapshot.record(
-                    Organization.self,
-                    at: .organization(item.service.organization)
-                )
+            let providers = try await database.snapshot().organizations(page.items.map(\.service.organization))
+            for (item, provider) in zip(page.items, providers) {
                 view.services.append(
                     Services.Row(
                         href: Self.url(item.service.id, at: place, minutes: minutes),
                         name: item.service.details.name,
-                        provider: provider?.record.name,
+                        provider: provider?.name,
                         price: DispatchText.price(item.service.details.terms),
                         availability: item.arrivalMinutes.map { "\(max(1, $0)) min away" } ?? "Nobody is free",
                         tone: item.free > 0 ? "good" : "",
@@ -184,18 +180,16 @@ struct AskPages: PageGroup {
         return .page("helpers-ask", view, title: service.details.name, form: form)
     }
 
-    /// Returns the latest open events that a user organizes.
+    /// Returns the open events that a user organizes, newest first.
     private func events(of actor: Actor) async throws -> [Event] {
-        let memberships = try await PageRequest.all {
-            try await Organizations(platform.services).memberships(of: actor.user, $0)
-        }
+        let memberships = try await database.snapshot().memberships(of: actor.user)
         var filter = Events.Filter()
         filter.organizations = Set(
-            [.personal(actor.user)] + memberships.filter { $0.record.role >= .manager }.map(\.record.organization)
+            [.personal(actor.user)] + memberships.filter { $0.role >= .manager }.map(\.organization)
         )
         filter.listings = Set(Listing.allCases)
         filter.status = .open
-        return try await platform.events.list(PageRequest(limit: 30), filter).items.map(\.record)
+        return try await ListCursor { [filter] in try await platform.events.list($0, filter) }.collect().map(\.record)
     }
 
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {

@@ -104,14 +104,12 @@ struct AssociatePages: DispatchPageGroup {
     private func employers(of status: AssociateStatus) async throws -> [View.Employer] {
         let left = try await platform.associates.refusals(by: status.user)
         let ids = status.organizations + left
-        let keys = ids.map(DomainKey.organization)
-        let entries = try await database.snapshot().entries(at: keys)
-        return try ids.indices.map { index in
-            let name = try entries[index].map { try Stored<Organization>($0, at: keys[index].bytes).record.name }
+        let organizations = try await database.snapshot().organizations(ids)
+        return ids.indices.map { index in
             let hasLeft = index >= status.organizations.count
             return View.Employer(
                 id: "\(ids[index])",
-                name: name ?? "A private person (\(ids[index]))",
+                name: organizations[index]?.name ?? "A private person (\(ids[index]))",
                 hasLeft: hasLeft
             )
         }

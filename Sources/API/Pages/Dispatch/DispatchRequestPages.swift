@@ -113,7 +113,7 @@ struct DispatchRequestPages: DispatchPageGroup {
 
     @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
         let id = try await find(call).request.id
-        let watch = RecordWatch(database: database, key: MatchingKeys.request(id), page: id.page) {
+        let watch = RecordWatch(database: database, range: id.changeRange, page: id.page) {
             let request = try await find(call).request
             return RecordWatch.Reading(state: request.status.name) { [("progress", Self.progress(of: request))] }
         }

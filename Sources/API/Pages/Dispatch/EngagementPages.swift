@@ -69,8 +69,8 @@ struct EngagementPages: PageGroup {
 
     @Sendable private func showEditor(_ call: PageCall) async throws -> PageReply {
         let desk = try await DispatchDesk(.helpers, call, platform)
-        let services = try await PageRequest.all { try await platform.dispatchServices.list(of: desk.organization, $0) }
-            .map(\.record.details)
+        let services = try await ListCursor { try await platform.dispatchServices.list(of: desk.organization, $0) }
+            .collect().map(\.record.details)
         var form = call.form
         var chosen = Self.zones(in: form)
         var name: String?
@@ -143,15 +143,12 @@ struct EngagementPages: PageGroup {
             throw form.rejecting("person", label, "Nobody has this user name.")
         }
         let address = FoldedAddress(text)
-        let ids = text.utf8.count <= 254 ? try await AddressIndex.users(with: address, snapshot) : []
-        let holder = try await snapshot.existingUsers(ids).first {
-            $0.isEmailConfirmed && FoldedAddress($0.profile.email) == address
-        }
+        let holder = text.utf8.count <= 254 ? try await snapshot.userID(confirmed: address) : nil
         guard let holder else {
             let advice =
                 "No account has confirmed this address. Ask the helper to open the link in our welcome mail, or enter their user name."
             throw form.rejecting("person", label, advice)
         }
-        return holder.id
+        return holder
     }
 }

@@ -47,11 +47,8 @@ struct OrderListPages: DispatchPageGroup {
         }
         // A request that waits has no order yet, but people look for it here.
         if call.query["cursor"] == nil, list == nil || list == .ongoing {
-            view.rows = try await PageRequest.all {
-                try await platform.dispatchRequests.list(.own, for: actor.user, $0)
-            }
-            .map(\.request)
-            .filter { $0.status == .scheduled || $0.status == .searching }.map { DispatchRow($0, by: nil, now: now) }
+            let open = try await platform.dispatchRequests.open(of: actor.user)
+            view.rows = open.map { DispatchRow($0, by: nil, now: now) }
         }
         let page = try await platform.orders.list(list, of: actor, call.page(limit: Self.pageSize))
         view.rows += page.items.map { DispatchRow($0, now: now) }

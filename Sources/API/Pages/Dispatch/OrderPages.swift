@@ -72,14 +72,16 @@ struct OrderPages: DispatchPageGroup {
             view.documents = [DispatchRow(try await platform.invoices.invoice(id, for: actor).invoice, now: now)]
         }
         if order.billing.refunded > 0 {
-            for item in try await platform.orderRefunds.list(of: order.id, for: actor).items {
+            let refunds = ListCursor { try await platform.orderRefunds.list(of: order.id, for: actor, $0) }
+            for try await item in refunds {
                 var row = DispatchRow(item.creditNote, now: now)
                 row.detail = item.refund.reason ?? row.detail
                 if item.refund.status == .processing { (row.state, row.tone) = ("On its way", "wait") }
                 view.documents.append(row)
             }
         }
-        let items = try await platform.orderFeedbacks.list(of: order.id, for: actor).items
+        let items = try await ListCursor { try await platform.orderFeedbacks.list(of: order.id, for: actor, $0) }
+            .collect()
         view.remarks = items.map { item in
             let party = item.feedback.role == .requester ? found.requester : found.associate
             let poster = item.post.map { "\($0.content.author ?? "Somebody") on \($0.content.network)" }
@@ -103,7 +105,7 @@ struct OrderPages: DispatchPageGroup {
         let first = try await find(call)
         let (id, positions) = (first.order.id, platform.positions)
         let interval = Duration.seconds(first.order.endedAt == nil && first.role != .manager ? 2 : 20)
-        let watch = RecordWatch(database: database, key: OrderKeys.order(id), page: id.page, interval: interval) {
+        let watch = RecordWatch(database: database, range: id.changeRange, page: id.page, interval: interval) {
             let view = try await find(call)
             return RecordWatch.Reading(state: Self.state(of: view)) {
                 OrderWhereabouts(view, positions)?.fragments ?? []

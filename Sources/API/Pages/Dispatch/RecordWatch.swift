@@ -16,7 +16,7 @@ struct RecordWatch: Sendable {
     }
 
     let database: Database
-    let key: DomainKey
+    let range: KeyRange
     /// The page's path.
     let page: String
     /// How often the fragments are rendered again while the record stays the same.
@@ -35,7 +35,7 @@ struct RecordWatch: Sendable {
                 for (name, markup) in reading.fragments() where sent.updateValue(markup, forKey: name) != markup {
                     try client.send(markup, as: .text, id: "0", event: name)
                 }
-                let changes = try await database.changes(in: key.range, after: cursor, wait: interval)
+                let changes = try await database.changes(in: range, after: cursor, wait: interval)
                 // Cancellation ends the wait without an error.
                 try Task.checkCancellation()
                 cursor = changes.next

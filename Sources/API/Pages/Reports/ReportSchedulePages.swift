@@ -6,7 +6,7 @@ internal import KVStore
 
 /// Lists, creates, changes, pauses and deletes schedules.
 struct ReportSchedulePages: PageGroup {
-    private static let latestReports = 10
+    private static let reportsPerPage = 10
 
     private let lookup: ReportLookup
     private let names: OrganizerLookup
@@ -69,12 +69,12 @@ struct ReportSchedulePages: PageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let (organization, user): (OrganizationID, _) = (try call.id("organization"), try call.user())
-        let page = try await schedules.list(of: organization, for: user, PageRequest(limit: ReportLimits.schedules))
+        let all = try await ListCursor { try await schedules.list(of: organization, for: user, $0) }.collect()
         let saved = try await platform.reportDefinitions.all(of: organization, for: user)
         let view = All(
             nav: try await lookup.nav(organization, at: .schedules, call),
             new: ReportNav.Tab.schedules.path(organization) + "/new",
-            schedules: page.items.map { Row($0.record, saved, now: platform.services.now) }
+            schedules: all.map { Row($0.record, saved, now: platform.services.now) }
         )
         return .page("report-schedules", view, title: "Schedules")
     }
@@ -88,18 +88,18 @@ struct ReportSchedulePages: PageGroup {
         let covers: String
         let recipients: String
         let reports: [ReportRow]
+        let more: String?
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (user, now) = (try call.user(), platform.services.now)
         let schedule = try await schedules.schedule(call.id("schedule"), for: user).record
         let saved = try await platform.reportDefinitions.all(of: schedule.organization, for: user)
-        let latest = PageRequest(limit: Self.latestReports)
         let reports = try await platform.reports.list(
             of: schedule.organization,
             schedule: schedule.id,
             for: user,
-            latest
+            call.page(limit: Self.reportsPerPage)
         )
         let recipients = try await names.names(schedule.recipients).values.sorted()
         let warning: String? =
@@ -115,7 +115,8 @@ struct ReportSchedulePages: PageGroup {
             warning: warning,
             covers: schedule.period == .all ? "All time until then" : "The last whole \(schedule.period.name)",
             recipients: recipients.isEmpty ? "Nobody" : recipients.joined(separator: ", "),
-            reports: reports.items.map { ReportRow($0.record, now: now) }
+            reports: reports.items.map { ReportRow($0.record, now: now) },
+            more: call.next(reports)
         )
         return .page("report-schedule", view, title: "Schedule of " + view.row.title)
     }
@@ -194,18 +195,16 @@ struct ReportSchedulePages: PageGroup {
         if stored?.record.source.query != nil {
             choices.insert(ReportChoice(value: "", title: "Its own query", isChosen: false), at: 0)
         }
-        let page = PageRequest(limit: PageRequest.limits.upperBound)
         var users: [UserID] = []
         do {
-            users = try await lookup.organizations.members(of: organization, page, call.actor()).items.map(
-                \.record.user
-            )
+            let members = ListCursor { try await lookup.organizations.members(of: organization, $0, call.actor()) }
+            users = try await members.collect().map(\.record.user)
         } catch let error as DomainError where error == .notFound {
             // An operator's account is not stored, so their personal organization has no member to notify.
         }
-        let members = try await names.names(users).sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map {
-            user,
-            name in
+        let found = try await platform.services.database.snapshot().users(users)
+        let named = zip(found, users).map { (name: $0?.profile.name ?? "Operator", user: $1) }
+        let members = named.sorted(by: <).map { name, user in
             let field = ReportScheduleForm.field(user)
             return Member(field: field, name: name, isTicked: form.isTicked(field))
         }

@@ -6,7 +6,7 @@ extension BillingPart {
     static let personalData: [PersonalDataPart] = [
         .export("invoices") { context in
             let prefix = BillingKeys.invoices(ofBuyer: context.user)
-            let page = try await context.snapshot.invoices(listedUnder: prefix, context.page)
+            let page = try await context.snapshot.page(Invoice.ofBuyer, under: prefix, context.page).map(\.record)
             return (page.items.map(row), page.next)
         },
         .export("associateBalances") { context in
@@ -25,15 +25,12 @@ extension BillingPart {
             else { return }
             var order = stored.record
             order.billing.payment?.reason = nil
-            context.replace(OrderKeys.order(order.id), version: stored.version, with: order)
+            context.replace(stored, with: order)
         },
-        .tables([.invoices], "issued documents, which the seller must keep with the buyer's name"),
-        .tables([.invoiceSequences, .invoiceIndex, .creditNotesOfOrders, .invoicesOfBuyers], "ids and numbers"),
-        .tables([.dispatchPromos, .dispatchPromoUses], "the platform's offers, and amounts by request"),
     ]
 
     private static func requireSettledAccount(of user: UserID, _ txn: Transaction) async throws {
-        let holds = try await txn.entries(under: LedgerKeys.holds(at: .associate(user)), PageRequest(limit: 1))
+        let holds = try await txn.holds(at: .associate(user)).collect(limit: 1)
         guard holds.items.isEmpty else { throw DomainError.openPayment }
         guard let open = try await txn.associateBalances(of: user).first(where: { $0.amount != 0 }) else { return }
         throw open.amount < 0

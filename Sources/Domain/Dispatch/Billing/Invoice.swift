@@ -153,15 +153,6 @@ struct InvoiceEntry: Record, Hashable {
 
     var invoiceKey: DomainKey { BillingKeys.invoice(of: seller, year: number.year, number: number.sequence) }
 
-    /// The keys of an invoice's index entries.
-    static func keys(of invoice: Invoice) -> [DomainKey] {
-        let keys = [
-            BillingKeys.index(of: invoice.id),
-            BillingKeys.invoices(ofBuyer: invoice.buyer).appendingNewestFirst(invoice.id),
-        ]
-        return keys + (invoice.correction.map { [BillingKeys.creditNote(of: invoice.order, for: $0.refund)] } ?? [])
-    }
-
     init(from reader: inout RecordReader) throws(RecordError) {
         seller = try reader.id(1)
         number = try reader.record(2)
@@ -181,14 +172,6 @@ extension RecordView {
 }
 
 extension Snapshot {
-    /// Returns one page of the invoices that an index lists.
-    func invoices(listedUnder prefix: DomainKey, _ page: PageRequest) async throws(TransactionError) -> Page<Invoice> {
-        let listed: Page<Stored<InvoiceEntry>> = try await records(under: prefix, page)
-        let found: [Stored<Invoice>] = try await records(at: listed.items.map(\.record.invoiceKey))
-        guard found.count == listed.items.count else { throw .unreadable("an invoice is listed that does not exist") }
-        return Page(items: found.map(\.record), places: listed.places, next: listed.next)
-    }
-
     /// Returns the numbers of invoices, in order.
     package func invoiceNumbers(_ ids: [InvoiceID]) async throws(TransactionError) -> [InvoiceNumber] {
         let found: [Stored<InvoiceEntry>] = try await records(at: ids.map(BillingKeys.index(of:)))

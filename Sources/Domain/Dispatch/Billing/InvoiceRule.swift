@@ -6,7 +6,7 @@ internal import DomainPayments
 ///
 /// - The numbers of an organization and year run from 1 to the stored latest one, without a gap.
 /// - A paid order has its invoice, with the same bill, and its credit notes add up to what it counts as credited.
-/// - Each has its transfers and its index entries, and a credit note has its refund.
+/// - Each has its transfers, and a credit note has its refund.
 struct InvoiceRule: GlobalVerificationRule {
     private static let rule = "invoice"
 
@@ -18,7 +18,6 @@ struct InvoiceRule: GlobalVerificationRule {
         switch item.table {
         case .invoices:
             let invoice: Invoice = try item.record()
-            try item.require(invoice.key)
             count += 1
             if invoice.correction != nil { try add(-invoice.bill, to: invoice.order) }
             return Self.numbering(of: invoice) + Self.sources(of: invoice) + (try Self.transfers(of: invoice))
@@ -27,14 +26,6 @@ struct InvoiceRule: GlobalVerificationRule {
             let (seller, last) = (OrganizationID(try key.number()), try item.record(InvoiceNumber.self))
             try item.require(BillingKeys.sequence(of: seller, year: last.year))
             return [Self.invoice(last, of: seller)]
-        case .invoiceIndex, .creditNotesOfOrders, .invoicesOfBuyers:
-            let entry: InvoiceEntry = try item.record()
-            return [
-                Expectation(Self.rule, entry.invoiceKey, "invoice \(entry.number) of an index entry") {
-                    (invoice: Invoice) in
-                    InvoiceEntry.keys(of: invoice).contains { (try? item.require($0)) != nil }
-                }
-            ]
         case .orders:
             let order: Order = try item.record()
             if order.billing.refunded != 0 { try add(order.billing.credited, to: order.id) }
@@ -87,22 +78,16 @@ struct InvoiceRule: GlobalVerificationRule {
     }
 
     private static func sources(of invoice: Invoice) -> [Expectation] {
-        var all = InvoiceEntry.keys(of: invoice).map { key in
-            Expectation(rule, key, "an index entry of invoice \(invoice.id)") { (entry: InvoiceEntry) in
-                entry.invoiceKey == invoice.key
-            }
-        }
-        all.append(
+        let all = [
             Expectation(rule, OrderKeys.order(invoice.order), "the order of invoice \(invoice.id)") { (order: Order) in
                 order.billing.invoice == invoice.correction?.invoice ?? invoice.id
                     && order.billing.payment?.method == invoice.paidBy
                     && (invoice.correction != nil || order.bill == invoice.bill)
             }
-        )
+        ]
         guard let id = invoice.correction?.refund else { return all }
-        let key = RefundKeys.refund(id, of: invoice.buyer)
         return all + [
-            Expectation(rule, key, "the refund of credit note \(invoice.id)") { (refund: Refund) in
+            Expectation(rule, refund: id, of: invoice.buyer, "the refund of credit note \(invoice.id)") { refund in
                 refund.money == invoice.bill.money && refund.purpose == Payment.Purpose(.order, invoice.order)
             }
         ]
@@ -113,8 +98,7 @@ struct InvoiceRule: GlobalVerificationRule {
         guard legs.count == invoice.transfers.count else { throw RecordError("an invoice lists the wrong transfers") }
         let reference = invoice.correction?.refund.rawValue ?? invoice.order.rawValue
         return zip(legs, invoice.transfers).map { leg, id in
-            Expectation("bill", LedgerKeys.transfer(id), "transfer \(id) of invoice \(invoice.id)") {
-                (found: Transfer) in
+            Expectation("bill", transfer: id, "transfer \(id) of invoice \(invoice.id)") { found in
                 found.label == leg.label && found.debit == leg.debit && found.credit == leg.credit
                     && found.money == leg.money && found.reference == reference
             }

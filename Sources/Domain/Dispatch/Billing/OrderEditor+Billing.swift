@@ -47,7 +47,10 @@ extension OrderEditor {
         for transfer in transfers { try Ledger.post(transfer, in: txn) }
         let (promo, request) = (order.billing.promo, order.request.rawValue)
         try await txn.keepPromo(promo, of: request, amount: order.bill.discount, usedBy: order.id.rawValue)
-        let names = (seller: try await sellerName(), buyer: try await name(of: order.requester))
+        let names = (
+            seller: try await txn.displayName(of: order.organization) ?? Notification.erasedName,
+            buyer: try await txn.user(order.requester)?.profile.name ?? Notification.erasedName
+        )
         try await issue(InvoiceID(ids[0]), order.bill, names: names, correction: nil, transfers)
         order.billing.invoice = InvoiceID(ids[0])
     }
@@ -123,19 +126,7 @@ extension OrderEditor {
             at: now
         )
         txn.put(number, at: key)
-        try txn.insert(invoice, at: invoice.key)
-        for key in InvoiceEntry.keys(of: invoice) { try txn.insert(InvoiceEntry(invoice), at: key) }
-    }
-
-    private func sellerName() async throws -> String {
-        let found = try await txn.record(Organization.self, at: .organization(order.organization))
-        // A personal organization has its user's id, and no record.
-        if let found { return found.record.name }
-        return try await name(of: UserID(order.organization.rawValue))
-    }
-
-    private func name(of user: UserID) async throws -> String {
-        try await txn.record(User.self, at: .user(user))?.record.profile.name ?? Notification.erasedName
+        try await txn.insert(invoice)
     }
 
     private func mint(_ count: Int) async throws -> [UInt64] {

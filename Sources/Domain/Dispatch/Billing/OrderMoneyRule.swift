@@ -67,9 +67,8 @@ struct OrderMoneyRule: GlobalVerificationRule {
         }
         if isPaid { add(order) }
         guard let id = billing.payment?.id else { return [] }
-        let key = PaymentKeys.payment(id, of: order.requester)
         return [
-            Expectation(Self.rule, key, "the payment of order \(order.id)") { (payment: Payment) in
+            Expectation(Self.rule, payment: id, of: order.requester, "the payment of order \(order.id)") { payment in
                 payment.purpose == Payment.Purpose(.order, order.id)
                     && payment.status.name == billing.payment?.status.name
             }

@@ -55,7 +55,7 @@ package struct OrderPayments: Sendable {
             try await editor.save()
             return answer(try await txn.orderView(of: editor.order, as: .requester))
         } explaining: { reason, refused in
-            let isWallet = refused.starts(with: LedgerKeys.balances(of: .wallet(actor.user)).bytes)
+            let isWallet = LedgerAccount.wallet(actor.user).hasBalance(at: refused)
             return reason == .boundReached ? isWallet ? .walletTooLow : .orderBalanceLimit : nil
         }
     }

@@ -61,9 +61,10 @@ package struct OrderRefunds: Sendable {
     ) async throws -> Page<OrderRefund> {
         let snapshot = try await context.services.database.snapshot()
         let (order, role) = try await snapshot.order(id, for: actor, context)
-        let notes = try await snapshot.invoices(listedUnder: BillingKeys.creditNotes(of: id), page)
-        let keys = notes.items.compactMap(\.correction).map { RefundKeys.refund($0.refund, of: order.record.requester) }
-        let found: [Stored<Refund>] = try await snapshot.records(at: keys)
+        let list = BillingKeys.creditNotes(of: id)
+        let notes = try await snapshot.page(Invoice.creditNotes, under: list, page).map(\.record)
+        let ids = notes.items.compactMap(\.correction).map { (id: $0.refund, payer: order.record.requester) }
+        let found = try await snapshot.refunds(ids)
         guard found.count == notes.items.count else { throw TransactionError.unreadable("a credit note has no refund") }
         let items = zip(found, notes.items).map {
             OrderRefund(refund: $0.record, creditNote: $1, showsEarnings: role != .requester)

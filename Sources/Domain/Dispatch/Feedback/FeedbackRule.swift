@@ -4,7 +4,7 @@ internal import DomainCore
 ///
 /// - A rating is by a party of a closed order.
 /// - The ratings that users have received add up to those given.
-/// - A post is listed under its status and its network's id, and is feedback on its order and on no other.
+/// - A post is feedback on its order and on no other.
 struct FeedbackRule: GlobalVerificationRule {
     private static let rule = "order-feedback"
 
@@ -22,10 +22,7 @@ struct FeedbackRule: GlobalVerificationRule {
             let rating: DispatchRating = try item.record()
             received = (received.count + rating.count, received.sum + rating.sum)
             return []
-        case .socialPosts:
-            let post: SocialPost = try item.record()
-            try item.require(SocialPost.key(post.id))
-            return expectations(of: post)
+        case .socialPosts: return expectations(of: try item.record())
         default: return []
         }
     }
@@ -56,13 +53,8 @@ struct FeedbackRule: GlobalVerificationRule {
     }
 
     private func expectations(of post: SocialPost) -> [Expectation] {
-        let listed = [post.statusKey, SocialPost.key(of: post.content)].map { key in
-            Expectation(Self.rule, key, "an index entry of post \(post.id)") { (entry: SocialPostEntry) in
-                entry.id == post.id
-            }
-        }
-        guard let order = post.order else { return listed }
+        guard let order = post.order else { return [] }
         let key = OrderFeedback.key(of: order, from: post.id)
-        return listed + [Expectation(Self.rule, key, "the feedback of post \(post.id)") { (_: OrderFeedback) in true }]
+        return [Expectation(Self.rule, key, "the feedback of post \(post.id)") { (_: OrderFeedback) in true }]
     }
 }

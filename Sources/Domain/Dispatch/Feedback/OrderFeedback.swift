@@ -81,7 +81,7 @@ package struct DispatchRating: Record, Hashable {
 
     mutating func add(_ rating: Int) { (count, sum) = (count + 1, sum + rating) }
 
-    package static func key(of user: UserID, as role: Order.Role) -> DomainKey {
+    static func key(of user: UserID, as role: Order.Role) -> DomainKey {
         Table.dispatchRatings.rows(of: user).appending(role.rawValue)
     }
 

@@ -69,8 +69,6 @@ package struct SocialPost: Record, Hashable {
         DomainKey(.socialPostIndexes, in: Bucket(of: "social-posts")).appending(byte: status.rawValue)
     }
 
-    var statusKey: DomainKey { Self.keys(withStatus: status).appendingNewestFirst(id) }
-
     package init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.id(1)
         content = Content(

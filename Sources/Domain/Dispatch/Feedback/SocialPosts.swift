@@ -21,8 +21,7 @@ package struct SocialPosts: Sendable {
             for order in SocialPost.taggedOrders(in: content.text ?? "") where post.order == nil {
                 post.order = try await txn.order(order)?.record.id
             }
-            txn.put(SocialPostEntry(id), at: key)
-            save(post, txn)
+            try await save(post, replacing: nil, txn)
             return post
         }.value
     }
@@ -38,10 +37,7 @@ package struct SocialPosts: Sendable {
         guard actor.isAdmin else { throw DomainError.forbidden }
         let snapshot = try await services.database.snapshot()
         let indexes = (status.map { [$0] } ?? SocialPost.Status.allCases).map(SocialPost.keys(withStatus:))
-        let listed = try await snapshot.entries(under: indexes, page)
-        let keys = try listed.items.map { SocialPost.key(try Stored<SocialPostEntry>($0.entry, at: $0.key).record.id) }
-        let posts: [Stored<SocialPost>] = try await snapshot.records(at: keys)
-        return Page(items: posts.map(\.record), places: listed.places, next: listed.next)
+        return try await snapshot.page(SocialPost.byStatus, under: indexes, page).map(\.record)
     }
 
     /// Attaches a post to an order, and detaches it from the one that it had. Nil returns it to quarantine.
@@ -50,15 +46,14 @@ package struct SocialPosts: Sendable {
     package func assign(_ id: SocialPostID, to order: OrderID?, by actor: Actor) async throws -> SocialPost {
         guard actor.isAdmin else { throw DomainError.forbidden }
         return try await services.database.transact { txn in
-            var post = try await find(id, txn)
-            guard post.order != order else { return post }
+            let old = try await find(id, txn)
+            guard old.order != order else { return old }
             if let order, try await txn.order(order) == nil {
                 throw DomainError.invalid("/orderId", "unknown", "must be the id of an order")
             }
-            txn.delete(post.statusKey)
-            if let before = post.order { txn.delete(OrderFeedback.key(of: before, from: id)) }
+            var post = old
             post.order = order
-            save(post, txn)
+            try await save(post, replacing: old, txn)
             return post
         }.value
     }
@@ -70,9 +65,9 @@ package struct SocialPosts: Sendable {
         return post
     }
 
-    private func save(_ post: SocialPost, _ txn: Transaction) {
-        txn.put(post, at: SocialPost.key(post.id))
-        txn.put(SocialPostEntry(post.id), at: post.statusKey)
+    private func save(_ post: SocialPost, replacing old: SocialPost?, _ txn: Transaction) async throws {
+        try await txn.save(post, replacing: old)
+        if let before = old?.order { txn.delete(OrderFeedback.key(of: before, from: post.id)) }
         guard let order = post.order else { return }
         let feedback = OrderFeedback(on: order, .post(post.id), at: post.receivedAt)
         txn.put(feedback, at: feedback.key)

@@ -28,7 +28,7 @@ package struct Associates: Sendable {
         try Engagement.check(skills: skills, zones: zones)
         return try await services.database.transact { txn in
             try await services.requireManager(manager, of: organization, txn)
-            guard try await txn.get(DomainKey.user(user).bytes) != nil, try await !txn.isErased(user) else {
+            guard try await txn.userExists(user), try await !txn.isErased(user) else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             let now = try await txn.now()
@@ -37,14 +37,14 @@ package struct Associates: Sendable {
                 guard manager == user else { throw DomainError.engagementRefused }
                 txn.delete(refusal)
             }
-            let since = try await txn.engagement(of: user, in: organization)?.createdAt
-            let engagement = Engagement(user, in: organization, skills: skills, zones: zones, since: since ?? now)
-            if since == nil, manager != user {
+            let old = try await txn.engagement(of: user, in: organization)
+            let since = old?.createdAt ?? now
+            let engagement = Engagement(user, in: organization, skills: skills, zones: zones, since: since)
+            if old == nil, manager != user {
                 let job = EngagementNotification(engagement, revision: try await txn.startTimestamp().rawValue)
                 try txn.schedule(job, at: Home(of: user), due: now)
             }
-            txn.put(engagement, at: MatchingKeys.engagement(of: user, in: organization))
-            txn.put(MatchingEntry(user), at: MatchingKeys.associates(of: organization).appending(user))
+            try await txn.save(engagement, replacing: old)
             let associate = try await txn.associate(user)?.record
             if associate == nil { txn.put(Associate(user), at: MatchingKeys.associate(user)) }
             return engaged(engagement, associate ?? Associate(user))
@@ -75,12 +75,11 @@ package struct Associates: Sendable {
         }
     }
 
-    /// Returns the first 100 organizations that a user has left and not allowed again.
+    /// Returns the organizations that a user has left and not allowed again.
     package func refusals(by user: UserID) async throws -> [OrganizationID] {
         let snapshot = try await services.database.snapshot()
-        let list = MatchingKeys.refusals(by: user)
-        let page: Page<Stored<MatchingEntry>> = try await snapshot.records(under: list, PageRequest())
-        return page.items.map { OrganizationID($0.record.id) }
+        let entries = try await snapshot.allRecords(MatchingEntry.self, under: MatchingKeys.refusals(by: user))
+        return entries.map { OrganizationID($0.record.id) }
     }
 
     /// - Returns: The request whose offer was withdrawn.
@@ -90,14 +89,13 @@ package struct Associates: Sendable {
         from organization: OrganizationID,
         in txn: Transaction
     ) async throws -> DispatchRequestID? {
-        guard try await txn.engagement(of: user, in: organization) != nil else { return nil }
-        txn.delete(MatchingKeys.engagement(of: user, in: organization))
-        txn.delete(MatchingKeys.associates(of: organization).appending(user))
+        guard let engagement = try await txn.engagement(of: user, in: organization) else { return nil }
+        try await txn.remove(engagement)
         guard let offer = try await txn.openOffer(to: user) else { return nil }
         var editor = try await DispatchRequestEditor(offer.request, in: txn)
         guard editor.request.terms.organization == organization else { return nil }
         try await editor.endOffer(as: .withdrawn)
-        try editor.save(nextPass: .fallback)
+        try await editor.save(nextPass: .fallback)
         return offer.request
     }
 
@@ -110,13 +108,11 @@ package struct Associates: Sendable {
         let snapshot = try await services.database.snapshot()
         try await services.requireManager(manager, of: organization, snapshot)
         let list = MatchingKeys.associates(of: organization)
-        let entries: Page<Stored<MatchingEntry>> = try await snapshot.records(under: list, page)
-        let users = entries.items.map { UserID($0.record.id) }
-        let keys = users.map { MatchingKeys.engagement(of: $0, in: organization) }
-        let engagements: [Stored<Engagement>] = try await snapshot.records(at: keys)
+        let found = try await snapshot.page(Engagement.ofOrganization, under: list, page)
+        let users = found.items.map(\.record.user)
         let associates: [Stored<Associate>] = try await snapshot.records(at: users.map(MatchingKeys.associate))
-        let items = zip(engagements, associates).map { engaged($0.record, $1.record) }
-        return Page(items: items, places: entries.places, next: entries.next)
+        let items = zip(found.items, associates).map { engaged($0.record, $1.record) }
+        return Page(items: items, places: found.places, next: found.next)
     }
 
     /// Anybody can be engaged without being asked, so only a user who is on shift is shown as reachable.
@@ -140,7 +136,7 @@ package struct Associates: Sendable {
             if !isOnline, let offer = try await txn.openOffer(to: user) {
                 var editor = try await DispatchRequestEditor(offer.request, in: txn)
                 try await editor.endOffer(as: offer.status(at: editor.now) == .open ? .declined : .expired)
-                try editor.save(nextPass: .fallback)
+                try await editor.save(nextPass: .fallback)
                 declined = offer.request
             }
             guard var associate = try await txn.associate(user)?.record else { throw DomainError.notFound }
@@ -168,11 +164,10 @@ package struct Associates: Sendable {
         case .offer(let id): offer = try await snapshot.dispatchOffer(id, to: user)
         case .order(let id): order = try await snapshot.associateView(of: id)
         }
-        let list = MatchingKeys.engagements(of: user)
-        let engagements: Page<Stored<Engagement>> = try await snapshot.records(under: list, PageRequest())
+        let engagements = try await snapshot.allRecords(Engagement.self, under: MatchingKeys.engagements(of: user))
         return AssociateStatus(
             user: user,
-            organizations: engagements.items.map(\.record.organization),
+            organizations: engagements.map(\.record.organization),
             isOnline: associate.isOnline,
             isReachable: isReachable(user),
             rating: try await snapshot.ratings(of: [user], as: .associate)[0],
@@ -204,7 +199,7 @@ package struct EngagedAssociate: Sendable {
 /// An associate, as they see themselves.
 package struct AssociateStatus: Sendable {
     package let user: UserID
-    /// The first 100 organizations that have engaged them.
+    /// The organizations that have engaged them.
     package let organizations: [OrganizationID]
     package let isOnline: Bool
     package var isReachable: Bool

@@ -39,7 +39,7 @@ package struct DispatchOffers: Sendable {
                 if try await txn.isErased(party) { try Self.requireOpen(.withdrawn) }
             }
             try await editor.accept(as: orderID)
-            try editor.save()
+            try await editor.save()
             let order = try await OrderEditor.create(orderID, from: editor.request, associate: user, context, in: txn)
             return answer(try await txn.orderView(of: order, as: .associate))
         }
@@ -61,7 +61,7 @@ package struct DispatchOffers: Sendable {
             var editor = try await DispatchRequestEditor(request, in: txn)
             try Self.requireOpen(offer.status(at: editor.now))
             let declined = try await editor.endOffer(as: .declined)
-            try editor.save(nextPass: .fallback)
+            try await editor.save(nextPass: .fallback)
             return answer(declined)
         }
         await matcher.follow(request: request, associate: user)

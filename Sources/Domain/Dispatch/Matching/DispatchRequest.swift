@@ -86,7 +86,7 @@ package struct DispatchRequest: Record, Hashable {
 
     var isWaiting: Bool { status == .searching && openOffer == nil }
 
-    /// The due time of the request's one ``DispatchRequestTimer``, or nil if it needs none.
+    /// The due time of the request's one ``timer``, or nil if it needs none.
     var timerDue: Instant? {
         switch status {
         case .scheduled: searchFrom

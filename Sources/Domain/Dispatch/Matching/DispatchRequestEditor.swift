@@ -21,7 +21,7 @@ struct DispatchRequestEditor {
         case fallback
     }
 
-    /// - Parameter earliest: A timer's due time, which may be slightly ahead of the transaction's time.
+    /// - Parameter earliest: A timer's due time, which is in the future if an operator has run the job early.
     init(_ id: DispatchRequestID, notBefore earliest: Instant? = nil, in txn: Transaction) async throws {
         guard let found = try await txn.dispatchRequest(id)?.record else { throw DomainError.notFound }
         let time = try await txn.now()
@@ -131,20 +131,10 @@ struct DispatchRequestEditor {
     }
 
     /// Writes the changes. Call it once.
-    mutating func save(nextPass: NextPass = .now) throws {
+    mutating func save(nextPass: NextPass = .now) async throws {
         guard request != original else { return }
         request.revision += 1
-        if original == nil { try insert() } else { txn.put(request, at: MatchingKeys.request(request.id)) }
-        if let search = AssociateSearch(request) {
-            txn.put(search, at: MatchingKeys.search(of: request))
-        } else if let original, original.status == .searching {
-            txn.delete(MatchingKeys.search(of: original))
-        }
-        if request.isOpen != (original?.isOpen ?? false) {
-            let key = MatchingKeys.openRequests(by: request.requester).appending(request.id)
-            if request.isOpen { txn.put(MatchingEntry(request.id), at: key) } else { txn.delete(key) }
-        }
-        try moveTimer()
+        if let original { try await txn.save(request, replacing: original) } else { try await txn.insert(request) }
         if request.isWaiting, original?.isWaiting != true {
             let due = nextPass == .now ? now : MatchingPass.tick(after: now)
             try txn.schedule(MatchingPass(for: request), at: MatchingKeys.passHome, due: due)
@@ -152,22 +142,6 @@ struct DispatchRequestEditor {
         for content in notices {
             let job = MatchingNotification(content, request)
             try txn.schedule(job, at: Home(of: job.user), due: now)
-        }
-    }
-
-    private func insert() throws {
-        let (id, entry) = (request.id, MatchingEntry(request.id))
-        try txn.insert(request, at: MatchingKeys.request(id))
-        txn.put(entry, at: MatchingKeys.requests(by: request.requester).appendingNewestFirst(id))
-        txn.put(entry, at: MatchingKeys.requests(to: request.terms.organization).appendingNewestFirst(id))
-    }
-
-    private func moveTimer() throws {
-        guard request.timerDue != original?.timerDue else { return }
-        let home = Home(namedBy: request.id)
-        if let due = original?.timerDue { txn.cancel(DispatchRequestTimer(request.id, due: due), at: home, due: due) }
-        if let due = request.timerDue {
-            try txn.schedule(DispatchRequestTimer(request.id, due: due), at: home, due: due)
         }
     }
 }
@@ -192,6 +166,6 @@ extension Transaction {
         } else {
             try editor.searchAgain(without: user)
         }
-        try editor.save()
+        try await editor.save()
     }
 }

@@ -37,14 +37,14 @@ package struct DispatchRequests: Sendable {
         try services.requireMatchingLevel()
         let id = DispatchRequestID(try await services.ids.mint(at: [Home(of: user)])[0])
         // Counted outside the transaction, which would otherwise conflict with all the user's other requests.
-        let page = PageRequest(limit: MatchingLimits.openRequests)
-        let open = try await services.database.snapshot().entries(under: MatchingKeys.openRequests(by: user), page)
+        let open = try await services.database.snapshot().allEntries(under: MatchingKeys.openRequests(by: user))
+            .collect(limit: MatchingLimits.openRequests)
         let result = try await Requests(services).run(key, .init(.dispatchRequest, id)) { txn in
             guard open.items.count < MatchingLimits.openRequests else { throw DomainError.tooManyOpenRequests }
             let request = try await newRequest(id, details, service: service, by: user, txn)
             var editor = DispatchRequestEditor(new: request, in: txn)
             if request.searchFrom <= editor.now { try editor.beginSearch() }
-            try editor.save(nextPass: .fallback)
+            try await editor.save(nextPass: .fallback)
             return answer(DispatchRequestView(request: editor.request, isForManager: false))
         }
         if !result.isReplay { await matcher.follow(request: id) }
@@ -64,9 +64,7 @@ package struct DispatchRequests: Sendable {
             try await txn.isOffered(service, under: matcher.policy)
         else { throw DomainError.unknownService }
         guard let zone = details.place.flatMap(service.zone(around:)) else { throw DomainError.outsideZones }
-        if let event = details.event,
-            try await txn.record(Event.self, at: EventKeys.event(event))?.record.isHidden != false
-        {
+        if let event = details.event, try await txn.event(event)?.isHidden != false {
             throw DomainError.invalid("/eventId", "unknown", "must be the id of an event")
         }
         if try await txn.hasOverdueOrder(of: user, at: now) { throw DomainError.unpaidOrder }
@@ -98,7 +96,7 @@ package struct DispatchRequests: Sendable {
                 _ = try await OrderEditor.cancelWithRequest(order, by: user, context, in: txn)
             }
             try await editor.cancel()
-            try editor.save()
+            try await editor.save()
             return answer(DispatchRequestView(request: editor.request, isForManager: before.isForManager))
         }
     }
@@ -109,6 +107,13 @@ package struct DispatchRequests: Sendable {
         let snapshot = try await services.database.snapshot()
         guard let found = try await snapshot.dispatchRequest(id)?.record else { throw DomainError.notFound }
         return try await view(of: found, for: user, snapshot)
+    }
+
+    /// Returns a user's scheduled and searching requests, newest first.
+    package func open(of user: UserID) async throws -> [DispatchRequest] {
+        let snapshot = try await services.database.snapshot()
+        let open = snapshot.all(DispatchRequest.openOfUser, under: MatchingKeys.openRequests(by: user))
+        return try await open.collect().reversed().map(\.record)
     }
 
     package enum Scope: Sendable {
@@ -143,8 +148,7 @@ package struct DispatchRequests: Sendable {
             try await services.requireManager(user, of: id, snapshot)
             return [MatchingKeys.requests(to: id)]
         case .readable:
-            let all = PageRequest(limit: PageRequest.limits.upperBound - 2)
-            let memberships = try await Organizations(services).memberships(of: user, all).items.map(\.record)
+            let memberships = try await snapshot.memberships(of: user)
             let managed = [.personal(user)] + memberships.filter { $0.role >= .manager }.map(\.organization)
             return [MatchingKeys.requests(by: user)] + managed.map(MatchingKeys.requests(to:))
         }

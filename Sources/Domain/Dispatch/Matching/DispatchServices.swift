@@ -10,9 +10,6 @@ package struct DispatchServices: Sendable {
     private let matcher: Matcher
     private var services: Services { matcher.services }
 
-    /// The index entries that one lookup by place reads from each range.
-    private static let maxListed = 5_000
-
     init(_ matcher: Matcher) { self.matcher = matcher }
 
     // MARK: Writing
@@ -31,9 +28,7 @@ package struct DispatchServices: Sendable {
         return try await Requests(services).run(key, .init(.dispatchService, id)) { txn in
             try await services.requireManager(user, of: organization, txn)
             let service = DispatchService(id, of: organization, details, at: try await txn.now())
-            try txn.insert(service, at: MatchingKeys.service(id))
-            txn.put(MatchingEntry(id), at: MatchingKeys.services(of: organization).appending(id))
-            for key in ServiceCell.keys(of: service) { txn.put(MatchingEntry(id), at: key) }
+            try await txn.insert(service)
             return answer(service)
         }
     }
@@ -56,9 +51,7 @@ package struct DispatchServices: Sendable {
             change(&service.details)
             try service.details.check()
             service.updatedAt = try await txn.now()
-            txn.put(service, at: MatchingKeys.service(id))
-            for key in ServiceCell.keys(of: found.record) { txn.delete(key) }
-            for key in ServiceCell.keys(of: service) { txn.put(MatchingEntry(id), at: key) }
+            try await txn.save(service, replacing: found.record)
             return service
         }
         return Stored(committed.value, version: committed.timestamp)
@@ -81,9 +74,7 @@ package struct DispatchServices: Sendable {
     ) async throws -> Page<Stored<DispatchService>> {
         let snapshot = try await services.database.snapshot()
         let list = MatchingKeys.services(of: organization)
-        let entries: Page<Stored<MatchingEntry>> = try await snapshot.records(under: list, page)
-        let keys = entries.items.map { MatchingKeys.service(DispatchServiceID($0.record.id)) }
-        return Page(items: try await snapshot.records(at: keys), places: entries.places, next: entries.next)
+        return try await snapshot.page(DispatchService.ofOrganization, under: list, page)
     }
 
     private static func find(
@@ -140,8 +131,7 @@ package struct DispatchServices: Sendable {
         var ids: Set<DispatchServiceID> = []
         for range in ServiceCell.ranges(around: place) {
             var next: [UInt8]? = range.lower
-            for _ in 0..<Self.maxListed / PageRequest.limits.upperBound {
-                guard let start = next else { break }
+            while let start = next {
                 let page = try await snapshot.scan(KeyRange(start, range.upper), limit: PageRequest.limits.upperBound)
                 for item in page.entries {
                     ids.insert(DispatchServiceID(try Stored<MatchingEntry>(item.entry, at: item.key).record.id))
@@ -177,9 +167,9 @@ extension RecordView {
     /// Returns whether moderation allows a service to be listed and requested.
     func isOffered(_ service: DispatchService, under policy: SecurityPolicy) async throws -> Bool {
         let organization = service.organization
-        if policy.listsApprovedOnly, try await get(OrganizerApproval.key(organization).bytes) == nil { return false }
+        if policy.listsApprovedOnly, try await !isApproved(organization) { return false }
         // Only users are blocked, and a personal organization has its owner's id.
-        return try await get(UserBlock.key(UserID(organization.rawValue)).bytes) == nil
+        return try await !isBlocked(UserID(organization.rawValue))
     }
 }
 

@@ -114,7 +114,7 @@ struct Matcher: Sendable {
             return try await services.database.transact { txn in
                 var editor = try await DispatchRequestEditor(pair.request, in: txn)
                 guard try await editor.makeOffer(id, to: pair.user, meters: pair.meters) else { return false }
-                try editor.save()
+                try await editor.save()
                 return true
             }.value
         } catch TransactionError.conflict {
@@ -191,6 +191,7 @@ struct MatchingRound {
         while pairs.count < limit, let search = try await oldestRequest(for: user) { try await serve(search) }
     }
 
+    /// Considers the oldest page of the queue, because a caller is waiting. The next pass serves all pages.
     private mutating func oldestRequest(for user: UserID) async throws -> AssociateSearch? {
         if waiting == nil { waiting = try await queue.waiting(in: finder.snapshot, after: nil).0 }
         for search in waiting ?? [] where !settled.contains(search.request) {

@@ -40,10 +40,6 @@ extension MatchingPart {
         },
         .delete(under: MatchingKeys.offers(to:)),
         .delete(under: MatchingKeys.associate),
-        .tables([.dispatchRequests], "ended, and without place, address, skills, recipient and note"),
-        .tables([.engagements, .associateSearches], "deleted when the engagement or the search ends"),
-        .tables([.dispatchServices], "an organization's public data; those of a personal one lose name and zones"),
-        .tables([.matchingLists, .serviceCells], "ids"),
     ]
 
     @Sendable private static func ownAssociates(_ user: UserID) -> DomainKey {
@@ -58,10 +54,8 @@ extension MatchingPart {
 
     @Sendable private static func exportRequests(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
         let list = MatchingKeys.requests(by: context.user)
-        let page: Page<Stored<MatchingEntry>> = try await context.snapshot.records(under: list, context.page)
-        let keys = page.items.map { MatchingKeys.request(DispatchRequestID($0.record.id)) }
-        let requests: [Stored<DispatchRequest>] = try await context.snapshot.records(at: keys)
-        return (requests.map { row($0.record) }, page.next)
+        let page = try await context.snapshot.page(DispatchRequest.ofUser, under: list, context.page)
+        return (page.items.map { row($0.record) }, page.next)
     }
 
     private static func row(_ request: DispatchRequest) -> ExportValue {
@@ -90,7 +84,7 @@ extension MatchingPart {
             var editor = try await DispatchRequestEditor(DispatchRequestID(entry.record.id), in: txn)
             if editor.request.isOpen { try await editor.cancel() }
             editor.erase()
-            try editor.save()
+            try await editor.save()
         }
     }
 
@@ -116,8 +110,7 @@ extension MatchingPart {
             !stored.record.details.zones.isEmpty
         else { return }
         var service = stored.record
-        for key in ServiceCell.keys(of: service) { context.delete(key) }
         service.details = .init(name: "[erased]", zones: [], terms: service.details.terms)
-        context.replace(MatchingKeys.service(service.id), version: stored.version, with: service)
+        context.replace(stored, with: service)
     }
 }

@@ -1,26 +1,6 @@
-package import DomainCore
-package import KVStore
+internal import DomainCore
 
-extension Table {
-    /// service → ``DispatchService``
-    static let dispatchServices = Table(0xD4)
-    /// organization or user │ ``MatchingKeys/List`` │ id → ``MatchingEntry``
-    static let matchingLists = Table(0xD5)
-    /// row │ column │ service → ``MatchingEntry``; see ``ServiceCell``
-    static let serviceCells = Table(0xD6)
-    /// user → ``Associate``
-    static let associates = Table(0xD7)
-    /// user │ organization → ``Engagement``
-    static let engagements = Table(0xD8)
-    /// request → ``DispatchRequest``
-    static let dispatchRequests = Table(0xD9)
-    /// associate │ newest offer first → ``DispatchOffer``
-    static let dispatchOffers = Table(0xDA)
-    /// start of the search │ request → ``AssociateSearch``, while the request is searching
-    static let associateSearches = Table(0xDB)
-}
-
-package enum MatchingKeys {
+enum MatchingKeys {
     /// The bucket of the indexes that span all organizations.
     private static let shared = Bucket(0)
 
@@ -34,6 +14,8 @@ package enum MatchingKeys {
         case openRequestsOfUser = 5
         /// The organizations that a user has left, and that may not engage them again.
         case refusals = 6
+
+        var pattern: TableDeclaration.KeyPattern { .byte(rawValue...rawValue, at: 8) }
     }
 
     static let cells = DomainKey(.serviceCells, in: shared)
@@ -59,7 +41,7 @@ package enum MatchingKeys {
 
     @Sendable static func refusals(by user: UserID) -> DomainKey { list(.refusals, of: user) }
 
-    @Sendable package static func associate(_ user: UserID) -> DomainKey { Table.associates.rows(of: user) }
+    @Sendable static func associate(_ user: UserID) -> DomainKey { Table.associates.rows(of: user) }
 
     @Sendable static func engagements(of user: UserID) -> DomainKey { Table.engagements.rows(of: user) }
 
@@ -67,7 +49,7 @@ package enum MatchingKeys {
         engagements(of: user).appending(organization)
     }
 
-    package static func request(_ id: DispatchRequestID) -> DomainKey {
+    static func request(_ id: DispatchRequestID) -> DomainKey {
         DomainKey(.dispatchRequests, in: id.bucket).appending(id)
     }
 
@@ -94,31 +76,4 @@ struct MatchingEntry: Record {
     init(from reader: inout RecordReader) throws(RecordError) { id = try reader.number(1) }
 
     func write(to writer: inout RecordWriter) { writer.number(1, id) }
-}
-
-extension RecordView {
-    package func dispatchService(_ id: DispatchServiceID) async throws(TransactionError) -> Stored<DispatchService>? {
-        try await record(at: MatchingKeys.service(id))
-    }
-
-    package func dispatchRequest(_ id: DispatchRequestID) async throws(TransactionError) -> Stored<DispatchRequest>? {
-        try await record(at: MatchingKeys.request(id))
-    }
-
-    /// Returns nil for a user whom no organization has ever engaged.
-    package func associate(_ user: UserID) async throws(TransactionError) -> Stored<Associate>? {
-        try await record(at: MatchingKeys.associate(user))
-    }
-
-    package func engagement(
-        of user: UserID,
-        in organization: OrganizationID
-    ) async throws(TransactionError) -> Engagement? {
-        try await record(Engagement.self, at: MatchingKeys.engagement(of: user, in: organization))?.record
-    }
-
-    package func dispatchOffer(_ id: DispatchOfferID, to user: UserID) async throws(TransactionError) -> DispatchOffer?
-    {
-        try await record(DispatchOffer.self, at: MatchingKeys.offer(id, to: user))?.record
-    }
 }

@@ -12,7 +12,7 @@ enum MatchingPart {
         registry.add(DispatchOffers(matcher, context))
         registry.add(
             DispatchRequests(matcher, context),
-            jobHandlers: [DispatchRequestTimer.handler, matcher.handler, MatchingNotification.handler(notifier)]
+            jobHandlers: [DispatchRequest.timerHandler, matcher.handler, MatchingNotification.handler(notifier)]
         )
     }
 

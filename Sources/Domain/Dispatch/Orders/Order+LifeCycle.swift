@@ -111,7 +111,7 @@ extension Order {
         return status == .arrived || status == .accepted && now >= freeUntil && now <= arriveBy
     }
 
-    /// What the order's one ``OrderTimer`` does next, and when. Nil once the order is archived.
+    /// What the order's one ``deadlineTimer`` does next, and when. Nil once the order is archived.
     var timer: (event: Event, due: Instant)? {
         let next: (event: Event, due: Instant?) =
             switch status {

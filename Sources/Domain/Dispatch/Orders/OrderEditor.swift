@@ -15,7 +15,7 @@ package struct OrderEditor {
     private var stored: Order?
     private var unsaved: [OrderHistoryEntry] = []
 
-    /// - Parameter earliest: A lower bound for ``now``: a timer may run slightly before the snapshot reaches its time.
+    /// - Parameter earliest: A lower bound for ``now``: an operator may run a timer before it is due.
     package init(
         _ order: Order,
         _ context: DispatchContext,
@@ -84,15 +84,13 @@ package struct OrderEditor {
     // MARK: Saving
 
     package mutating func save() async throws {
-        let (key, home) = (OrderKeys.order(order.id), Home(namedBy: order.id))
-        if stored == nil { try txn.insert(order, at: key) } else { txn.put(order, at: key) }
+        let home = Home(namedBy: order.id)
+        if let stored { try await txn.save(order, replacing: stored) } else { try await txn.insert(order) }
         for entry in unsaved {
             txn.put(entry, at: OrderKeys.history(of: order.id).appending(entry.sequence))
             guard entry.event.changesStatus || entry.event == .cashOffered else { continue }
             try await txn.schedule(OrderFact(order, entry), inLine: order.id.rawValue, at: home, due: now)
         }
-        saveIndexEntries()
-        try saveTimer(at: home)
         if stored?.needsCode == true, !order.needsCode { txn.delete(OrderKeys.codeTries(of: order.id)) }
         if stored?.releasedAt == nil, order.releasedAt != nil {
             try await txn.releaseAssociate(order.associate, from: order.id, at: now)
@@ -101,19 +99,6 @@ package struct OrderEditor {
             try await txn.searchAgain(order.request, without: order.associate, at: now)
         }
         (stored, unsaved) = (order, [])
-    }
-
-    private func saveIndexEntries() {
-        let (before, after) = (stored.map(OrderKeys.entries(of:)) ?? [], OrderKeys.entries(of: order))
-        for (key, _) in before where !after.contains(where: { $0.key == key }) { txn.delete(key) }
-        for (key, entry) in after where !before.contains(where: { $0.key == key }) { txn.put(entry, at: key) }
-    }
-
-    private func saveTimer(at home: Home) throws(TransactionError) {
-        let (before, after) = (stored?.timer?.due, order.timer?.due)
-        guard before != after else { return }
-        if let before { txn.cancel(OrderTimer(order.id, due: before), at: home, due: before) }
-        if let after { try txn.schedule(OrderTimer(order.id, due: after), at: home, due: after) }
     }
 }
 

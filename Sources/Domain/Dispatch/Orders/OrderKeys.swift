@@ -1,24 +1,4 @@
 package import DomainCore
-package import KVStore
-
-extension Table {
-    /// order → ``Order``
-    package static let orders = Table(0xDC)
-    /// order │ sequence → ``OrderHistoryEntry``
-    static let orderHistory = Table(0xDD)
-    /// kind of owner │ owner │ index │ newest order first → ``OrderEntry``
-    static let orderIndexes = Table(0xDE)
-    /// order → ``OrderCodeTries``, until the work starts or the order ends
-    static let orderCodeTries = Table(0xDF)
-    /// order │ the author's role, or a social post → ``OrderFeedback``
-    static let orderFeedback = Table(0xE0)
-    /// user │ role → ``DispatchRating``
-    static let dispatchRatings = Table(0xE1)
-    /// post → ``SocialPost``
-    static let socialPosts = Table(0xE2)
-    /// 0 │ network │ the network's id, or status │ newest post first → ``SocialPostEntry``
-    static let socialPostIndexes = Table(0xE3)
-}
 
 /// The lists of orders. Each order is in exactly one, by its outcome: an unpaid order is no longer ongoing.
 package enum OrderList: UInt8, Hashable, Sendable, CaseIterable {
@@ -57,7 +37,7 @@ package enum OrderKeys {
         }
     }
 
-    package static func order(_ id: OrderID) -> DomainKey { DomainKey(.orders, in: id.bucket).appending(id) }
+    static func order(_ id: OrderID) -> DomainKey { DomainKey(.orders, in: id.bucket).appending(id) }
 
     /// The prefix of all of an organization's orders, newest first.
     package static func orders(of organization: OrganizationID) -> DomainKey {
@@ -65,7 +45,7 @@ package enum OrderKeys {
     }
 
     /// The prefix of all orders that a user is a party to, newest first.
-    @Sendable package static func orders(ofParty user: UserID) -> DomainKey { index(.all, of: .user(user)) }
+    @Sendable static func orders(ofParty user: UserID) -> DomainKey { index(.all, of: .user(user)) }
 
     static func history(of id: OrderID) -> DomainKey { DomainKey(.orderHistory, in: id.bucket).appending(id) }
 
@@ -82,16 +62,16 @@ package enum OrderKeys {
     }
 
     /// Returns all index entries that an order has in its current state.
-    static func entries(of order: Order) -> [(key: DomainKey, entry: OrderEntry)] {
+    static func entries(of order: Order) -> [IndexEntry] {
         let owners: [Owner] = [.user(order.requester), .user(order.associate), .organization(order.organization)]
         let indexes: [Index] = [.all, .list(order.list)] + (order.status.isFinal ? [] : [.open])
         var entries = owners.flatMap { owner in
-            indexes.map { (key: index($0, of: owner).appendingNewestFirst(order.id), entry: OrderEntry(order.id)) }
+            indexes.map { IndexEntry(index($0, of: owner).appendingNewestFirst(order.id), OrderEntry(order.id)) }
         }
         // An open card page must not let a debtor make new requests.
         if order.status == .unpaid || order.status == .processing {
             let key = index(.unpaid, of: .user(order.requester)).appendingNewestFirst(order.id)
-            entries.append((key, OrderEntry(order.id, paymentDueAt: order.paymentDueAt)))
+            entries.append(IndexEntry(key, OrderEntry(order.id, paymentDueAt: order.paymentDueAt)))
         }
         return entries
     }
@@ -108,36 +88,24 @@ extension Order {
     }
 }
 
-package struct OrderEntry: Record, Hashable {
-    package let id: OrderID
+struct OrderEntry: Record, Hashable {
+    let id: OrderID
     /// Only in the index of unpaid orders.
     let paymentDueAt: Instant?
-    package var unknownFields = UnknownFields()
+    var unknownFields = UnknownFields()
 
     init(_ id: OrderID, paymentDueAt: Instant? = nil) {
         self.id = id
         self.paymentDueAt = paymentDueAt
     }
 
-    package init(from reader: inout RecordReader) throws(RecordError) {
+    init(from reader: inout RecordReader) throws(RecordError) {
         self.init(try reader.id(1), paymentDueAt: try reader.instant(ifPresent: 2))
     }
 
-    package func write(to writer: inout RecordWriter) {
+    func write(to writer: inout RecordWriter) {
         writer.id(1, id)
         writer.instant(2, paymentDueAt)
-    }
-}
-
-extension RecordView {
-    package func order(_ id: OrderID) async throws(TransactionError) -> Stored<Order>? {
-        try await record(Order.self, at: OrderKeys.order(id))
-    }
-
-    /// Returns whether a requester has left an order unpaid beyond its `paymentSeconds`.
-    package func hasOverdueOrder(of user: UserID, at now: Instant) async throws(TransactionError) -> Bool {
-        let unpaid: [Stored<OrderEntry>] = try await allRecords(under: OrderKeys.index(.unpaid, of: .user(user)))
-        return unpaid.contains { $0.record.paymentDueAt.map { $0 <= now } ?? false }
     }
 }
 

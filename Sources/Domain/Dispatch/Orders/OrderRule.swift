@@ -7,13 +7,9 @@ internal import KVStore
 /// - An order that has ended has an outcome. A closed or cancelled one is released, and a closed one is invoiced or
 ///   waived.
 /// - No associate has two orders that are not released.
-/// - It has a timer job until it is archived, and exactly the index entries of its state.
 struct OrderRule: GlobalVerificationRule {
     private static let rule = "order"
 
-    private var home: Home?
-    /// The due times of the current home's timers, by order. A home's jobs are scanned before its orders.
-    private var timers: [UInt64: [UInt64]] = [:]
     private var unreleased: [UserID: OrderID] = [:]
     private var previous: (id: OrderID, entry: OrderHistoryEntry)?
     private var count = 0
@@ -21,16 +17,8 @@ struct OrderRule: GlobalVerificationRule {
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         var key = item.key
         switch key.table {
-        case .jobs, .deadJobs:
-            if key.table == .jobs { _ = try key.number() }
-            let job = try JobIdentity(&key)
-            guard job.kind == OrderTimer.kind.rawValue else { break }
-            enter(key.bucket)
-            timers[job.subject, default: []].append(job.revision)
         case .orders:
-            enter(key.bucket)
             let order: Order = try item.record()
-            try item.require(OrderKeys.order(order.id))
             count += 1
             for fault in faults(of: order) { report.breach(Self.rule, "order \(order.id) \(fault)") }
             return expectations(of: order)
@@ -38,12 +26,6 @@ struct OrderRule: GlobalVerificationRule {
             let (id, entry) = (OrderID(try key.number()), try item.record(OrderHistoryEntry.self))
             try item.require(OrderKeys.history(of: id).appending(entry.sequence))
             check(entry, of: id, &report)
-        case .orderIndexes:
-            let id = try item.record(OrderEntry.self).id
-            let isListed = { (order: Order) in
-                OrderKeys.entries(of: order).contains { (try? item.require($0.key)) != nil }
-            }
-            return [Expectation(Self.rule, OrderKeys.order(id), "order \(id) of an index entry", isListed)]
         default: break
         }
         return []
@@ -60,10 +42,6 @@ struct OrderRule: GlobalVerificationRule {
     }
 
     func conclude(_ report: inout VerificationReport) {}
-
-    private mutating func enter(_ bucket: Bucket) {
-        if home != Home(of: bucket) { (home, timers) = (Home(of: bucket), [:]) }
-    }
 
     private mutating func faults(of order: Order) -> [String] {
         var faults: [String] = []
@@ -82,24 +60,16 @@ struct OrderRule: GlobalVerificationRule {
         if order.status == .closed, (order.billing.invoice == nil) != (order.billing.payment?.status == .waived) {
             faults.append("is closed, and not either invoiced or waived")
         }
-        if let due = order.timer?.due, timers[order.id.rawValue]?.contains(due.milliseconds) != true {
-            faults.append("has no timer for \(due)")
-        }
         return faults
     }
 
     private func expectations(of order: Order) -> [Expectation] {
         let (history, label) = (OrderKeys.history(of: order.id), "the last history entry of order \(order.id)")
-        let listed = OrderKeys.entries(of: order).map { key, expected in
-            Expectation(Self.rule, key, "an index entry of order \(order.id)") { (entry: OrderEntry) in
-                entry.id == expected.id && entry.paymentDueAt == expected.paymentDueAt
-            }
-        }
         let last = Expectation(Self.rule, history.appending(order.revision), label) { (entry: OrderHistoryEntry) in
             entry.status == order.status
         }
         let next = Expectation(Self.rule, nothingAt: history.appending(order.revision + 1), "an entry after \(label)")
-        return listed + [last, next]
+        return [last, next]
     }
 
     private mutating func check(_ entry: OrderHistoryEntry, of id: OrderID, _ report: inout VerificationReport) {

@@ -20,16 +20,12 @@ extension Orders {
         },
         .begin { user, _ in { try await requireNoOpenOrders(of: user, $0) } },
         .each("orders", under: OrderKeys.orders(ofParty:), erase),
-        .tables([.orders, .orderFeedback, .socialPosts], "without places, notes, recipients, comments and authors"),
-        .tables(
-            [.orderHistory, .orderIndexes, .orderCodeTries, .dispatchRatings, .socialPostIndexes],
-            "ids and counts"
-        ),
     ]
 
     private static func requireNoOpenOrders(of user: UserID, _ txn: Transaction) async throws {
         for owner in [OrderKeys.Owner.user(user), .organization(.personal(user))] {
-            let open = try await txn.entries(under: OrderKeys.index(.open, of: owner), PageRequest(limit: 1))
+            let index = OrderKeys.index(.open, of: owner)
+            let open = try await ListCursor(pageSize: 1) { try await txn.entries(under: index, $0) }.collect(limit: 1)
             guard open.items.isEmpty else { throw DomainError.openOrders }
         }
     }
@@ -37,12 +33,9 @@ extension Orders {
     // MARK: Export
 
     private static func orders(in context: ExportContext) async throws -> ([Order], [UInt8]?) {
-        let page: Page<Stored<OrderEntry>> =
-            try await context.snapshot.records(under: OrderKeys.orders(ofParty: context.user), context.page)
-        let orders: [Stored<Order>] = try await context.snapshot.records(
-            at: page.items.map { OrderKeys.order($0.record.id) }
-        )
-        return (orders.map(\.record), page.next)
+        let list = OrderKeys.orders(ofParty: context.user)
+        let page = try await context.snapshot.page(Order.lists, under: list, context.page)
+        return (page.items.map(\.record), page.next)
     }
 
     @Sendable private static func exportOrders(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
@@ -92,7 +85,7 @@ extension Orders {
         var order = stored.record
         let (user, database) = (context.user, context.registry.services.database)
         if user == order.requester { order.details.erase() }
-        if order != stored.record { context.replace(OrderKeys.order(order.id), version: stored.version, with: order) }
+        if order != stored.record { context.replace(stored, with: order) }
         // An order can have any number of posts, so each takes a commit of its own.
         let all: [Stored<OrderFeedback>] = try await context.snapshot.allRecords(
             under: OrderFeedback.keys(of: order.id)
@@ -110,8 +103,9 @@ extension Orders {
             erased.comment = nil
             return txn.put(erased, at: erased.key)
         }
-        guard var post = try await txn.record(SocialPost.self, at: SocialPost.key(id))?.record else { return }
+        guard let old = try await txn.record(SocialPost.self, at: SocialPost.key(id))?.record else { return }
+        var post = old
         (post.content.text, post.content.author, post.content.url) = (nil, nil, nil)
-        txn.put(post, at: SocialPost.key(id))
+        try await txn.save(post, replacing: old)
     }
 }

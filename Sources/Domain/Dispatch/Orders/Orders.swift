@@ -76,10 +76,8 @@ package struct Orders: Sendable {
         _ page: PageRequest,
         _ snapshot: Snapshot
     ) async throws -> Page<OrderView> {
-        let listed = try await snapshot.entries(under: indexes.map { OrderKeys.index($0, of: owner) }, page)
-        let keys = try listed.items.map { OrderKeys.order(try Stored<OrderEntry>($0.entry, at: $0.key).record.id) }
-        let orders: [Stored<Order>] = try await snapshot.records(at: keys)
-        let views = try await snapshot.orderViews(of: orders.map(\.record), for: actor.user)
+        let listed = try await snapshot.page(Order.lists, under: indexes.map { OrderKeys.index($0, of: owner) }, page)
+        let views = try await snapshot.orderViews(of: listed.items.map(\.record), for: actor.user)
         return Page(items: views, places: listed.places, next: listed.next)
     }
 }

@@ -39,13 +39,13 @@ extension RowBuilder {
     ) async throws(TransactionError) -> [Int64] {
         var amounts = [Int64](repeating: 0, count: gifts.count)
         let refunded = try await refundedDonations(of: event)
-        let candidates = gifts.indices.compactMap { index -> (index: Int, key: DomainKey)? in
+        let candidates = gifts.indices.compactMap { index -> (index: Int, id: DonationID, donor: UserID)? in
             let (gift, donation) = (gifts[index], gifts[index].entry.reference)
             guard refunded?.contains(donation) ?? true || event.hasChargebacks && gift.isByCard, let payer = gift.payer
             else { return nil }
-            return (index, DonationKeys.donation(DonationID(donation), of: payer))
+            return (index, DonationID(donation), payer)
         }
-        let donations: [Stored<Donation>] = try await snapshot.requiredRecords(at: candidates.map(\.key))
+        let donations = try await snapshot.donations(candidates.map { ($0.id, $0.donor) })
         var payments: [(id: PaymentID, payer: UserID)] = []
         if event.hasChargebacks {
             payments = donations.compactMap { stored in stored.record.payment.map { ($0, stored.record.donor) } }
@@ -64,13 +64,11 @@ extension RowBuilder {
         guard event.hasRefunds else { return [] }
         if let known = refundedDonations, known.event == event.id { return known.ids }
         var ids: Set<UInt64> = []
-        var (count, cursor): (Int, [UInt8]?) = (0, nil)
-        repeat {
-            let request = PageRequest(limit: PageRequest.limits.upperBound, after: cursor)
-            let page = try await snapshot.entries(under: RefundKeys.refunds(of: event.id), request)
+        var (count, cursor) = (0, snapshot.allEntries(under: RefundKeys.refunds(of: event.id)))
+        while count <= cachedRefunds, let page = try await cursor.nextPage() {
             ids.formUnion(try await snapshot.refunds(listedIn: page.items).map(\.purpose.id))
-            (count, cursor) = (count + page.items.count, page.next)
-        } while cursor != nil && count <= cachedRefunds
+            count += page.items.count
+        }
         refundedDonations = (event.id, count <= cachedRefunds ? ids : nil)
         return refundedDonations?.ids
     }

@@ -9,9 +9,7 @@ extension RowBuilder {
         _ entries: [EntryPage.Entry],
         events: [EventID: String]
     ) async throws(TransactionError) -> [[QueryValue]] {
-        let keys = try entries.records(of: OrderEntry.self).map { OrderKeys.order($0.id) }
-        let stored: [Stored<Order>] = try await snapshot.requiredRecords(at: keys)
-        let orders = stored.map(\.record)
+        let orders = try await snapshot.orders(listedIn: entries)
         let requesters = try await names(of: orders.map { needs(.requester) ? $0.requester : nil })
         let associates = try await names(of: orders.map { needs(.associate) ? $0.associate : nil })
         let invoices = needs(.invoice) ? orders.compactMap(\.billing.invoice) : []

@@ -13,9 +13,7 @@ extension RowBuilder {
         let hasReturns = needs(.returned) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
         if needs(.at) || hasReturns || (needs(.holder) && tickets.contains(where: \.holder.isGuest)) {
-            let keys = tickets.map { TicketKeys.reservation($0.reservation, of: $0.buyer) }.withoutDuplicates()
-            let found: [Stored<Reservation>] = try await snapshot.requiredRecords(at: keys)
-            reservations = found.map(\.record)
+            reservations = try await snapshot.reservations(of: tickets)
         }
         let times = needs(.at) ? try await saleTimes(of: reservations) : [:]
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
@@ -48,9 +46,7 @@ extension RowBuilder {
     private func saleTimes(of reservations: [Reservation]) async throws(TransactionError) -> [ReservationID: Instant] {
         var times = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0.made) })
         let sales = reservations.compactMap { reservation in reservation.sale.map { (reservation.id, $0) } }
-        let transfers: [Stored<Transfer>] = try await snapshot.requiredRecords(
-            at: sales.map { LedgerKeys.transfer($0.1) }
-        )
+        let transfers = try await snapshot.transfers(sales.map(\.1))
         for (sale, transfer) in zip(sales, transfers) { times[sale.0] = transfer.version.instant }
         return times
     }
@@ -59,10 +55,8 @@ extension RowBuilder {
         _ ids: [TicketTypeID],
         of event: EventID
     ) async throws(TransactionError) -> [TicketTypeID: String] {
-        let types: [Stored<TicketType>] = try await snapshot.requiredRecords(
-            at: ids.map { TicketKeys.type($0, of: event) }
-        )
-        return Dictionary(uniqueKeysWithValues: zip(ids, types.map(\.record.details.name)))
+        let types = try await snapshot.ticketTypes(ids, of: event)
+        return Dictionary(uniqueKeysWithValues: zip(ids, types.map(\.details.name)))
     }
 
     private func returnedAmounts(

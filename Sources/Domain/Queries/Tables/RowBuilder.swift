@@ -45,8 +45,9 @@ struct RowBuilder: Sendable {
     mutating func names(of users: [UserID?]) async throws(TransactionError) -> [QueryValue] {
         if names.count > Self.maxCachedNames { names.removeAll(keepingCapacity: true) }
         let missing = users.compactMap(\.self).filter { names[$0] == nil }.withoutDuplicates()
-        let found: [Stored<User>?] = try await snapshot.optionalRecords(at: missing.map { .user($0) })
-        for (user, stored) in zip(missing, found) { names[user] = QueryValue(text: stored?.record.profile.name) }
+        for (id, user) in zip(missing, try await snapshot.users(missing)) {
+            names[id] = QueryValue(text: user?.profile.name)
+        }
         return users.map { user in user.flatMap { names[$0] } ?? .null }
     }
 
@@ -103,24 +104,6 @@ struct RowBuilder: Sendable {
             default: .null
             }
         }
-    }
-}
-
-extension Snapshot {
-    /// Returns the records at any number of keys, in order, with nil for a missing one.
-    func optionalRecords<R: Record>(at keys: [DomainKey]) async throws(TransactionError) -> [Stored<R>?] {
-        var found: [Stored<R>?] = []
-        for (key, entry) in zip(keys, try await entries(at: keys)) {
-            if let entry { found.append(try Stored(entry, at: key.bytes)) } else { found.append(nil) }
-        }
-        return found
-    }
-
-    /// Returns the records at any number of keys, in order. Throws if one is missing.
-    func requiredRecords<R: Record>(at keys: [DomainKey]) async throws(TransactionError) -> [Stored<R>] {
-        let found: [Stored<R>?] = try await optionalRecords(at: keys)
-        guard found.allSatisfy({ $0 != nil }) else { throw .unreadable("a \(R.self) is listed that does not exist") }
-        return found.compactMap(\.self)
     }
 }
 

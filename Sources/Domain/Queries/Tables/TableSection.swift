@@ -47,9 +47,8 @@ enum TableSection: Sendable {
         var events: [EventSummary] = []
         let ids = try await snapshot.eventIDs(of: organization)
         for start in stride(from: 0, to: ids.count, by: PageRequest.limits.upperBound) {
-            let keys = ids[start...].prefix(PageRequest.limits.upperBound).map(EventKeys.event)
-            let found: [Stored<Event>] = try await snapshot.records(at: keys)
-            events += found.map { EventSummary($0.record) }
+            let batch = Array(ids[start...].prefix(PageRequest.limits.upperBound))
+            events += try await snapshot.requiredEvents(batch).map(EventSummary.init)
         }
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
@@ -66,9 +65,8 @@ enum TableSection: Sendable {
 
     private static func readHomes(of events: inout [EventSummary], in snapshot: Snapshot) async throws(TransactionError)
     {
-        let keys = events.map { EventKeys.homes($0.id) }
-        for (index, entry) in try await snapshot.entries(at: keys).enumerated() {
-            if let entry { events[index].homes = try Stored<CauseHomes>(entry, at: keys[index].bytes).record }
+        for (index, homes) in try await snapshot.homes(of: events.map(\.id)).enumerated() {
+            events[index].homes = homes
         }
         let counters = events.flatMap { CauseAccount($0.id, $0.currency).counters(in: $0.homes).gifts }
         var counts = try await snapshot.counters(counters)[...]

@@ -42,7 +42,4 @@ package struct ReportDefinition: Record, Hashable {
         writer.instant(6, createdAt)
         writer.instant(7, updatedAt)
     }
-
-    var key: DomainKey { ReportKeys.definition(id) }
-    var indexKey: DomainKey { ReportKeys.definitions(of: organization).appending(id) }
 }

@@ -37,8 +37,7 @@ package struct ReportDefinitions: Sendable {
                 )
             }
             let definition = ReportDefinition(id, of: organization, name: name, query: query, at: try await txn.now())
-            try txn.insert(definition, at: definition.key)
-            txn.put(ReportIndexEntry(id, of: organization), at: definition.indexKey)
+            try await txn.insert(definition)
             return answer(definition)
         }
     }
@@ -56,13 +55,8 @@ package struct ReportDefinitions: Sendable {
     package func all(of organization: OrganizationID?, for user: UserID) async throws -> [ReportDefinition] {
         let (snapshot, organization) = (try await database.snapshot(), organization ?? .personal(user))
         try await access.requireOrganizer(user, of: organization, in: snapshot)
-        let entries = try await snapshot.allRecords(
-            ReportIndexEntry.self,
-            under: ReportKeys.definitions(of: organization)
-        )
-        let keys = entries.map { ReportKeys.definition(ReportDefinitionID($0.record.id)) }
-        let found: [Stored<ReportDefinition>] = try await snapshot.records(at: keys)
-        return found.map(\.record)
+        let list = ReportKeys.definitions(of: organization)
+        return try await snapshot.all(ReportDefinition.ofOrganization, under: list).collect().map(\.record)
     }
 
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
@@ -98,7 +92,7 @@ package struct ReportDefinitions: Sendable {
             if definition == found.record { return (definition, version) }
             definition.version += 1
             definition.updatedAt = try await txn.now()
-            txn.put(definition, at: definition.key)
+            try await txn.save(definition, replacing: found.record)
             return (definition, nil)
         }
         return Stored(committed.value.0, version: committed.value.unchangedSince ?? committed.timestamp)
@@ -122,8 +116,7 @@ package struct ReportDefinitions: Sendable {
                     "Schedule \(entry.record.id) runs this query. Change or delete the schedule first."
                 )
             }
-            txn.delete(definition.key)
-            txn.delete(definition.indexKey)
+            try await txn.remove(definition)
         }
     }
 }

@@ -65,7 +65,7 @@ extension Report {
     /// Fences off the current slice, and schedules the next.
     mutating func handOver(at due: Instant, in txn: Transaction) throws(TransactionError) {
         generation += 1
-        try setTimer(nil, in: txn)
+        timer = nil
         try txn.schedule(ReportSlice(id, generation: generation), at: home, due: due)
     }
 }

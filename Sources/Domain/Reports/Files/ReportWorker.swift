@@ -54,12 +54,13 @@ struct ReportWorker {
     private func takeLease() async throws -> Report? {
         try await reports.services.database.transact { txn -> Report? in
             // A lease is held if this job has run before. Its timer then decides when another slice takes over.
-            guard var report = try await slice.current(in: txn), report.timer == nil else { return nil }
+            guard let old = try await slice.current(in: txn), old.timer == nil else { return nil }
+            var report = old
             report.status = .running
             if report.at == nil { report.at = try await txn.startTimestamp() }
-            try report.setTimer(now.advanced(by: report.lease), in: txn)
+            report.timer = now.advanced(by: report.lease)
             try await reports.admitWaiting(of: report.organization, in: txn)
-            txn.put(report, at: report.key)
+            try await txn.save(report, replacing: old)
             return report
         }.value
     }
@@ -147,10 +148,10 @@ struct ReportWorker {
 
     private mutating func print(_ writer: ReportWriter, _ report: Report, in snapshot: Snapshot) async throws -> [UInt8]
     {
-        let organization = try await snapshot.record(Organization.self, at: .organization(report.organization))
+        let organization = try await snapshot.organization(report.organization)
         let printable = writer.printable(
             report,
-            organization: organization?.record.name,
+            organization: organization?.name,
             isTest: await reports.ledger.isTestMode
         )
         try await commit(lease: Self.printingLease) { report, _ in report.progress = writer.progress }
@@ -178,18 +179,18 @@ struct ReportWorker {
         let (slice, now) = (slice, now)
         let worked = now > lastCommit ? Int(now.milliseconds - lastCommit.milliseconds) : 0
         _ = try await reports.services.database.transact { txn in
-            guard var report = try await slice.current(in: txn) else { throw Superseded() }
+            guard let old = try await slice.current(in: txn) else { throw Superseded() }
+            var report = old
             for (number, part) in parts {
                 txn.put(part, at: ReportKeys.part(number, of: report.id))
                 report.storedParts = max(report.storedParts, number + 1)
             }
             report.workedMilliseconds += worked
-            let held = report.timer
             try await change(&report, txn)
-            if report.status == .running, report.timer == held {
-                try report.setTimer(now.advanced(by: lease ?? report.lease), in: txn)
+            if report.status == .running, report.timer == old.timer {
+                report.timer = now.advanced(by: lease ?? report.lease)
             }
-            txn.put(report, at: report.key)
+            try await txn.save(report, replacing: old)
         }
         lastCommit = now
     }

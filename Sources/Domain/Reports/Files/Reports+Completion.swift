@@ -28,7 +28,7 @@ extension Reports {
                 try report.deleteFile(at: now, in: txn)
             }
             (report.finishedAt, report.notified) = (now, notified)
-            try report.setTimer(now.advanced(by: .seconds(86_400 * settings[.reportsKeepDays])), in: txn)
+            report.timer = now.advanced(by: .seconds(86_400 * settings[.reportsKeepDays]))
             try await dequeue(report, in: txn)
             try await txn.countForSchedule(report)
             try await notifications(txn)

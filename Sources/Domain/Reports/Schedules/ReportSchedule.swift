@@ -105,8 +105,6 @@ package struct ReportSchedule: Record, Hashable {
     }
 
     var home: Home { Home(namedBy: id) }
-    var key: DomainKey { ReportKeys.schedule(id) }
-    var indexKey: DomainKey { ReportKeys.schedules(of: organization).appending(id) }
 }
 
 /// The time that a slot's report covers. The raw values are persisted.

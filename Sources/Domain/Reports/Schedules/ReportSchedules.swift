@@ -80,9 +80,8 @@ package struct ReportSchedules: Sendable {
                     "An organization can have \(ReportLimits.schedules) schedules. Delete one first."
                 )
             }
-            try Self.plan(&schedule, from: draft.backdatedTo ?? now, in: txn)
-            try txn.insert(schedule, at: schedule.key)
-            txn.put(ReportIndexEntry(id, of: organization), at: schedule.indexKey)
+            try Self.plan(&schedule, from: draft.backdatedTo ?? now)
+            try await txn.insert(schedule)
             return answer(schedule)
         }
     }
@@ -97,7 +96,8 @@ package struct ReportSchedules: Sendable {
     ) async throws -> Page<Stored<ReportSchedule>> {
         let (snapshot, organization) = (try await database.snapshot(), organization ?? .personal(user))
         try await access.requireOrganizer(user, of: organization, in: snapshot)
-        return try await snapshot.indexed(under: ReportKeys.schedules(of: organization), page, at: ReportKeys.schedule)
+        let list = ReportKeys.schedules(of: organization)
+        return try await snapshot.page(ReportSchedule.ofOrganization, under: list, page)
     }
 
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
@@ -131,7 +131,7 @@ package struct ReportSchedules: Sendable {
             try await apply(change, to: &schedule, in: txn)
             if schedule == found.record { return (schedule, found.version) }
             schedule.owner = user
-            txn.put(schedule, at: schedule.key)
+            try await txn.save(schedule, replacing: found.record)
             return (schedule, nil)
         }
         return Stored(committed.value.0, version: committed.value.unchangedSince ?? committed.timestamp)
@@ -158,11 +158,11 @@ package struct ReportSchedules: Sendable {
             )
         let wasActive = before.pauseReason == nil
         switch (wasActive, change.isActive ?? wasActive) {
-        case (true, false): try schedule.pause(.requested, in: txn)
+        case (true, false): schedule.pause(.requested)
         case (true, true) where isRetimed, (false, true):
             (schedule.pauseReason, schedule.failures) = (nil, 0)
             // Slots that are overdue are still caught up, at their new times.
-            try Self.plan(&schedule, from: min(await txn.now(), before.nextAt ?? .latest), in: txn)
+            try Self.plan(&schedule, from: min(await txn.now(), before.nextAt ?? .latest))
         default: break
         }
     }
@@ -171,12 +171,7 @@ package struct ReportSchedules: Sendable {
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     package func delete(_ id: ReportScheduleID, by user: UserID) async throws {
-        _ = try await database.transact { txn in
-            var schedule = try await find(id, user, txn).record
-            try schedule.setNext(nil, in: txn)
-            txn.delete(schedule.key)
-            txn.delete(schedule.indexKey)
-        }
+        _ = try await database.transact { txn in try await txn.remove(find(id, user, txn).record) }
     }
 
     // MARK: Validation
@@ -193,11 +188,11 @@ package struct ReportSchedules: Sendable {
         }
     }
 
-    private static func plan(_ schedule: inout ReportSchedule, from now: Instant, in txn: Transaction) throws {
+    private static func plan(_ schedule: inout ReportSchedule, from now: Instant) throws {
         guard let first = try schedule.slots(from: now).first(where: { _ in true }) else {
             throw DomainError.invalid("/start", "no-occurrence", "must lead to an occurrence in the future")
         }
-        try schedule.setNext(first.instant, in: txn)
+        schedule.nextAt = first.instant
     }
 
     /// Returns the recipients without duplicates.

@@ -4,7 +4,7 @@ internal import DomainCore
 internal import KVStore
 
 /// Queues the report of a schedule's next slot. The same commit moves ``ReportSchedule/nextAt``, so a slot gets exactly
-/// one report.
+/// one report. Unlike other timers it has its own type, because it schedules itself again while the queue is full.
 struct ReportSlotTimer: Job {
     static let kind = JobKind(183, "report-slot")
 
@@ -38,18 +38,16 @@ struct ReportSlotTimer: Job {
             let id = ReportID(try await run.mint(1)[0])
             return { txn in
                 let key = ReportKeys.schedule(job.schedule)
-                guard var schedule = try await txn.record(ReportSchedule.self, at: key)?.record,
-                    schedule.nextAt == job.due
+                guard let old = try await txn.record(ReportSchedule.self, at: key)?.record, old.nextAt == job.due
                 else { return }
-                // This job is being deleted, so there is nothing to cancel.
-                schedule.nextAt = nil
+                var schedule = old
                 if try await reports.access.organizers.mayOrganize(schedule.owner, for: schedule.organization, in: txn)
                 {
                     try await job.run(&schedule, as: id, reports, in: txn)
                 } else {
-                    try schedule.pause(.ownerLeft, in: txn)
+                    schedule.pause(.ownerLeft)
                 }
-                txn.put(schedule, at: key)
+                try await txn.save(schedule, replacing: old)
             }
         }
     }
@@ -82,42 +80,30 @@ struct ReportSlotTimer: Job {
                 report.recipients.append(user)
             }
             guard try await reports.enqueue(report, waitingLimit: ReportLimits.waitingSlots, in: txn) else {
-                schedule.nextAt = due
                 return try txn.schedule(self, at: schedule.home, due: now.advanced(by: Self.fullQueueDelay))
             }
             schedule.lastSlot = slot.local
         }
-        let next = try schedule.slots(from: due).first { $0.instant > due }
-        try schedule.setNext(next?.instant, in: txn)
+        schedule.nextAt = try schedule.slots(from: due).first { $0.instant > due }?.instant
     }
 }
 
 extension ReportSchedule {
-    /// Replaces or cancels the timer.
-    mutating func setNext(_ time: Instant?, in txn: Transaction) throws(TransactionError) {
-        guard time != nextAt else { return }
-        if let nextAt { txn.cancel(ReportSlotTimer(id, due: nextAt), at: home, due: nextAt) }
-        if let time { try txn.schedule(ReportSlotTimer(id, due: time), at: home, due: time) }
-        nextAt = time
-    }
-
-    mutating func pause(_ reason: PauseReason, in txn: Transaction) throws(TransactionError) {
-        pauseReason = reason
-        try setNext(nil, in: txn)
-    }
+    mutating func pause(_ reason: PauseReason) { (pauseReason, nextAt) = (reason, nil) }
 }
 
 extension Transaction {
     /// Counts a finished report for its schedule, and pauses a schedule that keeps failing.
     func countForSchedule(_ report: Report) async throws(TransactionError) {
         guard let id = report.schedule,
-            var schedule = try await record(ReportSchedule.self, at: ReportKeys.schedule(id))?.record,
-            report.status == .failed || schedule.failures > 0
+            let old = try await record(ReportSchedule.self, at: ReportKeys.schedule(id))?.record,
+            report.status == .failed || old.failures > 0
         else { return }
+        var schedule = old
         schedule.failures = report.status == .failed ? schedule.failures + 1 : 0
         if schedule.failures >= ReportLimits.failures, schedule.pauseReason == nil {
-            try schedule.pause(.failing, in: self)
+            schedule.pause(.failing)
         }
-        put(schedule, at: schedule.key)
+        try await save(schedule, replacing: old)
     }
 }

@@ -27,8 +27,7 @@ package enum AssociateSchemas {
             .member("offer", offer, .orNull, "The open offer.") { $0.offer },
             .member("order", OrderSchemas.order, .orNull, "Until the associate is released from it.") { $0.order },
             .member("balances", .list(of: ResponseSchema<Money>.money), "Negative for a debt.") { $0.balances },
-            .member("organizationIds", .list(of: ResponseSchema<UInt64>.id), "Those that have engaged them, up to 100.")
-            {
+            .member("organizationIds", .list(of: ResponseSchema<UInt64>.id), "Those that have engaged them.") {
                 $0.organizations.map(\.rawValue)
             },
         ]

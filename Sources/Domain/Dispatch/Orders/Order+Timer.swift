@@ -1,0 +1,28 @@
+internal import DomainCore
+internal import KVStore
+
+extension Order {
+    /// Takes the step that the parties have left out, releases the associate, or archives the order. See ``timer``.
+    static let deadlineTimer = RecordTimer<Self>(
+        JobKind(217, "order-timer"),
+        subject: { $0.id.rawValue },
+        due: { $0.timer?.due }
+    )
+
+    static func timerHandler(_ context: DispatchContext) -> JobHandler {
+        deadlineTimer.handler(key: { OrderKeys.order(OrderID($0)) }, fire: { try await $0.fire(at: $1, context, $2) })
+    }
+
+    private func fire(at due: Instant, _ context: DispatchContext, _ txn: Transaction) async throws {
+        var editor = try await OrderEditor(self, context, notBefore: due, in: txn)
+        // The next deadline may be this very one, for example with `paymentSeconds` of 0. It would get no new job.
+        while let timer = editor.order.timer, timer.due <= editor.now {
+            if timer.event.changesStatus {
+                try await editor.end(with: timer.event, by: nil)
+            } else {
+                try editor.take(timer.event, by: nil)
+            }
+        }
+        try await editor.save()
+    }
+}

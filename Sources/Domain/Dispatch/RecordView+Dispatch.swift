@@ -1,0 +1,58 @@
+package import DomainCore
+package import KVStore
+
+extension RecordView {
+    package func dispatchService(_ id: DispatchServiceID) async throws(TransactionError) -> Stored<DispatchService>? {
+        try await record(at: MatchingKeys.service(id))
+    }
+
+    package func dispatchRequest(_ id: DispatchRequestID) async throws(TransactionError) -> Stored<DispatchRequest>? {
+        try await record(at: MatchingKeys.request(id))
+    }
+
+    /// Returns nil for a user whom no organization has ever engaged.
+    package func associate(_ user: UserID) async throws(TransactionError) -> Stored<Associate>? {
+        try await record(at: MatchingKeys.associate(user))
+    }
+
+    package func engagement(
+        of user: UserID,
+        in organization: OrganizationID
+    ) async throws(TransactionError) -> Engagement? {
+        try await record(Engagement.self, at: MatchingKeys.engagement(of: user, in: organization))?.record
+    }
+
+    package func dispatchOffer(_ id: DispatchOfferID, to user: UserID) async throws(TransactionError) -> DispatchOffer?
+    {
+        try await record(DispatchOffer.self, at: MatchingKeys.offer(id, to: user))?.record
+    }
+
+    package func order(_ id: OrderID) async throws(TransactionError) -> Stored<Order>? {
+        try await record(Order.self, at: OrderKeys.order(id))
+    }
+
+    /// Returns whether a requester has left an order unpaid beyond its `paymentSeconds`.
+    package func hasOverdueOrder(of user: UserID, at now: Instant) async throws(TransactionError) -> Bool {
+        let unpaid: [Stored<OrderEntry>] = try await allRecords(under: OrderKeys.index(.unpaid, of: .user(user)))
+        return unpaid.contains { $0.record.paymentDueAt.map { $0 <= now } ?? false }
+    }
+}
+
+extension Snapshot {
+    /// Returns the orders of some entries under ``OrderKeys/orders(of:)``, in order.
+    package func orders(listedIn listed: [EntryPage.Entry]) async throws(TransactionError) -> [Order] {
+        var keys: [DomainKey] = []
+        for item in listed { keys.append(OrderKeys.order(try Stored<OrderEntry>(item.entry, at: item.key).record.id)) }
+        return try await records(at: keys).map(\.record)
+    }
+}
+
+extension DispatchRequestID {
+    /// The range whose change feed reports every change of the request.
+    package var changeRange: KeyRange { MatchingKeys.request(self).range }
+}
+
+extension OrderID {
+    /// The range whose change feed reports every change of the order.
+    package var changeRange: KeyRange { OrderKeys.order(self).range }
+}
