@@ -21,8 +21,8 @@ TEST_PACKAGES = poppler-utils zbar-tools
 CHAOS_PACKAGES = iproute2 nftables faketime
 
 .DEFAULT_GOAL := help
-.PHONY: help packages python lint programs check mutations-apply run stop clean-data local-cluster demo demo-failover \
-	package test smoke releases deployment nightly trial conformance pages-pictures pages-programs \
+.PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
+	demo demo-failover package test smoke releases deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example papers
 
 # Lists the targets that are described with `##`.
@@ -41,7 +41,7 @@ packages: # install the missing Debian packages that the build needs
 python:
 	@python3 -c 'import ensurepip' 2>/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES="python3 python3-venv"
 
-lint: python ## check formats, types, translations and templates
+lint: python ## check formats, types, translations, templates and the manual
 	$(SWIFT) format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Examples/Library/Package.swift \
 		Examples/Library/Sources Benchmarks/Package.swift Benchmarks/Sources Fuzz/Package.swift Fuzz/Sources
 	sh Tests/Lint/core-purity.sh
@@ -50,6 +50,13 @@ lint: python ## check formats, types, translations and templates
 	python3 Tests/Lint/translations.py
 	@command -v tidy >/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES=tidy
 	python3 Tests/Lint/markup.py
+	python3 Tests/Docs/test_docs.py
+	python3 Tests/Docs/links.py
+	SWIFT='$(SWIFT)' python3 Tests/Docs/reference.py
+
+reference: python ## regenerate the pages in docs/reference
+	SWIFT='$(SWIFT)' python3 Tests/Docs/reference.py --write
+	@WRITE_REFERENCE=1 $(MAKE) --no-print-directory check FILTER=APITests.ReferenceTests
 
 programs: packages ## build gala and galactl into .build/release
 	$(SWIFT_RELEASE) build --target Programs
@@ -57,8 +64,9 @@ programs: packages ## build gala and galactl into .build/release
 check: MORE_PACKAGES = $(TEST_PACKAGES)
 check: packages ## build incrementally and run some tests: FILTER=TicketSale
 	@[ -n "$(FILTER)" ] || { echo "FILTER must be a regular expression for the tests to run: make check FILTER=TicketSale" >&2; exit 2; }
-	@# SwiftPM plans the whole build again if the environment changes, so it must not see FILTER.
-	@env -u FILTER -u MAKEFLAGS -u MAKEOVERRIDES $(SWIFT) build $(CHECK_FLAGS) --product galaPackageTests
+	@# SwiftPM plans the whole build again if the environment changes, so it must not see these variables.
+	@env -u FILTER -u WRITE_REFERENCE -u MAKELEVEL -u MFLAGS -u MAKEFLAGS -u MAKEOVERRIDES \
+		$(SWIFT) build $(CHECK_FLAGS) --product galaPackageTests
 	@.build/debug/galaPackageTests.xctest --testing-library swift-testing --filter '$(value FILTER)' || { status=$$?; \
 		[ $$status != 69 ] || echo 'No test matches FILTER=$(FILTER)' >&2; exit $$status; }
 
@@ -192,7 +200,7 @@ chaos-programs: chaos-packages programs
 chaos-packages:
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="$(CHAOS_PACKAGES)"
 
-fuzz: packages ## fuzz each decoder: TIME=60
+fuzz: packages ## fuzz the store's decoders: TIME=60
 	SWIFT_BUILD="$(SWIFT) build" TIME=$(TIME) Fuzz/run.sh
 
 example: packages # build and run a program that uses the libraries through a git URL

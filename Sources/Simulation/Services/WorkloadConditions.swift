@@ -14,6 +14,7 @@ package struct WorkloadConditions: Sendable {
     }
 }
 
+/// A workload that sets the conditions of its simulated cluster.
 package protocol ConditionedWorkload: ServiceWorkload {
     var conditions: WorkloadConditions { get }
 }

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Checks the deployment files (systemd units, containers, Kubernetes, monitoring, manuals) against the programs.
 
-  - every option and setting that they use exists, and docs/operating/configuration.md documents every setting;
+  - every option and setting that they use exists, and the manual documents every setting;
   - the secret files of docs/operating/going-live.md reach each Kubernetes pod;
-  - every metric in the rules, dashboard and manuals is exported by a running node;
+  - every metric in the rules, dashboard and manuals is exported by a running node, and the reference has all of its metrics;
   - every alert has a row in docs/operating/troubleshooting.md.
 
 Also validates the files with promtool, Docker Compose, Kubernetes and actionlint if they are installed, and reports
@@ -80,9 +80,11 @@ def settings_in(members, prefix=""):
 def check_settings(programs, settings):
     options = programs.options("gala", "serve")
     manual = (ROOT / "docs/operating/configuration.md").read_text()
+    # The reference only names the startup settings, which does not count.
+    manual += (ROOT / "docs/reference/settings.md").read_text().split("## Startup settings")[0]
     for name in settings:
         expect("--" + words(name, "-") in options, f"gala serve has no option for {name}")
-        expect(f"`{name}`" in manual, f"docs/operating/configuration.md does not document {name}")
+        expect(f"`{name}`" in manual, f"the manual does not document {name}")
     with tempfile.TemporaryDirectory() as place:
         made = programs.run(CLUSTER / "package/new-cluster", "--directory", f"{place}/cluster", "a.example.org", "b.example.org")
         expect(made.returncode == 0, f"new-cluster: {made.stderr}")
@@ -249,7 +251,9 @@ def measured(programs):
 def check_metrics(text):
     families = dict(re.findall(r"^# TYPE (\S+) (\S+)$", text, re.MULTILINE))
     names = set(families)
+    reference = (ROOT / "docs/reference/metrics.md").read_text()
     for name, kind in families.items():
+        expect(f"| `{name}` | {kind} |" in reference, f"docs/reference/metrics.md lacks the {kind} {name}: see Tests/Docs/metrics.py")
         if kind == "histogram":
             names |= {name + suffix for suffix in ("_bucket", "_sum", "_count")}
     rules = yaml.safe_load((CLUSTER / "monitoring/rules.yaml").read_text())["groups"]

@@ -121,7 +121,7 @@ package struct RestoreMiddleware: RouterMiddleware {
 }
 
 extension Problem {
-    fileprivate static let restoring = Problem(
+    static let restoring = Problem(
         status: .serviceUnavailable,
         code: "restoring",
         title: "The cluster is being restored from a backup.",
