@@ -54,7 +54,7 @@ extension Causes {
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     public func viewer(of id: EventID, _ user: UserID?) async throws -> CauseViewer {
         let snapshot = try await services.database.snapshot()
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id)) else {
+        guard let event = try await snapshot.storedEvent(id) else {
             throw DomainError.notFound
         }
         guard let user else { return .anybody }

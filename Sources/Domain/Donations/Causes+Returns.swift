@@ -61,11 +61,9 @@ extension Snapshot {
     ///
     /// Reads the disputes themselves, because donations of earlier releases do not record them.
     package func returnsByLeg(of donations: [Donation]) async throws -> [TransferID: Int64] {
-        let keys = donations.compactMap { donation in
-            donation.payment.map { PaymentKeys.payment($0, of: donation.donor) }
-        }
+        let ids = donations.compactMap { donation in donation.payment.map { (id: $0, payer: donation.donor) } }
         var disputed: [PaymentID: Payment] = [:]
-        for found: Stored<Payment> in try await existingRecords(at: keys) where found.record.disputed != 0 {
+        for found in try await payments(ids) where found.record.disputed != 0 {
             disputed[found.record.id] = found.record
         }
         var amounts: [TransferID: Int64] = [:]
@@ -86,7 +84,7 @@ extension Snapshot {
     /// Returns how much of each donation the donor's bank has taken back, beyond what was refunded.
     package func chargebacks(of donations: [Donation]) async throws(TransactionError) -> [DonationID: Int64] {
         let paid = donations.compactMap { donation in donation.payment.map { (donation, $0) } }
-        let payments: [Stored<Payment>] = try await records(at: paid.map { PaymentKeys.payment($1, of: $0.donor) })
+        let payments = try await payments(paid.map { ($1, $0.donor) })
         var amounts: [DonationID: Int64] = [:]
         for ((donation, _), payment) in zip(paid, payments) {
             let amount = min(payment.record.disputed, donation.total.amount - donation.refunded)

@@ -169,17 +169,6 @@ public struct Donation: Record, Hashable {
     }
 }
 
-extension Table {
-    /// user │ newest donation first → donation.
-    package static let donations = Table(0x2E)
-    /// donation → its donor.
-    static let donors = Table(0x2F)
-}
-
-/// The key layout of donations.
-///
-///     donation   0x10 │ bucket of the donor │ 0x2E │ donor │ ~donation     Donation
-///     donor      0x10 │ bucket of the id    │ 0x2F │ donation              DonorOf
 package enum DonationKeys {
     package static func history(of donor: UserID) -> DomainKey {
         DomainKey(.donations, in: Bucket(of: donor)).appending(donor)

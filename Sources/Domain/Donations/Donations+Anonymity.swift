@@ -51,31 +51,20 @@ extension Snapshot {
 
     fileprivate func isAboutAnonymousDonation(_ delivery: Delivery) async throws -> Bool {
         guard case .user(let user, let id, _) = delivery.target,
-            let subject = try await record(Notification.self, at: NotificationKeys.notification(id, of: user))?.record
-                .subject
+            let subject = try await notification(id, of: user)?.subject
         else { return false }
         let purpose: Payment.Purpose?
         switch subject.type {
         case "donation": return try await isAnonymous(DonationID(subject.id), of: user)
         case "recurring-gift":
             // Its first donation is made at once, and all its donations are equally anonymous.
-            var cursor: [UInt8]?
-            repeat {
-                let page: Page<Stored<Donation>> = try await records(
-                    under: DonationKeys.history(of: user),
-                    PageRequest(limit: PageRequest.usualLimit, after: cursor)
-                )
-                if let found = page.items.first(where: { $0.record.recurringGift?.rawValue == subject.id }) {
-                    return found.record.isAnonymous
-                }
-                cursor = page.next
-            } while cursor != nil
-            return false
+            return try await ListCursor(pageSize: PageRequest.usualLimit) { try await donations(of: user, $0) }
+                .first { $0.record.recurringGift?.rawValue == subject.id }?.record.isAnonymous ?? false
         case "refund":
-            purpose = try await record(Refund.self, at: RefundKeys.refund(RefundID(subject.id), of: user))?.record
+            purpose = try await refund(RefundID(subject.id), of: user)?.record
                 .purpose
         case "payment":
-            purpose = try await record(Payment.self, at: PaymentKeys.payment(PaymentID(subject.id), of: user))?.record
+            purpose = try await payment(PaymentID(subject.id), of: user)?.record
                 .purpose
         default: purpose = nil
         }

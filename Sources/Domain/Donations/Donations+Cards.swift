@@ -69,9 +69,8 @@ extension Donations {
 
     /// Returns the name of the first cause, and the number of others.
     private func names(of gift: Gift) async throws(TransactionError) -> String {
-        let key = EventKeys.event(gift.allocations[0].event)
         // An unknown event is refused by the first commit.
-        let name = try await services.database.snapshot().record(Event.self, at: key)?.record.details.name ?? ""
+        let name = try await services.database.snapshot().event(gift.allocations[0].event)?.details.name ?? ""
         return gift.allocations.count == 1 ? name : "\(name) and \(gift.allocations.count - 1) more"
     }
 
@@ -83,12 +82,12 @@ extension Donations {
     package func pay(
         _ given: CardGift,
         once key: RequestKey,
-        and more: (Transaction) throws(TransactionError) -> Void = { _ in },
+        and more: (Transaction) async throws(TransactionError) -> Void = { _ in },
         answer: (Donation, Transaction) async throws -> RecordedResponse
     ) async throws -> IdempotentResult {
         try await given.payments.take(given.order, once: key) { payment, txn in
             try hold(given.donation, paidBy: payment, in: txn)
-            try more(txn)
+            try await more(txn)
         } explaining: { reason, refusedKey in
             try await explain(reason, refusedKey, given.gift, given.donation)
         } answer: { payment, txn in

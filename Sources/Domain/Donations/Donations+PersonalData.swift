@@ -30,9 +30,6 @@ extension DonationsCapability: PersonalDataProvider {
                 return body.withoutMessage
             }
         },
-        .tables([.donations, .donors], "the books, without messages"),
-        .tables([.pledges, .matchedGifts], "amounts, and sponsors' names as the organizers published them"),
-        .tables([.receipts], "issued receipts keep the donor's name"),
     ]
 
     private static func row(_ stored: Stored<Donation>) -> ExportValue {
@@ -55,13 +52,14 @@ extension DonationsCapability: PersonalDataProvider {
     /// Returns the ids of a user's anonymous donations, and of their payments, refunds and recurring donations.
     @Sendable private static func anonymousRecords(_ user: UserID, _ snapshot: Snapshot) async throws -> Set<UInt64> {
         var ids: Set<UInt64> = []
-        try await snapshot.forEach(under: DonationKeys.history(of: user)) { (donation: Donation) in
-            guard donation.isAnonymous else { return }
+        for try await stored in snapshot.all(Donation.self, under: DonationKeys.history(of: user)) {
+            let donation = stored.record
+            guard donation.isAnonymous else { continue }
             let related = [donation.id.rawValue, donation.payment?.rawValue, donation.recurringGift?.rawValue]
             ids.formUnion(related.compactMap(\.self))
         }
-        try await snapshot.forEach(under: Table.refunds.rows(of: user)) {
-            (refund: Refund) in
+        for try await stored in snapshot.refunds(to: user) {
+            let refund = stored.record
             if refund.purpose.kind == .donation, ids.contains(refund.purpose.id) { ids.insert(refund.id.rawValue) }
         }
         return ids
@@ -94,11 +92,9 @@ extension DonationsCapability: PersonalDataProvider {
         for leg in donation.legs where donation.message != nil {
             try await Ledger.eraseMessage(of: leg.transfer, in: leg.home, &context)
         }
-        let events: [Stored<Event>] = try await context.snapshot.records(
-            at: donation.legs.map { EventKeys.event($0.event) }
-        )
+        let events = try await context.snapshot.requiredEvents(donation.legs.map(\.event))
         // The deliveries to an organization's webhooks are in its home.
-        context.homes.formUnion(events.map { Home(of: $0.record.organizationID) })
+        context.homes.formUnion(events.map { Home(of: $0.organizationID) })
 
         (donation.message, donation.made) = (nil, donation.made ?? stored.version.instant)
         context.replace(DonationKeys.donation(donation.id, of: donation.donor), version: stored.version, with: donation)

@@ -81,14 +81,14 @@ public struct Donations: Sendable {
         once key: RequestKey,
         _ answer: RecordedResponse,
         after first: TransactionError? = nil,
-        and more: (Transaction) throws(TransactionError) -> Void = { _ in }
+        and more: ((Transaction) async throws(TransactionError) -> Void)? = nil
     ) async throws -> IdempotentResult {
         precondition(key.caller == gift.donor, "the caller must be the donor")
         if gift.donor.isGuest { throw DomainError.guestHasNoWallet() }
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.donation, donation.id), after: first) { txn in
             try write(donation, in: txn)
-            try more(txn)
+            try await more?(txn)
             return .concluded(.answered(answer))
         } explaining: { reason, refusedKey in
             try await explain(reason, refusedKey, gift, donation)

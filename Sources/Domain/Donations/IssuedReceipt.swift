@@ -59,11 +59,6 @@ package struct IssuedReceipt: Record, Hashable {
     static func key(of donation: Donation) -> DomainKey { keys(of: donation.donor).appendingNewestFirst(donation.id) }
 }
 
-extension Table {
-    /// donor │ newest donation first → ``IssuedReceipt``
-    static let receipts = Table(0x52)
-}
-
 /// The names that the receipts of some donations show, as of one snapshot.
 struct ReceiptNames {
     private var donors: [UserID: Stored<User>] = [:]

@@ -75,7 +75,7 @@ extension Refunds {
     private func organized(_ events: [EventID], by user: UserID, in snapshot: Snapshot) async throws -> Set<EventID> {
         var own: Set<EventID> = []
         for id in events {
-            guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record else { continue }
+            guard let event = try await snapshot.event(id) else { continue }
             if try await organizers.mayOrganize(user, event, in: snapshot) { own.insert(id) }
         }
         return own

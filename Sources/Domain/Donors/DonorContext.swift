@@ -37,7 +37,7 @@ struct DonorContext: Sendable {
 
     /// Returns the event that a request's `eventId` names.
     func event(_ id: EventID, of organization: OrganizationID, in view: some RecordView) async throws -> Event {
-        guard let event = try await view.record(Event.self, at: EventKeys.event(id))?.record,
+        guard let event = try await view.event(id),
             event.organizationID == organization
         else { throw DomainError.invalid("/eventId", "unknown-event", "must be an event of the organization") }
         return event
@@ -54,8 +54,7 @@ extension Snapshot {
 
     /// Returns the name under which an organization writes: its own, or that of the user whose personal one it is.
     func senderName(of organization: OrganizationID) async throws -> String {
-        if let found = try await record(Organization.self, at: .organization(organization)) { return found.record.name }
-        return try await record(User.self, at: .user(UserID(organization.rawValue)))?.record.profile.name ?? ""
+        try await displayName(of: organization) ?? ""
     }
 }
 

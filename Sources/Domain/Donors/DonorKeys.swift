@@ -1,32 +1,6 @@
 internal import DomainCore
 
-extension Table {
-    static let offlineGifts = Table(0xED)
-    static let offlineGiftIndexes = Table(0xEE)
-    static let contacts = Table(0xEF)
-    static let contactIndexes = Table(0xF0)
-    static let imports = Table(0xF1)
-    static let importIndexes = Table(0xF2)
-    static let organizerMessages = Table(0xF3)
-    static let donorUsage = Table(0xF4)
-}
-
-/// The key layout. All keys but those of 0xF1 are in the bucket of the organization or user that they begin with.
-///
-///     0xED │ organization │ gift                            OfflineGift
-///     0xEE │ organization │ 0 │ event │ ~day │ ~gift        marker: all gifts of an event
-///     0xEE │ organization │ 1 │ contact │ ~day │ ~gift      marker: a contact's gifts that are not void
-///     0xEF │ organization │ ~contact                        DonorContact
-///     0xF0 │ organization │ 0                               ContactBook
-///     0xF0 │ organization │ 1 │ digest of name and address  DonorReference to the contact
-///     0xF1 │ import                                         GiftImport
-///     0xF1 │ import │ part                                  the file's bytes, until they are booked
-///     0xF2 │ organization │ 0 │ ~import                     DonorReference to the import
-///     0xF2 │ organization │ 1 │ event │ digest of the file  DonorReference to the import that booked it
-///     0xF2 │ organization │ 2 │ digest of a row             ImportedRow
-///     0xF3 │ organization │ 0 │ ~message                    OrganizerMessage
-///     0xF3 │ organization │ 1 │ message │ digest of address marker, while the message is being sent
-///     0xF4 │ organization │ 0 or 2;  user │ 1               DailyUsage of mails or messages; of uploaded bytes
+/// Each key is in the bucket of the organization, user or import that it begins with.
 enum DonorKeys {
     static let marker: [UInt8] = [1]
 
@@ -66,6 +40,10 @@ enum DonorKeys {
         _ = (try reader.number(), try reader.byte(), try reader.number())
         let day = Instant(milliseconds: min(try reader.newestFirst(), 3_000_000) * 86_400_000).utcDay
         return (day, OfflineGiftID(try reader.newestFirst()))
+    }
+
+    @Sendable static func gift(listedIn entry: ScannedEntry) throws -> DomainKey {
+        try gift(listed(entry.keyBytes).gift, of: OrganizationID(entry.number(at: 0)))
     }
 
     // MARK: Contacts

@@ -16,11 +16,6 @@ extension DonorsCapability: PersonalDataProvider {
         .delete(under: { DonorKeys.contacts(of: .personal($0)) }),
         .delete(under: { DonorKeys.rows(.organizerMessages, of: .personal($0)) }),
         .delete(under: Table.donorUsage.rows(of:)),
-        .tables([.imports], "an organization's; a file is deleted once it is booked, or after a day"),
-        .tables(
-            [.offlineTotals, .offlineGifts, .offlineGiftIndexes],
-            "an organization's books, without the donors' names"
-        ),
     ]
 
     @Sendable private static func row(_ contact: DonorContact) -> ExportValue {
@@ -58,7 +53,7 @@ extension DonorsCapability: PersonalDataProvider {
     ) async throws {
         let key = DonorKeys.giftImport(GiftImportID(entry.record.id))
         _ = try await context.registry.services.database.transact { txn in
-            if let found = try await txn.record(GiftImport.self, at: key) { txn.remove(found.record) }
+            if let found = try await txn.record(GiftImport.self, at: key) { try await txn.discard(found.record) }
         }
     }
 }

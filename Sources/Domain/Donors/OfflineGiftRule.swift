@@ -6,7 +6,7 @@ internal import KVStore
 ///
 /// - An event's offline total is the sum and the number of its gifts that are not void.
 /// - A contact has sums only if it has gifts.
-/// - The indexes list exactly the gifts, and each contact has one identity.
+/// - Each contact has one identity.
 ///
 /// An organization's rows share a bucket. They are compared by sums, so memory grows only with the number of events.
 struct OfflineGiftRule: GlobalVerificationRule {
@@ -20,8 +20,7 @@ struct OfflineGiftRule: GlobalVerificationRule {
     /// The gifts less the counters.
     private var differences: [EventID: Difference] = [:]
     private var bucket: Bucket?
-    /// Of the current bucket: wrapping sums of hashes, which cancel out if both sides agree.
-    private var indexBalance: UInt64 = 0
+    /// Of the current bucket: a wrapping sum of hashes, which cancel out if both sides agree.
     private var identityBalance: UInt64 = 0
     private var count = 0
 
@@ -41,8 +40,8 @@ struct OfflineGiftRule: GlobalVerificationRule {
             } else {
                 differences[EventID(owner), default: Difference()].count -= value
             }
-        case .offlineGifts: try add(item.record(OfflineGift.self), item)
-        case .offlineGiftIndexes: indexBalance &-= Self.hash(item.keyBytes)
+        case .offlineGifts: add(try item.record())
+        case .offlineGiftIndexes: break
         case .contacts:
             let contact = try item.record(DonorContact.self)
             try item.require(DonorKeys.contact(contact.id, of: OrganizationID(owner)))
@@ -60,21 +59,17 @@ struct OfflineGiftRule: GlobalVerificationRule {
         return []
     }
 
-    private mutating func add(_ gift: OfflineGift, _ item: ScannedEntry) throws {
-        try item.require(DonorKeys.gift(gift.id, of: gift.organization))
+    private mutating func add(_ gift: OfflineGift) {
         count += 1
-        indexBalance &+= Self.hash(DonorKeys.eventEntry(gift).bytes)
         guard !gift.isVoid else { return }
-        if let entry = DonorKeys.contactEntry(gift) { indexBalance &+= Self.hash(entry.bytes) }
         differences[gift.event, default: Difference()].amount += Int128(gift.money.amount)
         differences[gift.event, default: Difference()].count += 1
     }
 
     private mutating func closeBucket(_ report: inout VerificationReport) {
         let place = "bucket \(bucket?.rawValue ?? 0)"
-        if indexBalance != 0 { report.breach(Self.rule, "the indexes in \(place) differ from its offline gifts") }
         if identityBalance != 0 { report.breach(Self.rule, "the index in \(place) differs from its contacts") }
-        (indexBalance, identityBalance) = (0, 0)
+        identityBalance = 0
     }
 
     mutating func finish(_ report: inout VerificationReport) {

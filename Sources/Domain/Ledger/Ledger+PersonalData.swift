@@ -28,18 +28,12 @@ extension LedgerCapability: PersonalDataProvider {
         },
         // In the transaction, so that a concurrent transfer either refuses the erasure or follows it.
         .begin { user, _ in { try await requireEmptyWallet(user, $0) } },
-        .tables([.balances, .entries, .holds, .transfers], "the books; Donations removes donors' messages"),
     ]
 
     private static func requireEmptyWallet(_ user: UserID, _ txn: Transaction) async throws {
-        let holds: [Stored<LedgerEntry>] = try await txn.allRecords(under: LedgerKeys.holds(at: .wallet(user)))
-        guard holds.isEmpty else { throw DomainError.openPayment }
-        let page = PageRequest(limit: PageRequest.limits.upperBound)
-        for item in try await txn.entries(under: LedgerKeys.balances(of: .wallet(user)), page).items {
-            guard case .counter(let amount) = item.entry.content, amount != 0 else { continue }
-            var key = try KeyReader(item.key)
-            _ = try LedgerKeys.account(&key)
-            let currency = try key.currency()
+        guard try await txn.holds(at: .wallet(user)).collect().isEmpty else { throw DomainError.openPayment }
+        for balance in try await txn.balances(of: .wallet(user)) where balance.amount != 0 {
+            let (amount, currency) = (balance.amount, balance.currency)
             if amount < 0 { throw DomainError.debtRemains("The account has a debt in \(currency). Repay it first.") }
             throw DomainError.balanceRemains("The wallet still holds money in \(currency). Spend or donate it first.")
         }

@@ -56,14 +56,7 @@ public struct LedgerBooks: Sendable {
     private func entries(_ table: Table, at home: Home, _ snapshot: Snapshot) async throws -> [EntryPage.Entry] {
         let all = DomainKey(table, in: home.firstBucket)
         let first = LedgerAccount.Platform.allCases.map(\.rawValue).min() ?? 0
-        var range = KeyRange(all.appending(byte: first).bytes, all.range.upper)
-        var found: [EntryPage.Entry] = []
-        while true {
-            let page = try await snapshot.scan(range, limit: Self.pageEntries)
-            found += page.entries
-            guard let next = page.next else { return found }
-            range = KeyRange(next, range.upper)
-        }
+        return try await ListCursor(after: [first]) { try await snapshot.entries(under: all, $0) }.collect()
     }
 
     /// Lists all transfers in no particular order. A page may be short or empty and still have a next page.

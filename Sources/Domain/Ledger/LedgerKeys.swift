@@ -1,23 +1,5 @@
 package import DomainCore
 
-extension Table {
-    /// account │ currency → counter: the available balance.
-    package static let balances = Table(0x20)
-    /// account │ newest entry first → entry: an account's history.
-    package static let entries = Table(0x21)
-    /// account │ transfer → one side of a pending transfer.
-    package static let holds = Table(0x22)
-    /// transfer id → transfer, in the bucket derived from the id.
-    package static let transfers = Table(0x23)
-}
-
-/// The key layout of the ledger.
-///
-///     balance    0x10 │ bucket of the account │ 0x20 │ kind │ owner │ currency         counter
-///     entry      0x10 │ bucket of the account │ 0x21 │ kind │ owner │ ~entry           LedgerEntry
-///     hold       0x10 │ bucket of the account │ 0x22 │ kind │ owner │ transfer         LedgerEntry
-///     transfer   0x10 │ bucket of the id      │ 0x23 │ transfer                       Transfer
-///
 /// A cause has balances, entries and holds in several homes, with one bucket in each. A nil `home` means the event's
 /// own home. For other accounts, `home` is ignored.
 package enum LedgerKeys {

@@ -32,13 +32,6 @@ extension PaymentsCapability: PersonalDataProvider {
                 guard try await txn.count(at: WalletKeys.unsettled(user)) == 0 else { throw DomainError.openPayment }
             }
         },
-        .tables(
-            [.topUps, .unsettledTopUps, .takenIn, .payments, .payers, .unmatchedIntents, .disputes],
-            "the books: amounts, and ids of Gala and the gateway"
-        ),
-        .tables([.ledgerIdentity], "the ledger's id and mode"),
-        .tables([.balanceEntries, .waitingEntries, .unmatchedCharges], "amounts, and ids of the gateway"),
-        .tables([.cardDeclines], "ids and a digest of the client network, which a job deletes after ten minutes"),
     ]
 
     private static let refunds: [PersonalDataPart] = [
@@ -51,11 +44,11 @@ extension PaymentsCapability: PersonalDataProvider {
         },
         // A refund that the card cannot take would go to a wallet without an owner.
         .begin { user, snapshot in
-            try await snapshot.forEach(under: Table.refunds.rows(of: user)) { (refund: Refund) in
-                if refund.status == .processing { throw DomainError.openPayment }
+            for try await refund in snapshot.refunds(to: user) where refund.record.status == .processing {
+                throw DomainError.openPayment
             }
-            try await snapshot.forEach(under: PaymentKeys.history(of: user)) { (payment: Payment) in
-                if payment.withheld > 0 { throw DomainError.openPayment }
+            for try await payment in snapshot.all(Payment.self, under: PaymentKeys.history(of: user)) {
+                guard payment.record.withheld <= 0 else { throw DomainError.openPayment }
             }
             return { _ in }
         },
@@ -63,9 +56,8 @@ extension PaymentsCapability: PersonalDataProvider {
             var refund = stored.record
             guard refund.reason != nil else { return }
             refund.reason = nil
-            context.replace(RefundKeys.refund(refund.id, of: refund.payer), version: stored.version, with: refund)
+            context.replace(stored, with: refund)
         },
-        .tables([.refunds, .refundPayers, .refundsOfEvents, .spentFunds, .openRefunds], "the books, without reasons"),
     ]
 
     private static let debts: [PersonalDataPart] = [
@@ -81,9 +73,7 @@ extension PaymentsCapability: PersonalDataProvider {
                     ]
                 }
             return (rows, page.next)
-        },
-        .tables([.debtors, .debtSettlements, .writeOffs], "the books: ids, amounts and admins' reasons"),
-        .tables([.externalRefunds, .payoutFlags], "the books: ids and amounts"),
+        }
     ]
 
     private static let payouts: [PersonalDataPart] = [
@@ -108,15 +98,13 @@ extension PaymentsCapability: PersonalDataProvider {
             let (payouts, next) = try await context.snapshot.payouts(by: context.user, after: context.cursor)
             for stored in payouts where stored.record.bankAccount != erasedBankAccount && !stored.record.status.isOpen {
                 var payout = stored.record
-                let event = try await context.snapshot.record(Event.self, at: EventKeys.event(payout.event))
-                guard payout.associate != nil || event?.record.isPersonal == true else { continue }
+                let event = try await context.snapshot.event(payout.event)
+                guard payout.associate != nil || event?.isPersonal == true else { continue }
                 payout.bankAccount = erasedBankAccount
-                context.replace(payout.key, version: stored.version, with: payout)
+                context.replace(stored, with: payout)
             }
             return next
         },
-        .tables([.payouts, .payoutEvents, .payoutList], "the books; a personal event's lose their bank account"),
-        .tables([.associatePayouts], "the books, without the bank account"),
     ]
 
     private static let erasedBankAccount = "[deleted]"
@@ -129,7 +117,7 @@ extension PaymentsCapability: PersonalDataProvider {
         if total < 0 { throw DomainError.debtRemains("\(name) has a debt. Repay it first.") }
         if total > 0 { throw DomainError.balanceRemains("\(name) still holds money. Pay it out or refund it first.") }
         for account in [LedgerAccount.cause(event.id), .eventSales(event.id)] {
-            let holds: [Stored<LedgerEntry>] = try await snapshot.allRecords(under: LedgerKeys.holds(at: account))
+            let holds = try await snapshot.holds(at: account).collect()
             guard holds.isEmpty else { throw DomainError.openPayment }
         }
         // The holds of a payout may be in other homes.
@@ -147,12 +135,7 @@ extension ExportValue {
 extension Snapshot {
     /// Searches one page of the list of all payouts for those that a user requested.
     fileprivate func payouts(by user: UserID, after cursor: [UInt8]?) async throws -> ([Stored<Payout>], [UInt8]?) {
-        let listed: Page<Stored<PayoutIndexEntry>> = try await records(
-            under: PayoutKeys.list,
-            PageRequest(after: cursor)
-        )
-        let keys = listed.items.map { $0.record.payoutKey }
-        let payouts: [Stored<Payout>] = try await records(at: keys)
-        return (payouts.filter { $0.record.requester == user }, listed.next)
+        let listed = try await page(Payout.byAge, under: PayoutKeys.list, PageRequest(after: cursor))
+        return (listed.items.filter { $0.record.requester == user }, listed.next)
     }
 }

@@ -9,12 +9,23 @@ extension RecordView {
     package func refund(_ id: RefundID, of payer: UserID) async throws(TransactionError) -> Stored<Refund>? {
         try await record(at: RefundKeys.refund(id, of: payer))
     }
+
+    /// Returns a user's refunds, newest first.
+    package func refunds(to payer: UserID) -> ListCursor<Stored<Refund>, TransactionError> {
+        ListCursor(pageSize: PageRequest.usualLimit) { page throws(TransactionError) in
+            try await records(under: RefundKeys.refunds(to: payer), page)
+        }
+    }
 }
 
 extension Snapshot {
-    /// Returns payments in order. Throws if one is missing.
+    /// Returns any number of payments, in order. Throws if one is missing.
     package func payments(_ ids: [(id: PaymentID, payer: UserID)]) async throws(TransactionError) -> [Stored<Payment>] {
-        try await records(at: ids.map { PaymentKeys.payment($0.id, of: $0.payer) })
+        let keys = ids.map { PaymentKeys.payment($0.id, of: $0.payer) }
+        return try zip(keys, await entries(at: keys)).map { key, entry throws(TransactionError) in
+            guard let entry else { throw .unreadable("a payment is listed that does not exist") }
+            return try Stored(entry, at: key.bytes)
+        }
     }
 
     /// Returns refunds in order. Throws if one is missing.

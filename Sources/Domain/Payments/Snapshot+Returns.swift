@@ -31,12 +31,8 @@ extension Snapshot {
         of payments: [(id: PaymentID, payer: UserID)],
         borneBy event: EventID
     ) async throws(TransactionError) -> [PaymentID: Int64] {
-        let keys = payments.map { PaymentKeys.payment($0.id, of: $0.payer) }
         var amounts: [PaymentID: Int64] = [:]
-        for (key, entry) in zip(keys, try await entries(at: keys)) {
-            guard let entry else { throw .unreadable("a payment is listed that does not exist") }
-            let payment = try Stored<Payment>(entry, at: key.bytes).record
-            guard payment.disputed != 0 else { continue }
+        for payment in try await self.payments(payments).map(\.record) where payment.disputed != 0 {
             let shares = try await disputes(of: payment).flatMap(\.shares)
             amounts[payment.id] = shares.filter { $0.event == event && !$0.isLoss }.reduce(0) { $0 + $1.amount }
         }

@@ -83,11 +83,6 @@ struct CardChangeJob: Job {
     }
 }
 
-extension Table {
-    /// gateway session id → ``RecurringGiftIndexEntry``, until its ``CardChangeJob`` ends
-    static let cardChanges = Table(0x7A)
-}
-
 extension RecurringGiftKeys {
     static func cardChange(_ session: String) -> DomainKey {
         DomainKey(.cardChanges, in: Bucket(of: session)).appending(session)

@@ -45,14 +45,15 @@ struct GiftOfClosedCause: FanOutPart {
         JobHandler.commit(GiftOfClosedCause.self) { job, run in
             { txn in
                 let key = RecurringGiftKeys.gift(job.gift, of: job.donor)
-                guard var gift = try await txn.record(RecurringGift.self, at: key)?.record else { return }
+                guard let old = try await txn.record(RecurringGift.self, at: key)?.record else { return }
+                var gift = old
                 switch gift.status {
                 case .active: try gift.pause(.eventClosed, at: run.now, in: txn)
                 // The first donation may still succeed. Its settlement then pauses the recurring gift.
                 case .processing: gift.pauseReason = .eventClosed
                 case .paused, .declined, .ended: return
                 }
-                txn.put(gift, at: key)
+                try await txn.save(gift, replacing: old)
             }
         }
     }

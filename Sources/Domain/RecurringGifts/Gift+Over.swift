@@ -7,7 +7,7 @@ extension RecordView {
     /// Returns one of a gift's events that is over. Such an event takes one-time gifts, but no recurring ones.
     func eventThatIsOver(of gift: Gift, at now: Instant) async throws(TransactionError) -> EventID? {
         for allocation in gift.allocations {
-            let event = try await record(Event.self, at: EventKeys.event(allocation.event))?.record
+            let event = try await event(allocation.event)
             if event?.details.isOver(at: now) == true { return allocation.event }
         }
         return nil

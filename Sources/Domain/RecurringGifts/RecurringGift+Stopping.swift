@@ -32,7 +32,7 @@ extension RecurringGift {
         if stopCause != .cardUnusable { stopCause = cause }
         guard (try? take(.pause)) == true else { return }
         pauseReason = .notPaid
-        stopTimer(in: txn)
+        invalidateTimer()
         try notify(cause == .disputed ? .disputed : .cardUnusable, now, at: now, in: txn)
     }
 }
@@ -42,9 +42,10 @@ extension Transaction {
     func stopRecurringGift(of donation: Donation, at now: Instant) async throws(TransactionError) {
         guard let id = donation.recurringGift else { return }
         let key = RecurringGiftKeys.gift(id, of: donation.donor)
-        guard var gift = try await record(RecurringGift.self, at: key)?.record else { return }
+        guard let old = try await record(RecurringGift.self, at: key)?.record else { return }
+        var gift = old
         try gift.stop(.disputed, at: now, in: self)
-        put(gift, at: key)
+        try await save(gift, replacing: old)
     }
 }
 

@@ -14,7 +14,7 @@ extension RecurringGift {
 
     private var home: Home { Home(of: gift.donor) }
 
-    /// Schedules the next donation and invalidates earlier timers.
+    /// Sets the time of the next donation. Saving the gift schedules its renewal.
     ///
     /// - Parameters:
     ///   - date: The date that the donation is for.
@@ -24,14 +24,9 @@ extension RecurringGift {
         until time: Instant? = nil,
         in txn: Transaction
     ) throws(TransactionError) {
-        stopTimer(in: txn)
+        invalidateTimer()
         self.date = date
         nextTry = time ?? date
-        if isFromCard {
-            try txn.schedule(Renewal<CardPayer>(self), at: home, due: nextTry)
-        } else {
-            try txn.schedule(Renewal<WalletPayer>(self), at: home, due: nextTry)
-        }
         guard interval == .yearly, time == nil else { return }
         try txn.schedule(
             RecurringGiftNotification(self, .upcoming, date),
@@ -40,23 +35,14 @@ extension RecurringGift {
         )
     }
 
-    /// Cancels the timer. A job that is already running sees a different revision and does nothing.
-    mutating func stopTimer(in txn: Transaction) {
-        defer { revision += 1 }
-        // No timer has been set yet.
-        if revision == 0 { return }
-        if isFromCard {
-            txn.cancel(Renewal<CardPayer>(self), at: home, due: nextTry)
-        } else {
-            txn.cancel(Renewal<WalletPayer>(self), at: home, due: nextTry)
-        }
-    }
+    /// Makes the current renewal job stale, even if it is running or was retried. Saving the gift cancels it.
+    mutating func invalidateTimer() { revision += 1 }
 
     /// Pauses an active recurring gift until the donor resumes it. Notifies the donor unless they paused it.
     mutating func pause(_ reason: PauseReason, at now: Instant, in txn: Transaction) throws(TransactionError) {
         guard (try? take(.pause)) == true else { return }
         pauseReason = reason
-        stopTimer(in: txn)
+        invalidateTimer()
         switch reason {
         case .donor: break
         case .notPaid: try notify(.paused, now, at: now, in: txn)

@@ -4,9 +4,9 @@ internal import KVStore
 
 /// Verifies the invariants of recurring gifts:
 ///
-/// - An active one has a renewal job with the current revision, and no other one does.
+/// - Only an active one has a renewal job with the current revision.
 /// - Each date was charged at most once.
-/// - It is indexed under its events, and its last donation refers back to it.
+/// - Its last donation refers back to it.
 ///
 /// A home's jobs are stored in its first bucket, so they are scanned before its donors' recurring gifts.
 struct RecurringGiftChecks: VerificationRule {
@@ -47,19 +47,8 @@ struct RecurringGiftChecks: VerificationRule {
         case .deadJobs: note(try JobIdentity(&reader))
         case .recurringGifts:
             let gift: RecurringGift = try item.record()
-            try item.require(RecurringGiftKeys.gift(gift.id, of: gift.gift.donor))
             count += 1
             return check(gift, &report)
-        case .recurringGiftsOfEvents:
-            let event = EventID(try reader.number())
-            let indexEntry = try item.record(RecurringGiftIndexEntry.self)
-            let key = RecurringGiftKeys.gift(indexEntry.gift, of: indexEntry.donor)
-            return [
-                Expectation(Self.rule, key, "recurring gift \(indexEntry.gift) to event \(event)") {
-                    (gift: RecurringGift) in
-                    gift.isIndexedByEvent && gift.gift.allocations.contains { $0.event == event }
-                }
-            ]
         case .cardChanges:
             let entry = try item.record(RecurringGiftIndexEntry.self)
             let key = RecurringGiftKeys.gift(entry.gift, of: entry.donor)
@@ -83,26 +72,16 @@ struct RecurringGiftChecks: VerificationRule {
     private func check(_ recurring: RecurringGift, _ report: inout VerificationReport) -> [Expectation] {
         let (id, gift) = (recurring.id, recurring.gift)
         let hasTimer = timers.contains(Timer(gift: id.rawValue, revision: recurring.revision))
-        if hasTimer != (recurring.status == .active) {
-            let label = "recurring gift \(id) is \(recurring.status.name)"
-            report.breach(Self.rule, "\(label), and has \(hasTimer ? "a" : "no") job that begins the next gift")
+        if hasTimer, recurring.status != .active {
+            report.breach(Self.rule, "recurring gift \(id) is \(recurring.status.name), and has a renewal job")
         }
         if recurring.stopCause == .cardUnusable, recurring.status == .active {
             report.breach(Self.rule, "recurring gift \(id) is active with a card that must not be charged")
         }
-        let key = DonationKeys.donation(recurring.lastDonation, of: gift.donor)
-        let last = Expectation(Self.rule, key, "the last donation of recurring gift \(id)") { (donation: Donation) in
-            donation.recurringGift == id
-        }
-        return [last]
-            + gift.allocations.map { allocation in
-                let key = RecurringGiftKeys.gift(id, to: allocation.event)
-                let label = "recurring gift \(id) at event \(allocation.event)"
-                guard recurring.isIndexedByEvent else { return Expectation(Self.rule, nothingAt: key, label) }
-                return Expectation(Self.rule, key, label) { (indexEntry: RecurringGiftIndexEntry) in
-                    indexEntry.donor == gift.donor
-                }
-            }
+        let label = "the last donation of recurring gift \(id)"
+        return [
+            Expectation(Self.rule, donation: recurring.lastDonation, of: gift.donor, label) { $0.recurringGift == id }
+        ]
     }
 
     private mutating func check(_ donation: Donation, _ report: inout VerificationReport) -> [Expectation] {
@@ -119,11 +98,6 @@ struct RecurringGiftChecks: VerificationRule {
             Expectation(Self.rule, key, "the recurring gift of donation \(donation.id)") { (_: RecurringGift) in true }
         ]
     }
-}
-
-extension RecurringGift {
-    /// Whether it must be indexed under its events, so that closing one can pause it.
-    fileprivate var isIndexedByEvent: Bool { status != .declined && status != .ended }
 }
 
 extension VerificationReport.Counts {

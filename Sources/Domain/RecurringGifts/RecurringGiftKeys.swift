@@ -1,17 +1,6 @@
 package import DomainCore
 package import DomainDonations
 
-extension Table {
-    /// user │ newest recurring gift first → ``RecurringGift``
-    static let recurringGifts = Table(0x78)
-    /// event │ recurring gift → ``RecurringGiftIndexEntry``, until the donor ends it
-    static let recurringGiftsOfEvents = Table(0x79)
-}
-
-/// The key layout of recurring gifts.
-///
-///     gift        0x10 │ bucket of the donor │ 0x78 │ donor │ ~gift     RecurringGift
-///     of event    0x10 │ bucket of the event │ 0x79 │ event │ gift      RecurringGiftIndexEntry
 package enum RecurringGiftKeys {
     package static func gifts(of donor: UserID) -> DomainKey {
         DomainKey(.recurringGifts, in: Bucket(of: donor)).appending(donor)

@@ -78,11 +78,9 @@ struct RecurringGiftNotification: Job {
             let isDue = recurring.status == .active && recurring.revision == job.giftRevision
             if job.content == .upcoming, !isDue { return { _ in } }
             let gift = recurring.gift
-            let events: [Stored<Event>] = try await run.snapshot.records(
-                at: gift.allocations.map { EventKeys.event($0.event) }
-            )
+            let events = try await run.snapshot.requiredEvents(gift.allocations.map(\.event))
             let causes = zip(gift.allocations, events).map { allocation, event in
-                NoticeArgument("causes", .share(of: event.record.details.name, Money(allocation.amount, gift.currency)))
+                NoticeArgument("causes", .share(of: event.details.name, Money(allocation.amount, gift.currency)))
             }
             let message = Notifier.Message(
                 user: job.donor,

@@ -47,8 +47,7 @@ extension RecurringGift {
     mutating func revise(in txn: Transaction, _ change: (inout RecurringGift) -> Void) throws(TransactionError) {
         guard status == .active else { return change(&self) }
         let open = undecided?.revision == revision ? undecided : nil
-        // The kind of the timer depends on the payment source, so it is cancelled first.
-        stopTimer(in: txn)
+        invalidateTimer()
         change(&self)
         try wait(for: date, until: nextTry == date ? nil : nextTry, in: txn)
         // A payment in progress is still retried if it fails.

@@ -33,10 +33,11 @@ extension RecurringGifts {
         let number = try await services.ids.mint(1)[0]
         return try await Requests(services).run(key, .init(.cardChange, id)) { txn in
             guard case .success(let opened) = session else { throw DomainError.stale }
-            var gift = try await find(id, user, txn).record
+            let old = try await find(id, user, txn).record
+            var gift = old
             try gift.requireStarted()
             gift.cardChange = opened
-            txn.put(gift, at: RecurringGiftKeys.gift(id, of: user))
+            try await txn.save(gift, replacing: old)
             txn.put(RecurringGiftIndexEntry(gift), at: RecurringGiftKeys.cardChange(opened.session))
             let job = CardChangeJob(gift, session: opened.session, number: number)
             try txn.schedule(job, at: Home(namedBy: id), due: services.now.advanced(by: .seconds(10)))
@@ -102,11 +103,12 @@ extension RecurringGifts {
             try await payments.countDecline(for: id.rawValue, of: donor, change.screening, event: event, at: time)
         else { return }
         _ = try await services.database.transact { txn in
-            guard var gift = try await txn.record(RecurringGift.self, at: key)?.record,
-                gift.awaitsCard(from: change.session)
+            guard let old = try await txn.record(RecurringGift.self, at: key)?.record,
+                old.awaitsCard(from: change.session)
             else { return }
+            var gift = old
             gift.cardChange?.end(as: .expired)
-            txn.put(gift, at: key)
+            try await txn.save(gift, replacing: old)
         }
         // If this fails, the change's job closes the page.
         let gateway = try await payments.matchingGateway()
@@ -128,11 +130,12 @@ extension RecurringGifts {
         }
         let (key, number) = (RecurringGiftKeys.gift(gift, of: donor), try await services.ids.mint(1)[0])
         _ = try await services.database.transact { txn in
-            guard var gift = try await txn.record(RecurringGift.self, at: key)?.record, gift.awaitsCard(from: id)
+            guard let old = try await txn.record(RecurringGift.self, at: key)?.record, old.awaitsCard(from: id)
             else { return }
+            var gift = old
             gift.cardChange?.end(as: session.keptCard == nil ? .expired : .succeeded)
             if let card = session.keptCard { try replaceCard(of: &gift, with: card, number, in: txn) }
-            txn.put(gift, at: key)
+            try await txn.save(gift, replacing: old)
         }
         return response
     }

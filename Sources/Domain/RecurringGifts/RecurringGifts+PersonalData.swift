@@ -28,10 +28,7 @@ extension RecurringGiftsCapability: PersonalDataProvider {
             (recurring.gift.message, recurring.card) = (nil, nil)
             recurring.gift.options = recurring.gift.options.erased
             guard recurring.status == .ended, recurring != stored.record else { return }
-            let key = RecurringGiftKeys.gift(recurring.id, of: context.user)
-            context.replace(key, version: stored.version, with: recurring)
+            context.replace(stored, with: recurring)
         },
-        .tables([.recurringGifts, .recurringGiftsOfEvents], "ended, and without message and card"),
-        .tables([.cardChanges], "ids, until the gateway's page has closed"),
     ]
 }

@@ -27,9 +27,9 @@ extension RecurringGifts {
         let donation = prepared
         let wallet = LedgerKeys.balance(of: .wallet(known.gift.donor), known.gift.currency).bytes
         return { txn in
-            guard let begun = try await job.begin(in: txn) else { return }
-            var gift = begun.gift
-            let now = begun.at
+            guard let old = try await job.due(in: txn) else { return }
+            var gift = old
+            let now = try await txn.now()
             let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
             if try await txn.counter(wallet) < donation.total.amount {
                 try gift.fail(dates.last, before: dates.next, at: now, in: txn)
@@ -38,7 +38,7 @@ extension RecurringGifts {
                 gift.failures = 0
                 try gift.wait(for: dates.next, in: txn)
             }
-            txn.put(gift, at: job.key)
+            try await txn.save(gift, replacing: old)
         }
     }
 
@@ -57,9 +57,9 @@ extension RecurringGifts {
         let order = try await order(of: known)
         let copied = try await run.snapshot.record(Effects.Setting.self, at: Effects.key)?.record.copiedUntil
         _ = try await database.transact { txn in
-            guard let begun = try await job.begin(in: txn) else { return }
-            var gift = begun.gift
-            let now = begun.at
+            guard let old = try await job.due(in: txn) else { return }
+            var gift = old
+            let now = try await txn.now()
             let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
             if gift.undecided != nil {
                 try gift.wait(for: gift.date, until: now.advanced(by: Self.undecidedDelay), in: txn)
@@ -69,14 +69,14 @@ extension RecurringGifts {
             } else if let (order, prepared) = order {
                 var payment = prepared
                 payment.begun = now
-                try order.payments.write(payment, in: txn)
+                try await order.payments.insert(payment, in: txn)
                 try donations.hold(gift.begin(order.donation, for: dates.last), paidBy: payment, in: txn)
                 try gift.wait(for: dates.next, in: txn)
                 gift.undecided = .init(donation: gift.lastDonation, revision: gift.revision)
             } else {
                 try gift.fail(dates.last, before: dates.next, at: now, in: txn)
             }
-            txn.put(gift, at: job.key)
+            try await txn.save(gift, replacing: old)
         }
     }
 
@@ -91,31 +91,18 @@ extension RecurringGifts {
 
     /// Lets a date pass without a donation.
     private func skip(_ job: Renewal<some RenewalPayer>, _ txn: Transaction) async throws {
-        guard let begun = try await job.begin(in: txn) else { return }
-        var gift = begun.gift
-        try gift.wait(for: gift.interval.dates(until: begun.at, from: gift.date, day: gift.day).next, in: txn)
-        txn.put(gift, at: job.key)
+        guard let old = try await job.due(in: txn) else { return }
+        var gift = old
+        let now = try await txn.now()
+        try gift.wait(for: gift.interval.dates(until: now, from: gift.date, day: gift.day).next, in: txn)
+        try await txn.save(gift, replacing: old)
     }
 
     private func close(_ job: Renewal<some RenewalPayer>, _ now: Instant, _ txn: Transaction) async throws {
-        guard var gift = try await job.due(in: txn) else { return }
+        guard let old = try await job.due(in: txn) else { return }
+        var gift = old
         try gift.pause(.eventClosed, at: now, in: txn)
-        txn.put(gift, at: job.key)
-    }
-}
-
-extension Renewal {
-    /// Returns the recurring gift and the transaction's time if this job is its current timer and is due.
-    ///
-    /// A node's estimate of the time may run ahead of commit timestamps, which are the donation times that donors see.
-    /// If the donation is not yet due by the transaction's time, the timer is set again.
-    fileprivate func begin(in txn: Transaction) async throws(TransactionError) -> (gift: RecurringGift, at: Instant)? {
-        guard var gift = try await due(in: txn) else { return nil }
-        let now = try await txn.now()
-        if gift.nextTry <= now { return (gift, now) }
-        try gift.wait(for: gift.date, until: gift.nextTry, in: txn)
-        txn.put(gift, at: key)
-        return nil
+        try await txn.save(gift, replacing: old)
     }
 }
 
@@ -152,9 +139,10 @@ extension Transaction {
     func updateRecurringGift(_ donation: Donation, at now: Instant) async throws(TransactionError) {
         guard let id = donation.recurringGift else { return }
         let key = RecurringGiftKeys.gift(id, of: donation.donor)
-        guard var gift = try await record(RecurringGift.self, at: key)?.record else {
+        guard let old = try await record(RecurringGift.self, at: key)?.record else {
             throw .unreadable("recurring gift \(id) is missing")
         }
+        var gift = old
         guard let undecided = gift.undecided, undecided.donation == donation.id else { return }
         gift.undecided = nil
         let failed = donation.status == .declined ? try await payment(of: donation) : nil
@@ -162,7 +150,6 @@ extension Transaction {
         case (.processing, .succeeded): try await begin(&gift, paidBy: donation, at: now)
         case (.processing, _):
             _ = try? gift.take(.decline)
-            removeFromEventIndexes(gift)
         case (.ended, _):
             // The donor ended it before the payment was decided.
             let first = try await card(of: donation)
@@ -183,7 +170,7 @@ extension Transaction {
         case (_, .succeeded): gift.failures = 0
         default: break
         }
-        put(gift, at: key)
+        try await save(gift, replacing: old)
     }
 
     private func begin(
@@ -206,11 +193,7 @@ extension Transaction {
 
     func payment(of donation: Donation) async throws(TransactionError) -> Payment? {
         guard let payment = donation.payment else { return nil }
-        return try await record(Payment.self, at: PaymentKeys.payment(payment, of: donation.donor))?.record
+        return try await self.payment(payment, of: donation.donor)?.record
     }
 
-    /// Removes a recurring gift from its events' indexes.
-    func removeFromEventIndexes(_ gift: RecurringGift) {
-        for allocation in gift.gift.allocations { delete(RecurringGiftKeys.gift(gift.id, to: allocation.event)) }
-    }
 }

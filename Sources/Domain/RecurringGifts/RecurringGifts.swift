@@ -56,7 +56,7 @@ public struct RecurringGifts: Sendable {
         (order.donation.recurringGift, order.donation.date) = (id, now)
         let made = RecurringGift(id, draft, first: order.donation, made: now, .processing)
         return try await donations.pay(order, once: key) { txn throws(TransactionError) in
-            try insert(made, in: txn)
+            try await txn.insert(made)
         } answer: { donation, txn in
             // An earlier attempt of the request may have created it under another id.
             guard let id = donation.recurringGift,
@@ -87,14 +87,7 @@ public struct RecurringGifts: Sendable {
             txn throws(TransactionError) in
             var gift = made
             try gift.wait(for: made.date, in: txn)
-            try insert(gift, in: txn)
-        }
-    }
-
-    private func insert(_ gift: RecurringGift, in txn: Transaction) throws(TransactionError) {
-        try txn.insert(gift, at: RecurringGiftKeys.gift(gift.id, of: gift.gift.donor))
-        for allocation in gift.gift.allocations {
-            try txn.insert(RecurringGiftIndexEntry(gift), at: RecurringGiftKeys.gift(gift.id, to: allocation.event))
+            try await txn.insert(gift)
         }
     }
 
@@ -142,8 +135,7 @@ public struct RecurringGifts: Sendable {
 
     /// Returns the latest donation of each recurring gift, in the same order, without querying the gateway.
     public func lastDonations(of gifts: [RecurringGift]) async throws(TransactionError) -> [Stored<Donation>] {
-        let keys = gifts.map { DonationKeys.donation($0.lastDonation, of: $0.gift.donor) }
-        return try await services.database.snapshot().records(at: keys)
+        try await services.database.snapshot().donations(gifts.map { ($0.lastDonation, $0.gift.donor) })
     }
 
     func find(
@@ -193,7 +185,7 @@ public struct RecurringGifts: Sendable {
             var gift = found.record
             try await apply(change, to: &gift, in: txn)
             if gift == found.record { return found }
-            txn.put(gift, at: RecurringGiftKeys.gift(id, of: user))
+            try await txn.save(gift, replacing: found.record)
             return Stored(gift, version: .zero)
         }
         let (gift, known) = (committed.value.record, committed.value.version)
@@ -211,7 +203,7 @@ public struct RecurringGifts: Sendable {
         let isResumed = try gift.take(.resume)
         guard isResumed || change.next != nil else { return }
         for allocation in gift.gift.allocations where isResumed {
-            guard try await txn.get(EventKeys.openCause(allocation.event, gift.gift.currency).bytes) != nil else {
+            guard try await txn.isOpenCause(allocation.event, in: gift.gift.currency) else {
                 throw DomainError(.conflict, "event-closed", "Event \(allocation.event) no longer accepts donations.")
             }
         }
@@ -243,26 +235,25 @@ public struct RecurringGifts: Sendable {
     public func end(_ id: RecurringGiftID, by user: UserID) async throws {
         let key = RecurringGiftKeys.gift(id, of: user)
         _ = try await services.database.transact { txn in
-            guard var gift = try await txn.record(RecurringGift.self, at: key)?.record else {
+            guard let old = try await txn.record(RecurringGift.self, at: key)?.record else {
                 throw DomainError.notFound
             }
-            let before = gift.status
+            var gift = old
             guard try gift.take(.end) else { return }
-            if before == .active { gift.stopTimer(in: txn) }
-            if before != .declined { txn.removeFromEventIndexes(gift) }
-            if before == .processing { try await closeCheckout(of: gift, in: txn) }
+            if old.status == .active { gift.invalidateTimer() }
+            if old.status == .processing { try await closeCheckout(of: gift, in: txn) }
             // A payment in progress still needs the card, which is then deleted once the payment is decided.
             if let card = gift.card, gift.undecided == nil {
                 try txn.schedule(CardDeletion(card, of: id), at: Home(namedBy: id), due: services.now)
             }
-            txn.put(gift, at: key)
+            try await txn.save(gift, replacing: old)
         }
     }
 
     /// Closes the gateway's page if the first donation is still waiting for the donor there.
     private func closeCheckout(of gift: RecurringGift, in txn: Transaction) async throws(TransactionError) {
         let donor = gift.gift.donor
-        let first = try await txn.record(Donation.self, at: DonationKeys.donation(gift.lastDonation, of: donor))?.record
+        let first = try await txn.donation(gift.lastDonation, of: donor)?.record
         guard let first, let payment = try await txn.payment(of: first), payment.checkout != nil else { return }
         try await Payments.abandon(payment.id, of: donor, at: services.now, in: txn)
     }

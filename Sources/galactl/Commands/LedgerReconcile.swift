@@ -24,6 +24,8 @@ struct LedgerReconcile: AsyncParsableCommand {
         let comparedAt: String?
         let balances: [Balance]
         let differences: [Difference]
+        /// Earlier releases do not send it.
+        var hasMoreDifferences: Bool?
     }
 
     struct Balance: Codable {
@@ -64,7 +66,9 @@ struct LedgerReconcile: AsyncParsableCommand {
             }
         }
         if connection.output == .table { Console.write(Self.text(report)) } else { try JSONOutput.write(report) }
-        if !report.differences.isEmpty { throw Failure.failed("differences that remain: \(report.differences.count)") }
+        if report.differences.isEmpty { return }
+        let bound = report.hasMoreDifferences == true ? "more than " : ""
+        throw Failure.failed("differences that remain: \(bound)\(report.differences.count)")
     }
 
     static func text(_ report: Report) -> String {
@@ -88,6 +92,7 @@ struct LedgerReconcile: AsyncParsableCommand {
             let money = difference.amount.map { " " + Amount(amount: $0, currency: difference.currency ?? "").text }
             return "\(difference.kind) \(difference.id.onOneLine)\(money ?? "")\n  \(difference.detail.onOneLine)\n"
         }
+        if report.hasMoreDifferences == true { parts.append("there are more; resolve these and run again\n") }
         if report.differences.isEmpty { parts.append("no differences\n") }
         return parts.joined(separator: "\n")
     }

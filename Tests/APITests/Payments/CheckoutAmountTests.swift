@@ -23,7 +23,7 @@ import Testing
             let other = try await payments.createSession(request, for: payer, timeout: .seconds(5)).get()
             payment.checkout?.session = other.id
             _ = try await payments.services.database.transact { [payment] txn in
-                txn.put(payment, at: PaymentKeys.payment(payment.id, of: payer))
+                txn.put(payment.encoded, at: PaymentKeys.payment(payment.id, of: payer).bytes)
             }
             #expect(scene.world.pay(session: other.id))
             try await payments.heard(ofSession: other.id, payment: payment.id)

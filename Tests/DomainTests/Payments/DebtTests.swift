@@ -68,7 +68,7 @@ import Testing
         var payment = try await platform.lastPayment()
         payment.disputed = disputed
         _ = try await platform.services.database.transact {
-            $0.put(payment, at: PaymentKeys.payment(payment.id, of: payment.payer))
+            $0.put(payment.encoded, at: PaymentKeys.payment(payment.id, of: payment.payer).bytes)
         }
         platform.model.level = .realMoney
     }
@@ -251,7 +251,7 @@ import Testing
         payment.repayment.withheld = 5
         _ = try await platform.services.database.transact { txn in
             txn.delete(DebtKeys.debtor(DebtAccount(donor, TestPlatform.usd)))
-            txn.put(payment, at: PaymentKeys.payment(payment.id, of: payment.payer))
+            txn.put(payment.encoded, at: PaymentKeys.payment(payment.id, of: payment.payer).bytes)
         }
         #expect(try await platform.money.breaches().map { $0.prefix { $0 != ":" } }.sorted() == ["debt", "refund"])
     }

@@ -41,6 +41,7 @@ struct DebtPages: PageGroup {
         let rows: [Row]
         let settlements: [SettlementRow]
         let more: String?
+        let moreSettlements: String?
     }
 
     private func row(_ debtor: Debtor, _ money: Money) async throws -> Row {
@@ -54,10 +55,11 @@ struct DebtPages: PageGroup {
     }
 
     @Sendable private func list(_ call: PageCall) async throws -> PageReply {
-        let page = try await debts.all(call.page(limit: 50))
+        let page = try await debts.all(call.page(ofList: "debts", limit: 50))
         var rows: [Row] = []
         for debt in page.items { rows.append(try await row(debt.debtor, debt.money)) }
-        let settlements = try await debts.settlements(PageRequest(limit: 20)).items.map { settlement in
+        let settled = try await debts.settlements(call.page(ofList: "settlements", limit: 20))
+        let settlements = settled.items.map { settlement in
             let what =
                 switch settlement.kind {
                 case .writeOff: "Written off"
@@ -72,7 +74,13 @@ struct DebtPages: PageGroup {
                 amount: MoneyText.exact(settlement.money)
             )
         }
-        return .page("console-debts", View(rows: rows, settlements: settlements, more: call.next(page)), title: "Debts")
+        let view = View(
+            rows: rows,
+            settlements: settlements,
+            more: call.next(page, ofList: "debts"),
+            moreSettlements: call.next(settled, ofList: "settlements")
+        )
+        return .page("console-debts", view, title: "Debts")
     }
 
     private static func account(_ call: PageCall) throws(Problem) -> (debtor: Debtor, currency: Currency) {

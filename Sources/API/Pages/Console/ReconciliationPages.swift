@@ -35,6 +35,7 @@ struct ReconciliationPages: PageGroup {
         let compared: String?
         let balances: [Balance]
         let differences: [Difference]
+        let hasMoreDifferences: Bool
     }
 
     private struct Balance: Sendable {
@@ -72,7 +73,8 @@ struct ReconciliationPages: PageGroup {
                     detail: $0.detail,
                     isAcceptable: $0.kind != .unbooked
                 )
-            }
+            },
+            hasMoreDifferences: report.hasMoreDifferences
         )
         return .page("console-reconciliation", view, title: "Reconciliation")
     }

@@ -68,6 +68,8 @@ struct MoneyPages: OrganizerPageGroup {
         let hasSales: Bool
         let payouts: [PayoutRow]
         let refunds: [RefundRow]
+        let morePayouts: String?
+        let moreRefunds: String?
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -76,9 +78,18 @@ struct MoneyPages: OrganizerPageGroup {
         let balance = try await platform.refunds.balance(of: event.id, for: user, isPrivileged: false)
         let outlook = try await platform.payouts.outlook(of: event.id)
         let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
-        let first = PageRequest(limit: 20)
-        let payouts = try await platform.payouts.payouts(of: event.id, for: user, isPrivileged: false, first).items
-        let refunds = try await platform.refunds.refunds(of: event.id, for: user, isPrivileged: false, first).items
+        let payouts = try await platform.payouts.payouts(
+            of: event.id,
+            for: user,
+            isPrivileged: false,
+            call.page(ofList: "payouts", limit: 20)
+        )
+        let refunds = try await platform.refunds.refunds(
+            of: event.id,
+            for: user,
+            isPrivileged: false,
+            call.page(ofList: "refunds", limit: 20)
+        )
         let clock = EventTimeFormatter(event, platform.services.now)
         let hasSales = balance.sales.received > 0
         let purses =
@@ -92,8 +103,10 @@ struct MoneyPages: OrganizerPageGroup {
             refundable: text(outlook.refundableSales),
             purses: purses,
             hasSales: hasSales,
-            payouts: payouts.map { PayoutRow($0, clock) },
-            refunds: refunds.map { RefundRow($0, clock) }
+            payouts: payouts.items.map { PayoutRow($0, clock) },
+            refunds: refunds.items.map { RefundRow($0, clock) },
+            morePayouts: call.next(payouts, ofList: "payouts"),
+            moreRefunds: call.next(refunds, ofList: "refunds")
         )
         var form = call.form
         let saved = try? await platform.profiles.bankAccount(of: event.organizationID, call.actor())

@@ -76,7 +76,8 @@ struct ReconciliationRoutes: RouteGroup {
         guard let report = try? await reconciliation.report() else { return (.failed, "its state cannot be read") }
         if let failure = report.failure { return (.failed, "the last run failed: \(failure)") }
         guard report.differences.isEmpty else {
-            return (.failed, "differences from the gateway: \(report.differences.count); run galactl ledger reconcile")
+            let count = (report.hasMoreDifferences ? "more than " : "") + String(report.differences.count)
+            return (.failed, "differences from the gateway: \(count); run galactl ledger reconcile")
         }
         guard let completed = report.completedAt else {
             return (.ok, "no run has completed yet; runs begin with the first payment")
@@ -144,6 +145,7 @@ struct ReconciliationRoutes: RouteGroup {
             .member("differences", .list(of: difference), "At most \(ReconciliationReport.listLimit) of each kind.") {
                 $0.differences
             },
+            .flag("hasMoreDifferences", "Whether others are listed once these are resolved.") { $0.hasMoreDifferences },
         ]
     )
 

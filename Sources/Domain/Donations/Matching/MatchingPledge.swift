@@ -151,13 +151,6 @@ struct MatchedGift: Record, Hashable {
     }
 }
 
-extension Table {
-    /// event → ``CausePledges``
-    static let pledges = Table(0x81)
-    /// event │ transfer → ``MatchedGift``
-    static let matchedGifts = Table(0x82)
-}
-
 enum PledgeKeys {
     static func pledges(of event: EventID) -> DomainKey { DomainKey(.pledges, in: Bucket(of: event)).appending(event) }
 

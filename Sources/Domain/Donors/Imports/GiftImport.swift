@@ -110,10 +110,9 @@ extension Transaction {
         for index in 0..<upload.partCount { delete(DonorKeys.part(index, of: upload.id)) }
     }
 
-    func remove(_ upload: GiftImport) {
+    func discard(_ upload: GiftImport) async throws(TransactionError) {
         deleteFile(of: upload)
-        delete(upload.key)
-        delete(DonorKeys.listing(upload))
+        try await remove(upload)
     }
 }
 

@@ -77,6 +77,7 @@ extension GiftImports {
         var puts: [(key: DomainKey, record: any Record)] = []
         var deletions: [DomainKey] = []
         var gifts: [OfflineGift] = []
+        var undoneGifts: [OfflineGift] = []
         /// The change of the event's offline total.
         var amount: Int64 = 0
         var count = 0
@@ -131,7 +132,7 @@ extension GiftImports {
                 batch = try await plan(rows, endingAt: current.position, upload, layout, snapshot)
                 file = current
             }
-            try await commit(batch, plannedAt: stored.version, book)
+            try await commit(batch, plannedFrom: stored, book)
             if !batch.upload.isBusy { return }
         }
     }
@@ -143,19 +144,20 @@ extension GiftImports {
                 upload.isBusy,
                 try await txn.get(DonorKeys.book(of: upload.organization).bytes) == nil
             else { return }
-            txn.remove(upload)
+            try await txn.discard(upload)
         }
     }
 
-    private func commit(_ batch: Batch, plannedAt version: Timestamp, _ book: Stored<ContactBook>) async throws {
+    private func commit(_ batch: Batch, plannedFrom old: Stored<GiftImport>, _ book: Stored<ContactBook>) async throws {
         let upload = batch.upload
         let bookKey = DonorKeys.book(of: upload.organization)
         do {
             _ = try await context.database.transact { txn in
-                txn.check(upload.key.bytes, .hasVersion(version))
+                txn.check(upload.key.bytes, .hasVersion(old.version))
                 txn.check(bookKey.bytes, .hasVersion(book.version))
-                txn.put(upload, at: upload.key)
-                for gift in batch.gifts { txn.store(gift) }
+                try await txn.save(upload, replacing: old.record)
+                for gift in batch.gifts { try await txn.save(gift, replacing: nil) }
+                for gift in batch.undoneGifts { try await txn.remove(gift) }
                 for (key, record) in batch.puts { txn.put(record, at: key) }
                 for key in batch.deletions { txn.delete(key) }
                 try txn.addOffline(batch.amount, count: batch.count, to: upload.event)

@@ -5,18 +5,17 @@ extension GiftImports {
     /// Plans deleting the import's gifts among one page of its event's offline gifts.
     func planUndo(_ upload: GiftImport, _ snapshot: Snapshot) async throws -> Batch {
         let organization = upload.organization
-        let listed = try await snapshot.entries(
+        let listed = try await snapshot.page(
+            OfflineGift.byEvent,
             under: DonorKeys.gifts(to: upload.event, of: organization),
             PageRequest(limit: Self.batchRows, after: upload.undoCursor)
         )
-        let gifts = try await snapshot.offlineGifts(listed, of: organization).items.filter { $0.importID == upload.id }
-        var batch = Batch(upload: upload)
+        let gifts = listed.items.map(\.record).filter { $0.importID == upload.id }
+        var batch = Batch(upload: upload, undoneGifts: gifts)
         for gift in gifts {
-            batch.deletions += [DonorKeys.gift(gift.id, of: organization), DonorKeys.eventEntry(gift)]
             batch.upload.booked -= 1
             batch.upload.bookedSum -= gift.money.amount
             guard !gift.isVoid else { continue }
-            if let entry = DonorKeys.contactEntry(gift) { batch.deletions.append(entry) }
             batch.amount -= gift.money.amount
             batch.count -= 1
         }

@@ -20,9 +20,10 @@ extension GiftImports {
             while pending.count >= GiftImport.partBytes || isLast && !pending.isEmpty {
                 let part = Array(pending.prefix(GiftImport.partBytes))
                 pending.removeFirst(part.count)
+                let old = upload.size > 0 ? upload : nil
                 try Self.accept(part, into: &upload, isWhole: isLast && pending.isEmpty)
                 upload.digest = context.secrets.donorDigest(of: part, after: upload.digest)
-                try await store(part, lastOf: upload, by: user)
+                try await store(part, lastOf: upload, replacing: old, by: user)
             }
         }
     }
@@ -35,19 +36,24 @@ extension GiftImports {
         upload.size += part.count
     }
 
-    private func store(_ part: [UInt8], lastOf upload: GiftImport, by user: UserID) async throws {
+    private func store(
+        _ part: [UInt8],
+        lastOf upload: GiftImport,
+        replacing old: GiftImport?,
+        by user: UserID
+    ) async throws {
         do {
             _ = try await context.database.transact { txn in
                 let now = try await txn.now()
                 let allowance = Allowance(key: DonorKeys.uploads(of: user), limit: Self.bytesPerDay)
                 guard try await allowance.take(GiftImport.partBytes, at: now, txn)
                 else { throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.") }
-                if upload.partCount == 1 {
-                    try txn.schedule(ImportExpiry(upload), at: Home(of: upload.id), due: upload.expiresAt)
-                } else {
+                if let old {
                     txn.check(upload.key.bytes, .exists)
+                    try await txn.save(upload, replacing: old)
+                } else {
+                    try await txn.insert(upload)
                 }
-                txn.put(upload, at: upload.key)
                 txn.put(part, at: DonorKeys.part(upload.partCount - 1, of: upload.id).bytes)
             }
         } catch TransactionError.unknown, TransactionError.refused {
@@ -127,7 +133,7 @@ struct ImportExpiry: Job {
             guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(job.id))?.record,
                 upload.status == .uploading || upload.status == .preview
             else { return }
-            txn.remove(upload)
+            try await txn.discard(upload)
         }
     }
 }

@@ -62,12 +62,13 @@ package struct GiftImports: Sendable {
         let key = key.map { RequestKey(caller: $0.caller, route: $0.route, key: $0.key, fingerprint: fingerprint) }
         return try await Requests(context.services).run(key, RequestSubject(.giftImport, staged.id)) { txn in
             try await context.authorize(user, for: staged.organization, in: txn)
-            guard try await txn.get(staged.key.bytes) != nil else { throw TransactionError.overloaded }
+            guard let old = try await txn.record(GiftImport.self, at: staged.key)?.record else {
+                throw TransactionError.overloaded
+            }
             var upload = staged
             upload.status = .preview
             upload.duplicateOf = try await Self.earlierImport(ofSameFile: upload, txn)
-            txn.put(upload, at: upload.key)
-            txn.put(DonorReference(upload.id), at: DonorKeys.listing(upload))
+            try await txn.save(upload, replacing: old)
             return answer(upload)
         }
     }
@@ -78,7 +79,7 @@ package struct GiftImports: Sendable {
         _ = try? await context.database.transact { txn in
             guard let found = try await txn.record(GiftImport.self, at: upload.key)?.record, found.status == .uploading
             else { return }
-            txn.remove(found)
+            try await txn.discard(found)
         }
     }
 
@@ -100,12 +101,7 @@ package struct GiftImports: Sendable {
     ) async throws -> Page<Stored<GiftImport>> {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let request = PageRequest(limit: min(page.limit, PageRequest.usualLimit), after: page.after)
-        let listed: Page<Stored<DonorReference>> = try await snapshot.records(
-            under: DonorKeys.imports(of: organization),
-            request
-        )
-        let keys = listed.items.map { DonorKeys.giftImport(GiftImportID($0.record.id)) }
-        return Page(items: try await snapshot.records(at: keys), places: listed.places, next: listed.next)
+        return try await snapshot.page(GiftImport.byOrganization, under: DonorKeys.imports(of: organization), request)
     }
 
     private func find(_ id: GiftImportID, _ user: UserID, _ view: some RecordView) async throws -> Stored<GiftImport> {
@@ -134,7 +130,7 @@ package struct GiftImports: Sendable {
         let committed = try await context.database.transact { txn in
             let current = try await find(id, user, txn)
             guard current.version == found.version || current.record == changed else { throw DomainError.stale }
-            txn.put(changed, at: changed.key)
+            try await txn.save(changed, replacing: current.record)
         }
         return Stored(changed, version: committed.timestamp)
     }
@@ -171,7 +167,7 @@ package struct GiftImports: Sendable {
         _ = try await context.database.transact { txn in
             let upload = try await find(id, user, txn).record
             guard upload.status == .preview else { throw upload.illegalTransition }
-            txn.remove(upload)
+            try await txn.discard(upload)
         }
     }
 
@@ -198,7 +194,6 @@ package struct GiftImports: Sendable {
             try Self.checkConfirmable(found, seen: version, total: total)
             upload.duplicateOf = try await Self.earlierImport(ofSameFile: upload, txn)
             upload.preview.removePersonalData()
-            txn.cancel(ImportExpiry(upload), at: Home(of: id), due: upload.expiresAt)
             if upload.duplicateOf != nil || upload.preview.rows == 0 {
                 (upload.status, upload.skipped) = (.done, upload.preview.rows)
                 txn.deleteFile(of: upload)
@@ -208,7 +203,7 @@ package struct GiftImports: Sendable {
                 let sum = Money(upload.preview.sum, upload.currency)
                 try await start(upload, .giftsImported, sum, count: upload.preview.rows, by: user, txn)
             }
-            txn.put(upload, at: upload.key)
+            try await txn.save(upload, replacing: found.record)
             return answer(upload)
         }
     }
@@ -243,14 +238,15 @@ package struct GiftImports: Sendable {
         answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try await Requests(context.services).run(key, RequestSubject(.changedImport, id)) { txn in
-            var upload = try await find(id, user, txn).record
+            let found = try await find(id, user, txn)
+            var upload = found.record
             if upload.status == .undoing || upload.status == .undone { return answer(upload) }
             guard upload.status == .done else { throw upload.illegalTransition }
             upload.status = .undoing
             if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(DonorKeys.file(upload)) }
             let sum = Money(upload.bookedSum, upload.currency)
             try await start(upload, .importUndone, sum, count: upload.booked, by: user, txn)
-            txn.put(upload, at: upload.key)
+            try await txn.save(upload, replacing: found.record)
             return answer(upload)
         }
     }

@@ -119,6 +119,12 @@ extension DonorScope {
         for start in stride(from: 0, to: lists.count, by: 256) {
             heads += try await snapshot.scan(Array(lists[start...].prefix(256)), limit: 1)
         }
+        // After many voided gifts, a scan can stop before it has found an entry.
+        for index in heads.indices {
+            while heads[index].entries.isEmpty, let next = heads[index].next {
+                heads[index] = try await snapshot.scan(KeyRange(next, lists[index].upper), limit: 1)
+            }
+        }
         return try zip(contacts, heads).map { contact, head in
             DonorSummary(
                 donor: ListedDonor(contact),

@@ -68,12 +68,12 @@ extension DonorScope {
     private func onlineGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
         let found = try await postings(page)
         let kept = found.items.indices.filter { found.items[$0].entry.kind == .donation }
-        let keys = try kept.map { index in
+        let ids = try kept.map { index in
             let posting = found.items[index]
             guard let donor = posting.payer else { throw RecordError("transaction \(posting.transfer) has no donor") }
-            return DonationKeys.donation(DonationID(posting.entry.reference), of: donor)
+            return (id: DonationID(posting.entry.reference), donor: donor)
         }
-        let donations: [Stored<Donation>] = try await snapshot.records(at: keys)
+        let donations = try await snapshot.donations(ids)
         let shares = try zip(kept, donations).map { index, stored in
             let transfer = found.items[index].transfer
             guard let leg = stored.record.legs.first(where: { $0.transfer == transfer }) else {
@@ -125,7 +125,7 @@ extension DonorScope {
 
     /// Returns the donor of each donation, which must not be anonymous.
     func donors(of donations: [Donation]) async throws -> [ListedDonor] {
-        let users = try await snapshot.optionalRecords(User.self, at: donations.map { .user($0.donor) })
+        let users = try await snapshot.users(donations.map(\.donor))
         return zip(donations, users).map { donation, user in
             ListedDonor(
                 donation.donor,

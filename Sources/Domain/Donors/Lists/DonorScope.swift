@@ -29,14 +29,14 @@ struct DonorScope: Sendable {
             } else {
                 try await snapshot.events(of: organization).map(\.record)
             }
-        let homes = try await snapshot.optionalRecords(CauseHomes.self, at: events.map { EventKeys.homes($0.id) })
+        let homes = try await snapshot.homes(of: events.map(\.id))
         let zone = try await snapshot.identity(of: organization)?.profile.timeZone
         self.snapshot = snapshot
         self.organization = organization
         self.zone = NamedTimeZone(storedOrUTC: zone)
         causes = Dictionary(events.map { ($0.id, $0.details.name) }) { first, _ in first }
         histories = zip(events, homes).flatMap { event, homes in
-            (homes ?? CauseHomes(of: event.id)).all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
+            homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
         }
         offlineLists = events.map { DonorKeys.gifts(to: $0.id, of: organization) }
         tokens = MailTokens(context.notifications, secrets: context.secrets)

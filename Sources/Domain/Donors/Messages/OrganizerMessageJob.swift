@@ -134,9 +134,8 @@ extension OrganizerMessages {
 
     /// Omits users who have turned off mail about events, and addresses that bounce.
     private func recipients(_ users: [UserID], _ snapshot: Snapshot) async throws -> [Recipient] {
-        let accounts = try await snapshot.optionalRecords(User.self, at: users.map { .user($0) })
-        let keys = users.map(NotificationKeys.preferences(of:))
-        let preferences = try await snapshot.optionalRecords(NoticePreferences.self, at: keys)
+        let accounts = try await snapshot.users(users)
+        let preferences = try await snapshot.noticePreferences(of: users)
         return zip(accounts, preferences).compactMap { user, chosen in
             guard let user, chosen?.channels(of: .events).contains(.email) ?? true,
                 chosen?.isBounced(user.profile.email) != true

@@ -52,7 +52,7 @@ package struct OfflineGifts: Sendable {
             )
             contact?.add(gift)
             if let contact { txn.put(contact, at: DonorKeys.contact(contact.id, of: organization)) }
-            txn.store(gift)
+            try await txn.save(gift, replacing: nil)
             try txn.addOffline(gift.money.amount, count: 1, to: event.id, ceiling: OfflineGift.maxTotal)
             if draft.sendsReceipt { try await scheduleReceipt(of: gift, to: contact, txn) }
             try await conclude(.offlineGiftRecorded, gift, by: user, txn)
@@ -74,11 +74,11 @@ package struct OfflineGifts: Sendable {
         return try await Requests(context.services).run(key, RequestSubject(.voidedOfflineGift, id)) { txn in
             try await context.authorize(user, for: organization, in: txn)
             let key = DonorKeys.gift(id, of: organization)
-            guard var gift = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
+            guard let old = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
+            var gift = old
             if gift.isVoid { return answer(gift) }
             gift.voidedAt = try await txn.now()
-            txn.put(gift, at: key)
-            if let entry = DonorKeys.contactEntry(gift) { txn.delete(entry) }
+            try await txn.save(gift, replacing: old)
             if let key = gift.contact.map({ DonorKeys.contact($0, of: organization) }),
                 var contact = try await txn.record(DonorContact.self, at: key)?.record
             {
@@ -169,7 +169,7 @@ package struct OfflineReceipt: Sendable {
 extension Snapshot {
     package func offlineReceipt(_ id: OfflineGiftID, of organization: OrganizationID) async throws -> OfflineReceipt? {
         guard let gift = try await record(OfflineGift.self, at: DonorKeys.gift(id, of: organization))?.record,
-            let event = try await record(Event.self, at: EventKeys.event(gift.event))?.record
+            let event = try await event(gift.event)
         else { return nil }
         return OfflineReceipt(gift: gift, contact: try await contacts(of: [gift])[0], event: event)
     }
@@ -186,8 +186,9 @@ extension Snapshot {
         of organization: OrganizationID,
         _ page: PageRequest
     ) async throws -> Page<OfflineGift> {
-        let listed = try await entries(under: DonorKeys.gifts(from: contact, of: organization), page)
-        return try await offlineGifts(listed, of: organization)
+        try await self.page(OfflineGift.byContact, under: DonorKeys.gifts(from: contact, of: organization), page).map(
+            \.record
+        )
     }
 
     func offlineGifts(
@@ -208,12 +209,6 @@ extension Snapshot {
 }
 
 extension Transaction {
-    /// Writes a new gift and its index entries.
-    func store(_ gift: OfflineGift) {
-        put(gift, at: DonorKeys.gift(gift.id, of: gift.organization))
-        put(DonorKeys.marker, at: DonorKeys.eventEntry(gift).bytes)
-        if let entry = DonorKeys.contactEntry(gift) { put(DonorKeys.marker, at: entry.bytes) }
-    }
 
     func addOffline(_ amount: Int64, count: Int, to event: EventID, ceiling: Int64? = nil) throws {
         guard count != 0 else { return }

@@ -53,7 +53,7 @@ struct OfflineReceiptJob: Job {
 extension Snapshot {
     /// Contacts have no language of their own, so their mails use that of an organizer.
     package func language(ofUser user: UserID) async throws -> Language {
-        try await record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))?.record.language
+        try await noticePreferences(of: user)?.language
             ?? .english
     }
 }

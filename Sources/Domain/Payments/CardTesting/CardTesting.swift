@@ -72,17 +72,11 @@ package struct CardTesting: Sendable {
     ) async throws
         -> DeclinedCard?
     {
-        var left = number
-        var after: [UInt8]?
-        while left > 0 {
-            let request = PageRequest(limit: min(left, PageRequest.limits.upperBound), after: after)
-            let page = try await snapshot.records(DeclinedCard.self, under: prefix, request)
-            left -= page.items.count
-            if left == 0 { return page.items.last?.record }
-            guard let next = page.next else { break }
-            after = next
-        }
-        return nil
+        guard number > 0 else { return nil }
+        let newest = try await ListCursor(pageSize: min(number, PageRequest.limits.upperBound)) {
+            try await snapshot.records(DeclinedCard.self, under: prefix, $0)
+        }.collect(limit: number).items
+        return newest.count == number ? newest.last?.record : nil
     }
 
     /// Counts a refused card, and removes the digest of the client's address from a payment that has ended.
@@ -104,8 +98,8 @@ package struct CardTesting: Sendable {
     }
 
     static func record(_ decline: DeclinedCard, in txn: Transaction) async throws(TransactionError) {
-        guard try await txn.get(decline.keys[0].bytes) == nil else { return }
-        for key in decline.keys { txn.put(decline, at: key) }
+        guard try await txn.get(decline.key.bytes) == nil else { return }
+        try await txn.save(decline, replacing: nil)
         let job = DeclineJob(decline, isCounted: false)
         try txn.schedule(job, at: decline.home, due: decline.at)
     }
@@ -140,9 +134,4 @@ package struct Screening: Record, Hashable {
         writer.number(1, client)
         writer.number(2, visit)
     }
-}
-
-extension Table {
-    /// payer or client │ newest first → a card that was declined in the last ten minutes.
-    static let cardDeclines = Table(0x88)
 }

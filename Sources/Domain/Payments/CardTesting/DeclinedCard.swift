@@ -21,11 +21,9 @@ struct DeclinedCard: Record, Hashable {
 
     var home: Home { Home(of: payer) }
 
-    /// The keys of its rows; the payer's comes first.
-    var keys: [DomainKey] {
-        [CardTesting.declines(of: payer, visit: visit), client.map(CardTesting.declines(ofClient:))]
-            .compactMap { $0?.appendingNewestFirst(at.milliseconds).appending(payment) }
-    }
+    var key: DomainKey { key(in: CardTesting.declines(of: payer, visit: visit)) }
+
+    func key(in list: DomainKey) -> DomainKey { list.appendingNewestFirst(at.milliseconds).appending(payment) }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         payment = try reader.id(1)
@@ -73,7 +71,7 @@ struct DeclineJob: Job {
     static func handler(_ payments: Payments) -> JobHandler {
         JobHandler.commit(DeclineJob.self) { job, run in
             let decline = job.decline
-            if job.isCounted { return { txn in for key in decline.keys { txn.delete(key) } } }
+            if job.isCounted { return { txn in try await txn.remove(decline) } }
             let key = PaymentKeys.payment(decline.payment, of: decline.payer)
             if let payment = try await run.snapshot.record(Payment.self, at: key)?.record {
                 let purpose = try payments.purpose(of: payment)

@@ -237,13 +237,14 @@ extension Payments {
         for _ in 0..<3 {
             let noted = try? await services.database.transact { txn in
                 let key = PaymentKeys.payment(known.id, of: known.payer)
-                guard var payment = try await txn.record(Payment.self, at: key)?.record, payment.status == .processing
+                guard let old = try await txn.record(Payment.self, at: key)?.record, old.status == .processing
                 else { return false }
+                var payment = old
                 if payment.intent != nil { return payment.intent == intent.id }
                 payment.intent = intent.id
                 if payment.keepsCard { payment.keptCard = intent.keptCard }
                 if services.database.level >= .realMoney { payment.confirmation = .init(1, at: try await txn.now()) }
-                txn.put(payment, at: key)
+                try await txn.save(payment, replacing: old)
                 return true
             }
             if let noted { return noted.value }

@@ -44,15 +44,16 @@ extension Payments {
         let key = PaymentKeys.payment(known.id, of: known.payer)
         let claimed = try? await services.database.transact { txn in
             let now = try await txn.now()
-            guard var payment = try await txn.record(Payment.self, at: key)?.record, payment.status == .processing,
-                !payment.isAbandoned, !payment.isTooOldToCharge(at: now)
+            guard let old = try await txn.record(Payment.self, at: key)?.record, old.status == .processing,
+                !old.isAbandoned, !old.isTooOldToCharge(at: now)
             else { return false }
+            var payment = old
             if let last = payment.confirmation, now.duration(since: last.at) < ConfirmationClaim.duration {
                 return false
             }
             // An intent that was attached before feature level 3 may have been confirmed once.
             payment.confirmation = ConfirmationClaim((payment.confirmation?.number ?? 1) + 1, at: now)
-            txn.put(payment, at: key)
+            try await txn.save(payment, replacing: old)
             return true
         }
         return claimed?.value ?? false

@@ -217,20 +217,6 @@ public struct Payment: Record, Hashable {
     }
 }
 
-extension Table {
-    /// user │ newest payment first → payment.
-    package static let payments = Table(0x38)
-    /// payment → its payer.
-    static let payers = Table(0x39)
-    /// gateway intent id → a charge that matches no payment.
-    static let unmatchedIntents = Table(0x3A)
-}
-
-/// The key layout of payments.
-///
-///     payment     0x10 │ bucket of the payer     │ 0x38 │ payer │ ~payment     Payment
-///     payer       0x10 │ bucket of the id        │ 0x39 │ payment              PayerOf
-///     unmatched   0x10 │ bucket of the intent    │ 0x3A │ intent               UnmatchedIntent
 package enum PaymentKeys {
     package static func history(of payer: UserID) -> DomainKey {
         DomainKey(.payments, in: Bucket(of: payer)).appending(payer)

@@ -105,12 +105,8 @@ extension Payments {
         do {
             request.ledger = try await ledger.id()
             let snapshot = try await services.database.snapshot()
-            request.customerEmail = try await snapshot.record(User.self, at: .user(payer))?.record.profile.email
-            let preferences = try await snapshot.record(
-                NoticePreferences.self,
-                at: NotificationKeys.preferences(of: payer)
-            )
-            request.locale = preferences?.record.language.rawValue ?? "auto"
+            request.customerEmail = try await snapshot.user(payer)?.profile.email
+            request.locale = try await snapshot.noticePreferences(of: payer)?.language.rawValue ?? "auto"
         } catch {
             return .failure(GatewayError(.unknown, "The store cannot be read now."))
         }

@@ -104,7 +104,7 @@ public struct Payments: Sendable {
         try await admit(&payment, as: order.guest, once: key)
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.payment, payment.id)) { txn in
-            try write(payment, in: txn)
+            try await insert(payment, in: txn)
             try await begin(payment, txn)
             return .begun
         } explaining: { reason, refusedKey in
@@ -144,14 +144,23 @@ public struct Payments: Sendable {
         return payment
     }
 
-    /// Writes a new payment and the job that drives it to completion.
     package func write(_ payment: Payment, in txn: Transaction) throws(TransactionError) {
         if let weight = payment.unsettledWeight {
             try txn.add(weight, to: WalletKeys.unsettled(payment.payer).bytes, ceiling: limits.unsettledAmount)
         }
         txn.requireNotErased(payment.payer)
-        try txn.insert(payment, at: PaymentKeys.payment(payment.id, of: payment.payer))
+        try txn.insert(payment.encoded, at: PaymentKeys.payment(payment.id, of: payment.payer).bytes)
         try txn.insert(PayerOf(payment.payer), at: PaymentKeys.payer(of: payment.id))
+        try txn.schedule(PaymentJob(payment), at: Home(namedBy: payment.id), due: payment.firstPoll)
+    }
+
+    /// Writes a new payment and the job that drives it to completion.
+    package func insert(_ payment: Payment, in txn: Transaction) async throws(TransactionError) {
+        if let weight = payment.unsettledWeight {
+            try txn.add(weight, to: WalletKeys.unsettled(payment.payer).bytes, ceiling: limits.unsettledAmount)
+        }
+        txn.requireNotErased(payment.payer)
+        try await txn.insert(payment)
         try txn.schedule(PaymentJob(payment), at: Home(namedBy: payment.id), due: payment.firstPoll)
     }
 
@@ -253,12 +262,13 @@ public struct Payments: Sendable {
         in txn: Transaction
     ) async throws(TransactionError) {
         let key = PaymentKeys.payment(id, of: payer)
-        guard var payment = try await txn.record(Payment.self, at: key)?.record, payment.status == .processing,
-            !payment.isAbandoned
+        guard let old = try await txn.record(Payment.self, at: key)?.record, old.status == .processing,
+            !old.isAbandoned
         else { return }
+        var payment = old
         payment.isAbandoned = true
         if payment.checkout != nil { payment.nextAction = nil }
-        txn.put(payment, at: key)
+        try await txn.save(payment, replacing: old)
         try txn.schedule(PaymentJob(payment, poll: 0), at: Home(namedBy: id), due: now)
     }
 

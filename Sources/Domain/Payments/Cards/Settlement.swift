@@ -54,6 +54,11 @@ struct Settlement {
         guard var payment = try await txn.record(Payment.self, at: key)?.record else {
             throw TransactionError.unreadable("a payment was begun and has no record")
         }
+        var stored = payment
+        func save() async throws {
+            try await txn.save(payment, replacing: stored)
+            stored = payment
+        }
         guard payment.adoptSession(of: report) else { return payment }
         if report.assumesOneConfirmation, payment.confirmation?.number != 1 { return payment }
         guard payment.intent == report.intent else { return payment }
@@ -67,9 +72,9 @@ struct Settlement {
             let didEnd = payment.end(by: .succeed)
             guard didEnd || payment.fee == nil && fee != nil && payment.status == .succeeded else { return payment }
             // The purpose reads the card that the session has saved.
-            if didEnd, payment.checkout != nil { txn.put(payment, at: key) }
+            if didEnd, payment.checkout != nil { try await save() }
             if didEnd, case .succeeded(let write) = change, try await write(txn) == .tooLate {
-                try refundLatePayment(&payment, in: txn)
+                try await refundLatePayment(&payment, in: txn)
             }
             try await CardTesting.paymentEnded(&payment, wasCardRefused: false, at: now, in: txn)
             if let fee { try book(fee, of: &payment, in: txn) }
@@ -79,7 +84,7 @@ struct Settlement {
             payment.reason = String(reason.prefix(500))
             if storesCause { payment.cause = report.cause }
             // The purpose reads the cause.
-            txn.put(payment, at: key)
+            try await save()
             if case .declined(let write) = change { try await write(txn) }
             let wasCardRefused = report.cause?.isAboutCard == true
             try await CardTesting.paymentEnded(&payment, wasCardRefused: wasCardRefused, at: now, in: txn)
@@ -89,7 +94,7 @@ struct Settlement {
             }
             try end(payment, in: txn)
         }
-        txn.put(payment, at: key)
+        try await save()
         return payment
     }
 
@@ -115,7 +120,7 @@ struct Settlement {
     }
 
     /// Refunds a payment that arrived too late. The money is held in `suspense` until the gateway decides.
-    private func refundLatePayment(_ payment: inout Payment, in txn: Transaction) throws(TransactionError) {
+    private func refundLatePayment(_ payment: inout Payment, in txn: Transaction) async throws(TransactionError) {
         payment.refunded = payment.money.amount
         let home = Home(namedBy: payment.id)
         let (clearing, suspense) = (
@@ -141,6 +146,6 @@ struct Settlement {
         )
         departure.giver = payment.payer
         try Ledger.hold(departure, since: now, in: txn)
-        try Refunds.write(refund, in: txn)
+        try await Refunds.write(refund, in: txn)
     }
 }

@@ -55,20 +55,7 @@ struct DebtAccount: Record, Hashable {
     }
 }
 
-extension Table {
-    /// debtor │ currency → ``DebtAccount``.
-    static let debtors = Table(0x24)
-    /// newest settlement first → ``DebtSettlement``.
-    static let debtSettlements = Table(0x25)
-    /// debtor │ currency → ``WriteOffs``.
-    static let writeOffs = Table(0x26)
-}
-
-/// The key layout of debts. Debts are rare, so one bucket holds all rows.
-///
-///     debtor       0x10 │ bucket of "debts" │ 0x24 │ kind │ id │ currency     DebtAccount
-///     settlement   0x10 │ bucket of "debts" │ 0x25 │ ~settlement              DebtSettlement
-///     write-offs   0x10 │ bucket of "debts" │ 0x26 │ kind │ id │ currency     WriteOffs
+/// Debts are rare, so one bucket holds all rows.
 enum DebtKeys {
     private static let bucket = Bucket(of: "debts")
 

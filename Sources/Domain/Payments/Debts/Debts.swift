@@ -90,7 +90,7 @@ package struct Debts: Sendable {
             }
             return currency
         }
-        guard let event = try await services.database.snapshot().record(Event.self, at: EventKeys.event(id))?.record
+        guard let event = try await services.database.snapshot().event(id)
         else { throw DomainError.notFound }
         guard order.currency ?? event.currency == event.currency else {
             throw DomainError.invalid("/currency", "currency-mismatch", "must be \(event.currency), as for the event")
@@ -163,8 +163,8 @@ extension Snapshot {
 
     fileprivate func name(of debtor: Debtor) async throws(TransactionError) -> String? {
         switch debtor {
-        case .user(let id): try await record(User.self, at: .user(id))?.record.username.description
-        case .event(let id): try await record(Event.self, at: EventKeys.event(id))?.record.details.name
+        case .user(let id): try await user(id)?.username.description
+        case .event(let id): try await event(id)?.details.name
         }
     }
 

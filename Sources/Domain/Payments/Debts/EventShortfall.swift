@@ -28,7 +28,7 @@ extension Snapshot {
             guard isWrittenOff || min(gifts[index], sales[index]) < 0, let id = listed[index].debtor.event else {
                 continue
             }
-            let event = try await Payouts.event(id, in: self)
+            let event = try await requiredEvent(id)
             let debt = Money(try await debt(of: event), event.currency)
             guard isWrittenOff || debt.amount > 0 else { continue }
             shortfalls.append(EventShortfall(event: id, organization: event.organizationID, debt: debt))

@@ -83,7 +83,7 @@ extension Transaction {
     func balances(of account: DebtAccount) async throws(TransactionError) -> [(fund: Fund, amount: Int64)] {
         switch account.debtor {
         case .user(let user):
-            return [(.gifts, try await count(at: LedgerKeys.balance(of: .wallet(user), account.currency)))]
+            return [(.gifts, try await balance(of: .wallet(user), account.currency))]
         case .event(let event):
             let balance = try await EventBalance(event, account.currency, locking: self)
             return Fund.allCases.map { ($0, balance.amount(of: $0)) }

@@ -86,14 +86,6 @@ struct Dispute: Record, Hashable {
     var isOpen: Bool { !isLost && amount > 0 }
 }
 
-extension Table {
-    /// payer │ payment │ gateway id → dispute.
-    static let disputes = Table(0x36)
-}
-
-/// The key layout of disputes.
-///
-///     dispute   0x10 │ bucket of the payer │ 0x36 │ payer │ payment │ gateway's id     Dispute
 enum DisputeKeys {
     static func disputes(of payment: PaymentID, _ payer: UserID) -> DomainKey {
         DomainKey(.disputes, in: Bucket(of: payer)).appending(payer).appending(payment)

@@ -144,7 +144,7 @@ struct DisputeChange: Sendable {
             let job = DisputeRecheck(payment.record, revision: booking.nextID().rawValue)
             try txn.schedule(job, at: Home(namedBy: dispute.payment), due: now)
         }
-        booking.finish()
+        try await booking.finish()
         txn.put(dispute, at: DisputeKeys.dispute(dispute.id, of: dispute.payment, dispute.payer))
         try await followUp(txn)
     }

@@ -58,7 +58,7 @@ public struct Disputes: Sendable {
                 dispute.isWatched = true
                 txn.put(dispute, at: DisputeKeys.dispute(id, of: payment.id, payment.payer))
                 // The payment's version guards its disputes.
-                txn.put(stored.record, at: PaymentKeys.payment(payment.id, of: payment.payer))
+                try await txn.save(stored.record, replacing: stored.record)
                 try txn.schedule(job, at: Home(namedBy: payment.id), due: services.now.advanced(by: job.delay))
             }
         }
@@ -99,7 +99,7 @@ public struct Disputes: Sendable {
                 txn.put(dispute, at: DisputeKeys.dispute(id, of: payment.id, payment.payer))
                 var booking = try await PaymentBooking(payment.id, of: payment.payer, ids, at: services.now, in: txn)
                 try booking.scheduleResend()
-                booking.finish()
+                try await booking.finish()
                 try await write(txn)
             }
         }

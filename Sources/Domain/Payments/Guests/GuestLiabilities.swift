@@ -28,7 +28,7 @@ package struct GuestLiabilities: Sendable {
                 var found: [GuestLiability] = []
                 for account in listed.items.map(\.record) {
                     guard let guest = account.debtor.user else { throw .unreadable("an event is listed as a guest") }
-                    let email = try await snapshot.record(User.self, at: .user(guest))?.record.profile.email
+                    let email = try await snapshot.user(guest)?.profile.email
                     let amount = try await snapshot.balance(of: .wallet(guest), account.currency)
                     found.append(
                         GuestLiability(guest: guest, email: email ?? "", money: Money(amount, account.currency))
@@ -85,11 +85,6 @@ package struct GuestLiabilities: Sendable {
     package static let requestSubject = RequestSubjectRule(.guestRepayment, named: "repayment", record: Transfer.self) {
         (id: TransferID, _) in LedgerKeys.transfer(id)
     }
-}
-
-extension Table {
-    /// guest user │ currency → an account that has been credited; readers look at its balance.
-    package static let guestLiabilities = Table(0x74)
 }
 
 extension RequestSubject.Kind {

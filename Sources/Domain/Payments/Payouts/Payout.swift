@@ -190,23 +190,6 @@ public struct PayoutOrder: Hashable, Sendable {
     }
 }
 
-extension Table {
-    /// event │ newest payout first → payout.
-    static let payouts = Table(0x33)
-    /// payout → its event.
-    static let payoutEvents = Table(0x34)
-    /// newest payout first → its event.
-    static let payoutList = Table(0x35)
-    /// associate │ newest payout first → payout.
-    static let associatePayouts = Table(0xE4)
-}
-
-/// The key layout of payouts.
-///
-///     payout    0x10 │ bucket of the event │ 0x33 │ event │ ~payout     Payout
-///               0x10 │ bucket of the user  │ 0xE4 │ user │ ~payout      Payout of an associate
-///     event     0x10 │ bucket of the id    │ 0x34 │ payout              PayoutIndexEntry
-///     listing   0x10 │ bucket of "payouts" │ 0x35 │ ~payout             PayoutIndexEntry
 enum PayoutKeys {
     static func payouts(of event: EventID) -> DomainKey { DomainKey(.payouts, in: Bucket(of: event)).appending(event) }
 

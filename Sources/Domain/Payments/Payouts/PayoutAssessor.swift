@@ -27,14 +27,14 @@ struct PayoutAssessor: Sendable {
     /// Returns the risks that no override has accepted yet.
     func risks(of payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks = try await flags(on: payout)
-        if let block = try await snapshot.get(UserBlock.key(payout.requester).bytes) {
+        if let block = try await snapshot.block(of: payout.requester) {
             risks.append(PayoutRisk(.requesterBlocked, extent: block.version.rawValue, "The requester is blocked."))
         }
         if let associate = payout.associate {
             // The wallet's debt is already deducted from the payable earnings.
             risks += try await eventDebts(of: .personal(associate), owners: [associate], except: nil)
         } else {
-            let event = try await Payouts.event(payout.event, in: snapshot)
+            let event = try await snapshot.requiredEvent(payout.event)
             let owners = try await owners(of: event)
             risks += try await standing(of: event, for: payout)
             risks += try await eventDebts(of: event.organizationID, owners: owners, except: event.id)
@@ -86,7 +86,7 @@ struct PayoutAssessor: Sendable {
 
     private func owners(of event: Event) async throws(TransactionError) -> [UserID] {
         guard let organization = event.namedOrganization else { return [event.owner] }
-        return try await snapshot.allRecords(Membership.self, under: .members(organization)).map(\.record)
+        return try await snapshot.members(of: organization)
             .filter(\.isConsentingOwner).map(\.user)
     }
 

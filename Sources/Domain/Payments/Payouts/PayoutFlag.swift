@@ -39,11 +39,6 @@ struct PayoutFlag: Record, Hashable {
     }
 }
 
-extension Table {
-    /// event, or 0 │ associate │ payment → ``PayoutFlag``.
-    static let payoutFlags = Table(0x80)
-}
-
 extension PayoutKeys {
     static func flags(of event: EventID) -> DomainKey {
         DomainKey(.payoutFlags, in: Bucket(of: event)).appending(event)

@@ -33,15 +33,16 @@ struct PayoutRecheck: Job {
     static func handler(_ payouts: Payouts) -> JobHandler {
         JobHandler.commit(PayoutRecheck.self) { job, run in
             let open = try await payouts.openPayouts(of: job.event, run.snapshot)
-            guard !open.isEmpty, let event = try await run.snapshot.record(Event.self, at: EventKeys.event(job.event)),
+            guard !open.isEmpty, let event = try await run.snapshot.storedEvent(job.event),
                 let (uncovered, reason) = try await payouts.firstUncovered(of: open, event.record, run.snapshot)
             else { return { _ in } }
             let next = try await run.mint(1)[0]
             return { txn in
                 let key = PayoutKeys.payout(uncovered.id, of: job.event)
-                if var payout = try await txn.record(Payout.self, at: key)?.record, payout.status.isOpen {
+                if let old = try await txn.record(Payout.self, at: key)?.record, old.status.isOpen {
+                    var payout = old
                     payout.void(because: reason)
-                    try await payouts.write(payout, of: event.record, entries: [], in: txn)
+                    try await payouts.write(payout, replacing: old, of: event.record, entries: [], in: txn)
                 }
                 try txn.schedule(PayoutRecheck(job.event, revision: next), at: run.home, due: run.now)
             }

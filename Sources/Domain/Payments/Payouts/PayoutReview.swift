@@ -92,8 +92,8 @@ extension Payouts {
         _ assessor: PayoutAssessor?,
         _ snapshot: Snapshot
     ) async throws -> PayoutReview {
-        let event = payout.associate == nil ? try await Self.event(payout.event, in: snapshot) : nil
-        let requester = try await snapshot.record(User.self, at: .user(payout.requester))?.record
+        let event = payout.associate == nil ? try await snapshot.requiredEvent(payout.event) : nil
+        let requester = try await snapshot.user(payout.requester)
         var review = PayoutReview(payout, isTestMode: await isTestMode)
         review.eventName = event?.details.name
         review.requesterName = requester?.username.description

@@ -6,7 +6,7 @@ package import KVStore
 ///
 /// An associate's account has no floor, so each step reads the balance in its transaction.
 extension Payouts {
-    /// The number of an associate's newest payouts that a chargeback can void. `approve` and `pay` refuse any others.
+    /// The number of an associate's open payouts that a chargeback can void. `approve` and `pay` refuse any others.
     private static let maxVoided = 50
 
     /// Requests a payout of a user's earnings and holds the money.
@@ -41,9 +41,7 @@ extension Payouts {
                 reference: id.rawValue
             )
             try Ledger.hold(transfer, since: now, in: txn)
-            try txn.insert(payout, at: payout.key)
-            try txn.insert(PayoutIndexEntry(payout), at: PayoutKeys.event(of: id))
-            try txn.insert(PayoutIndexEntry(payout), at: PayoutKeys.listing(id))
+            try await txn.insert(payout)
             try AssociatePayoutChanged(payout).schedule(at: now, in: txn)
             return .concluded(.answered(answer(payout)))
         } explaining: { _, _ in
@@ -70,7 +68,7 @@ extension Payouts {
     package func payouts(ofAssociate user: UserID, _ page: PageRequest) async throws -> Page<Payout> {
         let found: Page<Stored<Payout>> = try await services.database.snapshot()
             .records(under: PayoutKeys.payouts(ofAssociate: user), page)
-        return Page(items: found.items.map(\.record), places: found.places, next: found.next)
+        return found.map(\.record)
     }
 
     func apply(_ decision: Decision, to known: Payout, of associate: UserID) async throws -> Payout {
@@ -78,16 +76,17 @@ extension Payouts {
         let risks = try await risks(of: known, before: decision.step, services.database.snapshot())
         let entries = try await services.mintEntries(known.transfers.count)
         return try await services.database.transact { txn in
-            guard var payout = try await txn.record(Payout.self, at: known.key)?.record else {
+            guard let old = try await txn.record(Payout.self, at: known.key)?.record else {
                 throw DomainError.notFound
             }
+            var payout = old
             guard try payout.take(decision.step) else { return payout }
             if releasesMoney, try await txn.payableEarnings(of: associate, payout.money.currency) < 0 {
                 throw DomainError.earningsUncovered
             }
             try payout.accept(risks, by: decision, services)
             decision.record(in: &payout)
-            try await Self.store(payout, entries: entries, in: txn)
+            try await Self.store(payout, replacing: old, entries: entries, in: txn)
             try AssociatePayoutChanged(payout).schedule(at: try await txn.now(), in: txn)
             return payout
         }.value
@@ -108,13 +107,14 @@ extension Payouts {
     {
         var balance = try await txn.payableEarnings(of: user, currency)
         guard balance < 0 else { return }
-        let newest: Page<Stored<Payout>> =
-            try await txn.records(under: PayoutKeys.payouts(ofAssociate: user), PageRequest(limit: maxVoided))
-        for var payout in newest.items.map(\.record) where payout.status.isOpen && payout.money.currency == currency {
+        let open = try await txn.all(Payout.self, under: PayoutKeys.payouts(ofAssociate: user))
+            .collect(limit: maxVoided) { $0.record.status.isOpen && $0.record.money.currency == currency }
+        for old in open.items.map(\.record) {
             guard balance < 0 else { return }
+            var payout = old
             balance += payout.money.amount
             payout.void(because: "A chargeback has taken the money.")
-            try await store(payout, entries: [], in: txn)
+            try await store(payout, replacing: old, entries: [], in: txn)
             try AssociatePayoutChanged(payout).schedule(at: try await txn.now(), in: txn)
         }
     }
@@ -124,17 +124,11 @@ extension RecordView {
     /// Returns an associate's balance less any debt of their wallet. Open payouts are already deducted.
     func payableEarnings(of user: UserID, _ currency: Currency) async throws(TransactionError) -> Int64 {
         let (earnings, wallet) = (
-            try await available(.associate(user), currency), try await available(.wallet(user), currency)
+            try await balance(of: .associate(user), currency), try await balance(of: .wallet(user), currency)
         )
         return Int64(clamping: Int128(earnings) + Int128(min(0, wallet)))
     }
 
-    private func available(_ account: LedgerAccount, _ currency: Currency) async throws(TransactionError) -> Int64 {
-        guard case .counter(let amount) = try await get(LedgerKeys.balance(of: account, currency).bytes)?.content else {
-            return 0
-        }
-        return amount
-    }
 }
 
 extension DomainError {

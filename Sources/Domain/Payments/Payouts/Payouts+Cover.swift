@@ -26,7 +26,7 @@ extension Payouts {
     /// Returns an event's outlook. The caller checks permissions.
     package func outlook(of id: EventID) async throws -> Outlook {
         let snapshot = try await services.database.snapshot()
-        let event = try await Self.event(id, in: snapshot)
+        let event = try await snapshot.requiredEvent(id)
         let (gifts, sales) = (
             try await cover(of: event, .gifts, snapshot), try await cover(of: event, .sales, snapshot)
         )

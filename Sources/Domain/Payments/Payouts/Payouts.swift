@@ -64,7 +64,7 @@ public struct Payouts: Sendable {
     ///   its recorded outcome instead.
     private func plan(_ order: PayoutOrder) async throws -> Result<Withdrawal, DomainError> {
         let snapshot = try await services.database.snapshot()
-        let event = try await Self.event(order.event, in: snapshot)
+        let event = try await snapshot.requiredEvent(order.event)
         let balance = try await cover(of: event, order.purse, snapshot)
         let share = RefundOrder.Share(event.id, order.purse, amount: order.amount)
         let withdrawal = try await Withdrawal([share], event.currency, services, reserved: balance.reserved)
@@ -77,7 +77,7 @@ public struct Payouts: Sendable {
         _ plan: Result<Withdrawal, DomainError>,
         in txn: Transaction
     ) async throws -> Payout {
-        guard let event = try await txn.record(Event.self, at: EventKeys.event(order.event))?.record else {
+        guard let event = try await txn.event(order.event) else {
             throw DomainError.notFound
         }
         let now = try await txn.now()
@@ -90,9 +90,7 @@ public struct Payouts: Sendable {
         }
         for transfer in transfers { try Ledger.hold(transfer, since: now, in: txn) }
         try txn.add(order.amount, to: EventFunds.spent(.paidOut, from: order.purse, of: order.event).bytes)
-        try txn.insert(payout, at: PayoutKeys.payout(id, of: order.event))
-        try txn.insert(PayoutIndexEntry(payout), at: PayoutKeys.event(of: id))
-        try txn.insert(PayoutIndexEntry(payout), at: PayoutKeys.listing(id))
+        try await txn.insert(payout)
         try await recordActivity(.payoutRequested, of: payout, event, by: order.requester, in: txn)
         try await notifyOwners(of: payout, event, in: txn)
         return payout
@@ -166,7 +164,8 @@ public struct Payouts: Sendable {
         let risks = try await risks(of: current, before: decision.step, snapshot)
         let entries = try await services.mintEntries(known.transfers.count)
         return try await services.database.transact { txn in
-            guard var payout = try await txn.record(Payout.self, at: key)?.record else { throw DomainError.notFound }
+            guard let old = try await txn.record(Payout.self, at: key)?.record else { throw DomainError.notFound }
+            var payout = old
             guard try payout.take(decision.step) else { return payout }
             if let refusal = clearance.refusals.first { throw refusal }
             try payout.accept(risks, by: decision, services)
@@ -176,7 +175,7 @@ public struct Payouts: Sendable {
             if decision.step == .cancel {
                 try await recordActivity(.payoutCancelled, of: payout, event.record, by: decision.user, in: txn)
             }
-            try await write(payout, of: event.record, entries: entries, in: txn)
+            try await write(payout, replacing: old, of: event.record, entries: entries, in: txn)
             return payout
         }.value
     }
@@ -184,12 +183,23 @@ public struct Payouts: Sendable {
     /// Stores a payout whose status has just changed.
     ///
     /// - Parameter entries: One id per transfer if it was paid.
-    func write(_ payout: Payout, of event: Event, entries: [EntryID], in txn: Transaction) async throws {
-        try await Self.store(payout, entries: entries, in: txn)
+    func write(
+        _ payout: Payout,
+        replacing old: Payout,
+        of event: Event,
+        entries: [EntryID],
+        in txn: Transaction
+    ) async throws {
+        try await Self.store(payout, replacing: old, entries: entries, in: txn)
         try await notifyOwners(of: payout, event, in: txn)
     }
 
-    static func store(_ payout: Payout, entries: [EntryID], in txn: Transaction) async throws(TransactionError) {
+    static func store(
+        _ payout: Payout,
+        replacing old: Payout,
+        entries: [EntryID],
+        in txn: Transaction
+    ) async throws(TransactionError) {
         for (index, transfer) in payout.transfers.enumerated() where !payout.status.isOpen {
             try await Ledger.resolve(transfer, to: payout.status == .paid ? .posted(entries[index]) : .voided, in: txn)
         }
@@ -199,7 +209,7 @@ public struct Payouts: Sendable {
                 to: EventFunds.spent(.paidOut, from: payout.purse, of: payout.event).bytes
             )
         }
-        txn.put(payout, at: payout.key)
+        try await txn.save(payout, replacing: old)
     }
 
     // MARK: Cancelled events
@@ -210,13 +220,12 @@ public struct Payouts: Sendable {
     ///
     /// The number is limited by the size of a transaction. The refunds overdraw any others, which voids them too.
     static func voidSales(of event: EventID, in txn: Transaction) async throws(TransactionError) {
-        let newest: Page<Stored<Payout>> = try await txn.records(
-            under: PayoutKeys.payouts(of: event),
-            PageRequest(limit: 200)
-        )
-        for var payout in newest.items.map(\.record).filter({ $0.purse == .sales && $0.status.isOpen }).prefix(20) {
+        let open = try await txn.all(Payout.self, under: PayoutKeys.payouts(of: event))
+            .collect(limit: 20) { $0.record.purse == .sales && $0.record.status.isOpen }
+        for old in open.items.map(\.record) {
+            var payout = old
             payout.void(because: cancellationReason)
-            try await store(payout, entries: [], in: txn)
+            try await store(payout, replacing: old, entries: [], in: txn)
         }
     }
 
@@ -256,7 +265,7 @@ public struct Payouts: Sendable {
             under: PayoutKeys.payouts(of: event),
             page
         )
-        return Page(items: found.items.map(\.record), places: found.places, next: found.next)
+        return found.map(\.record)
     }
 
     /// Returns all payouts, newest first.
@@ -265,27 +274,12 @@ public struct Payouts: Sendable {
     }
 
     func all(_ page: PageRequest, _ snapshot: Snapshot) async throws(TransactionError) -> Page<Payout> {
-        let listed: Page<Stored<PayoutIndexEntry>> = try await snapshot.records(under: PayoutKeys.list, page)
-        let keys = listed.items.map { $0.record.payoutKey }
-        var payouts: [Payout] = []
-        for (key, entry) in zip(keys, keys.isEmpty ? [] : try await snapshot.get(keys.map(\.bytes))) {
-            guard let entry else { throw TransactionError.unreadable("a payout is listed that does not exist") }
-            payouts.append(try Stored<Payout>(entry, at: key.bytes).record)
-        }
-        return Page(items: payouts, places: listed.places, next: listed.next)
-    }
-
-    /// Returns the event of a payout or an authorized request.
-    static func event(_ id: EventID, in view: some RecordView) async throws(TransactionError) -> Event {
-        guard let event = try await view.record(Event.self, at: EventKeys.event(id))?.record else {
-            throw .unreadable("event \(id) is missing")
-        }
-        return event
+        try await snapshot.page(Payout.byAge, under: PayoutKeys.list, page).map(\.record)
     }
 
     private func event(_ id: EventID, for user: UserID, isPrivileged: Bool) async throws -> Event {
         let snapshot = try await services.database.snapshot()
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record else {
+        guard let event = try await snapshot.event(id) else {
             throw DomainError.notFound
         }
         if isPrivileged { return event }

@@ -71,16 +71,12 @@ struct RefundTrace: Sendable {
         var cursor: [UInt8]?
         repeat {
             guard let request = nextPage(after: cursor) else { return }
-            let page = try await snapshot.records(EventRefund.self, under: RefundKeys.refunds(of: event), request)
-            let refunds: [Stored<Refund>] = try await snapshot.records(
-                at: page.items.map { RefundKeys.refund($0.record.refund, of: $0.record.payer) }
-            )
+            let page = try await snapshot.page(Refund.byEvent, under: RefundKeys.refunds(of: event), request)
             // This includes refunds that a card could not take. All transfers of a share are in one commit.
-            let credits = refunds.map(\.record).filter { $0.target == .wallet }.compactMap { refund in
+            let credits = page.items.map(\.record).filter { $0.target == .wallet }.compactMap { refund in
                 refund.shares.first { $0.event == event }?.transfers.first.map { (refund: refund, transfer: $0) }
             }
-            let transfers: [Stored<Transfer>] =
-                try await snapshot.records(at: credits.map { LedgerKeys.transfer($0.transfer) })
+            let transfers = try await snapshot.transfers(credits.map(\.transfer))
             for (credit, transfer) in zip(credits, transfers)
             where transfer.record.mayOverdraw || since.map({ $0 <= transfer.version }) == true {
                 add(Flag(origin: origin, since: transfer.version), to: credit.refund.id, of: credit.refund.payer)

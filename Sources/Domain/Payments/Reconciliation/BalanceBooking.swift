@@ -38,15 +38,14 @@ struct BalanceBooking {
         in txn: Transaction
     ) async throws {
         let key = ReconciliationKeys.entry(entry.id)
-        if let known = try await txn.record(BalanceEntry.self, at: key)?.record {
+        let known = try await txn.record(BalanceEntry.self, at: key)?.record
+        if let known {
             guard known.outcome == .waiting else { return }
             totals.remove(known)
-            txn.delete(ReconciliationKeys.waiting(known))
         }
         var entry = entry
         switch entry.outcome {
-        case .foreign: break
-        case .waiting: txn.put(entry, at: ReconciliationKeys.waiting(entry))
+        case .foreign, .waiting: break
         case .booked, .suspense:
             let transfers = [amountTransfer(ids.amount), try await feeTransfer(ids.fee, in: txn)].compactMap { $0 }
             for transfer in transfers { try Ledger.post(transfer, in: txn) }
@@ -54,7 +53,7 @@ struct BalanceBooking {
             if entry.outcome == .suspense { try await updateUnmatchedCharge(in: txn) }
         }
         totals.add(entry)
-        txn.put(entry, at: key)
+        try await txn.save(entry, replacing: known)
     }
 
     private func amountTransfer(_ id: TransferID) -> Transfer? {
@@ -75,14 +74,15 @@ struct BalanceBooking {
         case .booked: return nil
         case .unlessBooked(let known):
             let key = PaymentKeys.payment(known.id, of: known.payer)
-            guard var payment = try await txn.record(Payment.self, at: key)?.record else {
+            guard let old = try await txn.record(Payment.self, at: key)?.record else {
                 throw TransactionError.unreadable("a payment that has succeeded has no record")
             }
+            var payment = old
             // A payment's own fee is in the payment's currency.
             if !entry.isConverted { due -= payment.fee ?? 0 }
             if payment.fee == nil {
                 payment.fee = entry.isConverted ? 0 : entry.fee
-                txn.put(payment, at: key)
+                try await txn.save(payment, replacing: old)
             }
         }
         return Transfer(id, gatewayGains: Money(-due, currency), from: .gatewayFees, .gatewayFee)

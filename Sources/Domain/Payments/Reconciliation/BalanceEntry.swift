@@ -139,22 +139,6 @@ struct UnmatchedCharge: Record, Hashable {
     }
 }
 
-extension Table {
-    /// gateway's id → a balance transaction that has been handled.
-    static let balanceEntries = Table(0x87)
-    /// time │ gateway's id → a copy of a waiting balance entry.
-    static let waitingEntries = Table(0x89)
-    /// intent → an unmatched charge that no administrator has accepted.
-    static let unmatchedCharges = Table(0x8A)
-}
-
-/// The key layout of reconciliation.
-///
-///     progress    0x10 │ bucket 0         │ 0x08 │ "reconciliation"            ReconciliationProgress
-///     last run    0x10 │ bucket 0         │ 0x08 │ "reconciliation-run"        ReconciliationRun
-///     entry       0x10 │ bucket of the id │ 0x87 │ id                          BalanceEntry
-///     waiting     0x10 │ bucket 0         │ 0x89 │ created │ id                BalanceEntry
-///     unmatched   0x10 │ bucket 0         │ 0x8A │ intent                      UnmatchedCharge
 enum ReconciliationKeys {
     static let progress = DomainKey(.ledgerIdentity, in: Bucket(0)).appending("reconciliation")
     static let lastRun = DomainKey(.ledgerIdentity, in: Bucket(0)).appending("reconciliation-run")

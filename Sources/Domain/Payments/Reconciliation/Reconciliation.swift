@@ -155,22 +155,17 @@ package struct Reconciliation: Sendable {
 
     /// Tries the waiting entries again, oldest first.
     func retryWaiting(until deadline: Instant) async throws {
-        var after: [UInt8]?
-        repeat {
-            let request = PageRequest(limit: Self.batchSize, after: after)
-            let page = try await services.database.snapshot().records(
-                BalanceEntry.self,
-                under: ReconciliationKeys.waiting,
-                request
-            )
+        var waiting = ListCursor(pageSize: Self.batchSize) {
+            try await services.database.snapshot().records(BalanceEntry.self, under: ReconciliationKeys.waiting, $0)
+        }
+        while services.now < deadline, let page = try await waiting.nextPage() {
             var batch: [BalanceBooking] = []
             for item in page.items where services.now < deadline {
                 let booking = try await match(item.record, source: nil)
                 if booking.entry != item.record { batch.append(booking) }
             }
             try await commit(batch)
-            after = page.next
-        } while after != nil && services.now < deadline
+        }
     }
 
     func progress(in view: some RecordView) async throws(TransactionError) -> ReconciliationProgress {

@@ -17,6 +17,8 @@ package struct ReconciliationReport: Hashable, Sendable {
     package let comparedAt: Instant?
     package let balances: [BalanceComparison]
     package let differences: [Difference]
+    /// Whether `differences` stops at ``listLimit``. Later ones are listed once earlier ones are resolved.
+    package let hasMoreDifferences: Bool
 
     package struct Difference: Hashable, Sendable {
         /// The gateway's id of the intent or the balance transaction, or an id made from a balance's difference.
@@ -46,9 +48,12 @@ extension Reconciliation {
     package func report() async throws -> ReconciliationReport {
         let snapshot = try await services.database.snapshot()
         let run = try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record ?? .init()
-        let first = PageRequest(limit: ReconciliationReport.listLimit)
-        let unmatched = try await snapshot.records(UnmatchedCharge.self, under: ReconciliationKeys.unmatched, first)
-        let waiting = try await snapshot.records(BalanceEntry.self, under: ReconciliationKeys.waiting, first)
+        let limit = ReconciliationReport.listLimit
+        let unmatched = try await snapshot.all(UnmatchedCharge.self, under: ReconciliationKeys.unmatched).collect(
+            limit: limit
+        )
+        let waiting = try await snapshot.all(BalanceEntry.self, under: ReconciliationKeys.waiting).collect(limit: limit)
+        { $0.record.obstacle != nil }
         let report = ReconciliationReport(
             completedAt: run.completedAt,
             failure: run.failure,
@@ -56,7 +61,8 @@ extension Reconciliation {
             comparedAt: run.comparedAt,
             balances: run.balances,
             differences: unmatched.items.map { .init($0.record) } + waiting.items.compactMap { .init($0.record) }
-                + run.balances.compactMap { .init($0, at: run.comparedAt) }
+                + run.balances.compactMap { .init($0, at: run.comparedAt) },
+            hasMoreDifferences: unmatched.next != nil || waiting.next != nil
         )
         await latest.keep(report)
         return report

@@ -18,21 +18,11 @@ struct ReconciliationRule: GlobalVerificationRule {
             return []
         case .balanceEntries:
             let entry: BalanceEntry = try item.record()
-            try item.require(ReconciliationKeys.entry(entry.id))
             summed.add(entry)
             if entry.kind == .payout, let settled = entry.settled {
                 unbookedPayouts.add(-settled.amount, settled.currency)
             }
             return Self.expectations(of: entry)
-        case .waitingEntries:
-            let copy: BalanceEntry = try item.record()
-            try item.require(ReconciliationKeys.waiting(copy))
-            let label = "the entry of waiting transaction \(copy.id)"
-            return [
-                Expectation(Self.name, ReconciliationKeys.entry(copy.id), label) { (entry: BalanceEntry) in
-                    entry == copy
-                }
-            ]
         case .unmatchedCharges:
             try item.require(ReconciliationKeys.unmatched(item.record(UnmatchedCharge.self).intent))
             return []
@@ -48,13 +38,9 @@ struct ReconciliationRule: GlobalVerificationRule {
 
     private static func expectations(of entry: BalanceEntry) -> [Expectation] {
         var all = entry.transfers.map { id in
-            Expectation(name, LedgerKeys.transfer(id), "transfer \(id) of balance transaction \(entry.id)") {
+            Expectation(name, transfer: id, "transfer \(id) of balance transaction \(entry.id)") {
                 (transfer: Transfer) in transfer.state == .posted
             }
-        }
-        if entry.outcome == .waiting {
-            let label = "the listing of waiting transaction \(entry.id)"
-            all.append(Expectation(name, ReconciliationKeys.waiting(entry), label) { (_: BalanceEntry) in true })
         }
         if entry.outcome == .suspense, entry.kind == .charge, let intent = entry.intent {
             let label = "the booking of unmatched charge \(intent)"

@@ -1,13 +1,6 @@
 package import DomainCore
 internal import KVStore
 
-extension Table {
-    /// event │ fund │ use → counter: the amount that has left the event, in minor units.
-    static let spentFunds = Table(0x3E)
-    /// event → counter: the number of refunds awaiting the gateway's decision.
-    static let openRefunds = Table(0x3F)
-}
-
 /// Counters of the money that has left an event's accounts, by reason. Income needs no counter: it is the balance plus
 /// these outflows.
 ///

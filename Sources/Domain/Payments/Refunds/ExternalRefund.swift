@@ -49,11 +49,6 @@ struct ExternalRefund: Record, Hashable {
     var key: DomainKey { RefundKeys.external(of: payment, payer).appending(id) }
 }
 
-extension Table {
-    /// payer │ payment │ gateway id → ``ExternalRefund``.
-    static let externalRefunds = Table(0x27)
-}
-
 extension RefundKeys {
     static func external(of payment: Payment) -> DomainKey { external(of: payment.id, payment.payer) }
 

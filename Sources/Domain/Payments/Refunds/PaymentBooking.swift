@@ -8,6 +8,7 @@ struct PaymentBooking {
     private static let idCount = 6
 
     var payment: Payment
+    private let stored: Payment
     private var ids: ArraySlice<TransferID>
     private let now: Instant
     private let txn: Transaction
@@ -26,12 +27,13 @@ struct PaymentBooking {
             throw TransactionError.unreadable("payment \(id) has no record")
         }
         payment = stored.record
+        self.stored = stored.record
         self.ids = ids[...]
         self.now = now
         self.txn = txn
     }
 
-    func finish() { txn.put(payment, at: PaymentKeys.payment(payment.id, of: payment.payer)) }
+    func finish() async throws(TransactionError) { try await txn.save(payment, replacing: stored) }
 
     var clearing: LedgerAccount { platform(.gatewayClearing) }
 

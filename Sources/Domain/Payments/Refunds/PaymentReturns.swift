@@ -31,18 +31,12 @@ package struct PaymentReturns: Hashable, Sendable {
             (chargedBack, reclaimed) = (paid.record.disputed, paid.record.reclaimed)
         }
         var missing = refunded
-        var after: [UInt8]?
-        while missing > 0 {
-            let page: Page<Stored<Refund>> = try await snapshot.records(
-                under: RefundKeys.refunds(to: payer),
-                PageRequest(after: after)
-            )
+        var refunds = snapshot.refunds(to: payer)
+        while missing > 0, let page = try await refunds.nextPage() {
             for refund in page.items.map(\.record) where refund.purpose == purpose && refund.payment == payment {
                 if !refund.isResend { missing -= refund.money.amount }
                 add(refund)
             }
-            guard let next = page.next else { return }
-            after = next
         }
     }
 

@@ -194,20 +194,6 @@ public struct Refund: Record, Hashable {
     var awaitsCard: Bool { target == .card && !isWithheld }
 }
 
-extension Table {
-    /// payer │ newest refund first → refund.
-    package static let refunds = Table(0x3B)
-    /// refund → its payer.
-    static let refundPayers = Table(0x3C)
-    /// event │ newest refund first → the event's share.
-    static let refundsOfEvents = Table(0x3D)
-}
-
-/// The key layout of refunds.
-///
-///     refund      0x10 │ bucket of the payer   │ 0x3B │ payer │ ~refund     Refund
-///     payer       0x10 │ bucket of the id      │ 0x3C │ refund              PayerOf
-///     of event    0x10 │ bucket of the event   │ 0x3D │ event │ ~refund     EventRefund
 package enum RefundKeys {
     package static func refund(_ id: RefundID, of payer: UserID) -> DomainKey {
         refunds(to: payer).appendingNewestFirst(id)

@@ -43,7 +43,7 @@ struct RefundResend: Job {
             let ids = try await run.mint(2)
             return { txn in
                 try await txn.requireUnchanged(stored)
-                try resend(stored.record, to: target, RefundID(ids[0]), TransferID(ids[1]), at: run.now, in: txn)
+                try await resend(stored.record, to: target, RefundID(ids[0]), TransferID(ids[1]), at: run.now, in: txn)
             }
         }
     }
@@ -56,8 +56,7 @@ struct RefundResend: Job {
         // A card accepts no refund after a lost dispute, and the chargeback has already been deducted.
         if !chargedBack.isEmpty { return chargedBack.allSatisfy(\.isLost) ? .wallet : nil }
         if !disputes.isEmpty { return .card }
-        let external = try await snapshot.entries(under: RefundKeys.external(of: payment), PageRequest(limit: 1))
-        return external.items.isEmpty ? nil : .card
+        return try await snapshot.allEntries(under: RefundKeys.external(of: payment)).collect().isEmpty ? nil : .card
     }
 
     private static func resend(
@@ -67,7 +66,7 @@ struct RefundResend: Job {
         _ transferID: TransferID,
         at now: Instant,
         in txn: Transaction
-    ) throws(TransactionError) {
+    ) async throws(TransactionError) {
         var refund = Refund(of: known, amount: known.withheld, id: id, transfer: transferID, begun: now)
         refund.isResend = true
         if target == .wallet { (refund.target, refund.status) = (.wallet, .succeeded) }
@@ -83,12 +82,12 @@ struct RefundResend: Job {
         )
         try Refunds.move(transfer, for: refund, in: txn)
         // The payer was notified of the original refund.
-        try Refunds.write(refund, isNotified: false, in: txn)
+        try await Refunds.write(refund, isNotified: false, in: txn)
         if target == .wallet { txn.listIfGuest(known.payer, refund.money.currency) }
         if target == .wallet { try txn.schedule(RefundRedirected(refund), at: Home(of: known.payer), due: now) }
         var payment = known
         payment.repayment.withheld = 0
         payment.repayment.resends += 1
-        txn.put(payment, at: PaymentKeys.payment(payment.id, of: payment.payer))
+        try await txn.save(payment, replacing: known)
     }
 }

@@ -10,7 +10,7 @@ extension Refunds {
         // One entry for each organization, because a refund may have a hundred shares.
         var entries: [(event: Event, isGift: Bool, amount: Int64, hasOneEvent: Bool)] = []
         for share in order.shares {
-            guard let event = try await txn.record(Event.self, at: EventKeys.event(share.event))?.record else {
+            guard let event = try await txn.event(share.event) else {
                 continue
             }
             if user == order.payer, try await !organizers.mayOrganize(user, event, in: txn) { continue }

@@ -109,7 +109,7 @@ extension Refunds {
                 let job = DisputeRecheck(payment, revision: booking.nextID().rawValue)
                 try txn.schedule(job, at: Home(namedBy: payment.id), due: now)
             }
-            booking.finish()
+            try await booking.finish()
         }
     }
 
@@ -179,10 +179,10 @@ extension Refunds {
             transfer.mayOverdraw = true
             try Ledger.post(transfer, in: txn)
             txn.listDebtor(DebtAccount(.user(payment.payer), refund.money.currency))
-            try Self.write(refund, in: txn)
+            try await Self.write(refund, in: txn)
             var refunded = payment
             refunded.refunded += amount
-            txn.put(refunded, at: PaymentKeys.payment(payment.id, of: payment.payer))
+            try await txn.save(refunded, replacing: payment)
             if isSpent { try txn.schedule(TopUpReversed(payment, revision: id.rawValue), at: home, due: now) }
         }
     }
@@ -204,7 +204,7 @@ extension Refunds {
             txn.put(record, at: record.key)
             var booking = try await PaymentBooking(payment.id, of: payment.payer, ids, at: services.now, in: txn)
             try await booking.giveToPayer(record.overlap, .refund)
-            booking.finish()
+            try await booking.finish()
         }
     }
 }

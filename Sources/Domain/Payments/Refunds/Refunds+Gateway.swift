@@ -74,9 +74,10 @@ extension Refunds {
                 let back = TransferID(try await services.ids.mint(at: [Home(namedBy: known.id)])[0])
                 let withholding = try await prepareWithholding(known, report)
                 return try await services.database.transact { txn in
-                    guard var refund = try await txn.record(Refund.self, at: key)?.record else {
+                    guard let old = try await txn.record(Refund.self, at: key)?.record else {
                         throw TransactionError.unreadable("a refund was begun and has no record")
                     }
+                    var refund = old
                     switch report {
                     case .pending: break
                     case .succeeded: try await post(&refund, entries, in: txn)
@@ -90,7 +91,7 @@ extension Refunds {
                             try redirectToWallet(&refund, as: back, in: txn)
                         }
                     }
-                    txn.put(refund, at: key)
+                    try await txn.save(refund, replacing: old)
                     return try await more(refund, txn)
                 }
             } catch let error as TransactionError {
@@ -124,7 +125,7 @@ extension Refunds {
             var booking = try await PaymentBooking(payment, of: refund.payer, ids, at: services.now, in: txn)
             let delay = RefundResend.delay(after: booking.payment.repayment.resends)
             try await booking.giveToPayer(refund.money.amount, .refund, resendAfter: delay)
-            booking.finish()
+            try await booking.finish()
         }
     }
 

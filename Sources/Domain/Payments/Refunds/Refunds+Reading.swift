@@ -33,7 +33,7 @@ extension Refunds {
         var amount: Int64 = 0
         for share in refund.shares {
             guard let id = share.event,
-                let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record,
+                let event = try await snapshot.event(id),
                 try await organizers.mayOrganize(user, event, in: snapshot)
             else { continue }
             amount += share.amount
@@ -53,19 +53,11 @@ extension Refunds {
     ) async throws -> Page<Seen> {
         let snapshot = try await services.database.snapshot()
         let event = try await organized(event, by: user, isPrivileged, in: snapshot)
-        let listed: Page<Stored<EventRefund>> = try await snapshot.records(
-            under: RefundKeys.refunds(of: event.id),
-            page
-        )
-        let keys = listed.items.map { RefundKeys.refund($0.record.refund, of: $0.record.payer) }
-        var found: [Seen] = []
-        for (key, entry) in zip(keys, keys.isEmpty ? [] : try await snapshot.get(keys.map(\.bytes))) {
-            guard let entry else { throw TransactionError.unreadable("a refund is listed that does not exist") }
-            let refund = try Stored<Refund>(entry, at: key.bytes).record
+        return try await snapshot.page(Refund.byEvent, under: RefundKeys.refunds(of: event.id), page).map { stored in
+            let refund = stored.record
             let amount = refund.shares.filter { $0.event == event.id }.reduce(0) { $0 + $1.amount }
-            found.append(Seen(refund, money: Money(amount, refund.money.currency)))
+            return Seen(refund, money: Money(amount, refund.money.currency))
         }
-        return Page(items: found, places: listed.places, next: listed.next)
     }
 
     /// An event's balances and outflows.
@@ -137,7 +129,7 @@ extension Refunds {
         _ isPrivileged: Bool,
         in snapshot: Snapshot
     ) async throws -> Event {
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record else {
+        guard let event = try await snapshot.event(id) else {
             throw DomainError.notFound
         }
         if isPrivileged { return event }

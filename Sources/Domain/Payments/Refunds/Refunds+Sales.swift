@@ -96,7 +96,7 @@ extension Refunds {
             Refund.Share(event: nil, purse: .sales, amount: sale.money.amount, transfers: transfers.map(\.id))
         ]
         for transfer in transfers { try Self.move(transfer, for: refund, in: txn) }
-        try Self.write(refund, in: txn)
+        try await Self.write(refund, in: txn)
         return refund
     }
 }

@@ -124,6 +124,9 @@ public struct Refunds: Sendable {
         claim: (Refund, Transaction) async throws -> Void,
         in txn: Transaction
     ) async throws -> Refund {
+        guard Set(order.shares.map(\.event)).count == order.shares.count else {
+            throw DomainError.invalid("/shares", "duplicate", "must name each event once")
+        }
         let charge = try await self.charge(order, in: txn)
         let now = services.now
         let shares = order.shares.enumerated().map { index, share in
@@ -150,10 +153,9 @@ public struct Refunds: Sendable {
                 to: EventFunds.spent(.refunded, from: share.purse, of: share.event).bytes
             )
             if refund.status == .processing { try txn.add(1, to: EventFunds.openRefunds(of: share.event).bytes) }
-            try txn.insert(EventRefund(refund), at: RefundKeys.refund(id, of: share.event))
         }
         // Ticket refunds send their own notification, which also covers the tickets.
-        try Self.write(refund, isNotified: order.purpose.kind != .reservation, in: txn)
+        try await Self.write(refund, isNotified: order.purpose.kind != .reservation, in: txn)
         return refund
     }
 
@@ -178,13 +180,14 @@ public struct Refunds: Sendable {
         allowsChargeback: (Int64) -> Bool
     ) async throws -> Payment {
         let key = PaymentKeys.payment(id, of: payer)
-        guard var payment = try await txn.record(Payment.self, at: key)?.record, payment.status == .succeeded else {
+        guard let old = try await txn.record(Payment.self, at: key)?.record, old.status == .succeeded else {
             throw DomainError.notPaid
         }
+        var payment = old
         guard payment.disputed == 0 || allowsChargeback(payment.disputed) else { throw DomainError.disputed }
         payment.refunded += amount
         guard payment.refunded <= payment.money.amount else { throw DomainError.refundTooLarge }
-        txn.put(payment, at: key)
+        try await txn.save(payment, replacing: old)
         return payment
     }
 
@@ -199,9 +202,12 @@ public struct Refunds: Sendable {
     /// Writes a refund whose transfers are held or posted, and schedules its follow-up jobs.
     ///
     /// - Parameter isNotified: Whether to notify the payer. False if the caller does so itself.
-    package static func write(_ refund: Refund, isNotified: Bool = true, in txn: Transaction) throws(TransactionError) {
-        try txn.insert(refund, at: RefundKeys.refund(refund.id, of: refund.payer))
-        try txn.insert(PayerOf(refund.payer), at: RefundKeys.payer(of: refund.id))
+    package static func write(
+        _ refund: Refund,
+        isNotified: Bool = true,
+        in txn: Transaction
+    ) async throws(TransactionError) {
+        try await txn.insert(refund)
         if isNotified { try txn.schedule(RefundBegun(refund), at: Home(of: refund.payer), due: refund.begun) }
         guard refund.status == .processing else { return }
         try txn.schedule(RefundJob(refund), at: Home(namedBy: refund.id), due: refund.firstPoll)

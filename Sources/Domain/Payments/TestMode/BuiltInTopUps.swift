@@ -41,14 +41,12 @@ package struct BuiltInTopUps: Sendable {
     /// Sums those that succeeded.
     func total() async throws -> (count: Int64, sums: CurrencySums) {
         var (count, sums) = (Int64(0), CurrencySums())
-        var after: [UInt8]?
-        repeat {
+        var topUps = ListCursor { try await list($0) }
+        while let page = try await topUps.nextPage() {
             try Task.checkCancellation()
-            let page = try await list(PageRequest(limit: PageRequest.limits.upperBound, after: after))
             count += Int64(page.items.count)
             for topUp in page.items { sums.add(topUp.money.amount, topUp.money.currency) }
-            after = page.next
-        } while after != nil
+        }
         return (count, sums)
     }
 
@@ -56,8 +54,7 @@ package struct BuiltInTopUps: Sendable {
     func hasUnsettled() async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         for home in Home.all {
-            let holds = LedgerKeys.holds(at: .platform(.gatewayClearing, home))
-            let entries = try await snapshot.allRecords(LedgerEntry.self, under: holds).map(\.record)
+            let entries = try await snapshot.holds(at: .platform(.gatewayClearing, home)).collect().map(\.record)
             if try await !Self.topUps(of: entries, snapshot).isEmpty { return true }
         }
         return false

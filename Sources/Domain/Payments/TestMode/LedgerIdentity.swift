@@ -96,9 +96,9 @@ package struct LedgerIdentity: Sendable {
         let snapshot = try await services.database.snapshot()
         for home in Home.all {
             let clearing = LedgerAccount.platform(.gatewayClearing, home)
-            for prefix in [LedgerKeys.entries(of: clearing), LedgerKeys.holds(at: clearing)]
-            where try await !snapshot.entries(under: prefix, PageRequest(limit: 1, after: nil)).items.isEmpty {
-                return true
+            for prefix in [LedgerKeys.entries(of: clearing), LedgerKeys.holds(at: clearing)] {
+                let rows = ListCursor(pageSize: 1) { try await snapshot.entries(under: prefix, $0) }
+                if try await !rows.collect(limit: 1).items.isEmpty { return true }
             }
         }
         return false
@@ -161,9 +161,4 @@ struct LedgerIdentityRecord: Record, Hashable {
         writer.text(1, id)
         writer.flag(2, mode.map { $0 == .live })
     }
-}
-
-extension Table {
-    /// name → a record that exists once per ledger, in the first bucket.
-    static let ledgerIdentity = Table(0x08)
 }

@@ -81,14 +81,6 @@ public struct TopUp: Record, Hashable {
     }
 }
 
-extension Table {
-    /// user │ newest top-up first → top-up.
-    static let topUps = Table(0x30)
-}
-
-/// The key layout of top-ups.
-///
-///     top-up   0x10 │ bucket of the user │ 0x30 │ user │ ~top-up     TopUp
 enum WalletKeys {
     static func topUp(_ id: TransferID, of user: UserID) -> DomainKey {
         DomainKey(.topUps, in: Bucket(of: user)).appending(user).appendingNewestFirst(id)

@@ -75,13 +75,6 @@ public struct TopUpLimits: Hashable, Sendable {
     }
 }
 
-extension Table {
-    /// user → counter: see ``TopUpLimits``.
-    static let unsettledTopUps = Table(0x31)
-    /// user → counter: see ``TopUpLimits``.
-    static let takenIn = Table(0x32)
-}
-
 extension WalletKeys {
     static func unsettled(_ user: UserID) -> DomainKey {
         DomainKey(.unsettledTopUps, in: Bucket(of: user)).appending(user)

@@ -106,7 +106,7 @@ struct DebtSums: GlobalVerificationRule {
         }
         return settlement.parts.map { part in
             let label = "transfer \(part.transfer) of settlement \(settlement.id)"
-            return Expectation("debt", LedgerKeys.transfer(part.transfer), label) { (found: Transfer) in
+            return Expectation("debt", transfer: part.transfer, label) { (found: Transfer) in
                 found.label == settlement.kind.label && found.money == Money(part.amount, settlement.account.currency)
                     && [found.debit, found.credit].contains(settlement.debtor.account(part.fund))
             }

@@ -69,7 +69,7 @@ struct PaymentSums: GlobalVerificationRule {
         case .payout(let payout) where !payout.status.isUndone && payout.associate == nil:
             let counterKey = Spent(event: payout.event, purse: payout.purse, use: .paidOut)
             spent[counterKey, default: 0] += Int128(payout.money.amount)
-        case .payer, .unmatched, .refundPayer, .eventRefund, .payout, .payoutIndexEntry: break
+        case .unmatched, .payout: break
         }
     }
 

@@ -80,7 +80,7 @@ struct TopUpSums: VerificationRule {
 
 extension TopUpSums {
     private static func of(_ topUp: TopUp) -> Expectation {
-        Expectation("top-up", LedgerKeys.transfer(topUp.id), "the transfer of top-up \(topUp.id)") {
+        Expectation("top-up", transfer: topUp.id, "the transfer of top-up \(topUp.id)") {
             (transfer: Transfer) in
             transfer.state == topUp.transferState && transfer.money == topUp.money
                 && transfer.credit == .wallet(topUp.user)

@@ -1,0 +1,64 @@
+package import DomainCore
+internal import DomainDonations
+
+extension Table {
+    static let recurringGifts = Table(0x78)
+    static let recurringGiftsOfEvents = Table(0x79)
+    static let cardChanges = Table(0x7A)
+}
+
+extension RecurringGiftsCapability {
+    package static let tables: [any DeclaredTables] = [
+        RecurringGift.table,
+        // Not an index: a row stays until its `CardChangeJob` ends, even if the gift has a newer session.
+        TableDeclaration(
+            .cardChanges,
+            "card-changes",
+            key: "gateway's session id",
+            value: .record(RecurringGiftIndexEntry.self),
+            personalData: .none
+        ),
+    ]
+}
+
+extension RecurringGift: TableRecord {
+    /// Lists the gifts that closing an event may have to pause.
+    static let byEvent = TableIndex<RecurringGift>(
+        .recurringGiftsOfEvents,
+        "event-recurring-gifts",
+        key: "event │ recurring gift",
+        value: .record(RecurringGiftIndexEntry.self),
+        isUnique: true,
+        entries: { recurring in
+            guard recurring.status != .declined, recurring.status != .ended else { return [] }
+            return recurring.gift.allocations.map {
+                IndexEntry(RecurringGiftKeys.gift(recurring.id, to: $0.event), RecurringGiftIndexEntry(recurring))
+            }
+        },
+        record: { row in
+            let entry: RecurringGiftIndexEntry = try row.record()
+            return RecurringGiftKeys.gift(entry.gift, of: entry.donor)
+        }
+    )
+
+    private static let walletRenewal = RecordTimer<RecurringGift> {
+        $0.status == .active && !$0.isFromCard ? (Renewal<WalletPayer>($0), $0.nextTry) : nil
+    }
+
+    private static let cardRenewal = RecordTimer<RecurringGift> {
+        $0.status == .active && $0.isFromCard ? (Renewal<CardPayer>($0), $0.nextTry) : nil
+    }
+
+    package static let table = RecordTable<RecurringGift>(
+        TableDeclaration(
+            .recurringGifts,
+            "recurring-gifts",
+            key: "donor │ newest recurring gift first",
+            value: .record(RecurringGift.self),
+            personalData: .erased("ended, and without message and card")
+        ),
+        indexes: [byEvent],
+        timers: [walletRenewal, cardRenewal],
+        key: { RecurringGiftKeys.gift($0.id, of: $0.gift.donor) }
+    )
+}
