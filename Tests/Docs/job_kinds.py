@@ -9,7 +9,8 @@ def kinds(source: Source) -> Iterator[tuple[int, str, str, str]]:
     for match in re.finditer(r'JobKind\((\d+), "([\w-]+)"\)', source.text):
         # A kind without a comment has that of the top-level declaration around it.
         *_, enclosing = re.finditer(r"^\w", source.text[: match.start()], re.MULTILINE)
-        summary = source.summary(match.start()) or source.summary(enclosing.start())
+        constant = source.text.rfind("let ", 0, match.start())
+        summary = source.summary(constant) or source.summary(enclosing.start())
         yield int(match[1]), source.link(match[2]), source.path.split("/")[2], first_sentence(summary)
 
 

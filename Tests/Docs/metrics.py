@@ -21,11 +21,12 @@ def families(source: Source) -> Iterator[tuple[str, str, str]]:
         if not found:
             raise DeclarationError(f"{source.path}: the help text of {name} must be a string literal")
         for part, text in found:
-            yield f"`{name.format(part)}`", kind, INTERPOLATION.sub("*n*", text)
+            yield name.format(part), kind, INTERPOLATION.sub("*n*", text)
 
 
 def page(sources: list[Source]) -> str:
-    rows = sorted(row for source in sources for row in families(source))
+    declared = sorted(family for source in sources for family in families(source))
+    rows = [(f"`{name}`", kind, text) for name, kind, text in declared]
     return f"""# Metrics
 
 Each node serves these at `GET /metrics`, except those of services that it is not configured for.

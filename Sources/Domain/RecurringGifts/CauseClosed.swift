@@ -9,6 +9,7 @@ typealias CauseClosed = FanOut<GiftOfClosedCause>
 /// Pauses one recurring gift to a closed event. The job is stored in the donor's home.
 struct GiftOfClosedCause: FanOutPart {
     static let kind = JobKind(51, "gift-of-closed-cause")
+    /// Schedules a job for each recurring gift to a closed event.
     static let fanOut = JobKind(50, "cause-closed")
     let gift: RecurringGiftID
     let donor: UserID

@@ -49,10 +49,10 @@ struct Renewal<Payer: RenewalPayer>: Job {
 /// The payment source of a renewal.
 protocol RenewalPayer: Sendable { static var kind: JobKind { get } }
 
-/// The donor's wallet.
+/// Renews a recurring gift from the donor's wallet.
 enum WalletPayer: RenewalPayer { static let kind = JobKind(48, "recurring-gift") }
 
-/// A saved card.
+/// Renews a recurring gift from a saved card.
 enum CardPayer: RenewalPayer { static let kind = JobKind(49, "recurring-gift-by-card") }
 
 extension RecurringGifts {

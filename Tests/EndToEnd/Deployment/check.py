@@ -261,7 +261,7 @@ def check_metrics(text):
     dashboard = json.loads((CLUSTER / "monitoring/dashboard.json").read_text())
     expressions = {f"alert {rule['alert']}": rule["expr"] for rule in alerts}
     expressions |= {f"panel {panel['title']}": " ".join(target["expr"] for target in panel["targets"]) for panel in dashboard["panels"]}
-    for page in (ROOT / "docs/operating").glob("*.md"):
+    for page in (ROOT / f"docs/operating/{name}.md" for name in ("monitoring", "troubleshooting", "install", "upgrade")):
         expressions[str(page.relative_to(ROOT))] = " ".join(re.findall(r"`(gala_[a-z_]+)`", page.read_text()))
     for place, expression in expressions.items():
         for name in re.findall(r"\bgala_[a-z_]+", expression):

@@ -56,11 +56,13 @@ enum MailLane: DeliveryLane {
     static let maxConcurrency = 16
 }
 
+/// Text messages, through Twilio or the operator's adapter.
 enum TextMessageLane: DeliveryLane {
     static let kind = JobKind(18, "sms")
     static let maxConcurrency = 8
 }
 
+/// Push messages through the operator's adapter.
 enum PushLane: DeliveryLane {
     static let kind = JobKind(19, "push")
     static let maxConcurrency = 8
@@ -84,6 +86,7 @@ enum UrgentWebPushLane: DeliveryLane {
     static let maxConcurrency = 16
 }
 
+/// Requests to organizations' webhooks.
 enum WebhookLane: DeliveryLane {
     static let kind = JobKind(20, "webhook")
     static let maxConcurrency = 32
