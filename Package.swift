@@ -119,7 +119,8 @@ let api: [Target] = [
             "COpenSSL", "CZlib", "Domain", "KVStore",
             .httpTypes, .hummingbird(), .jwt, .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
             .nioExtras("HTTPTypes"),
-        ]
+        ],
+        plugins: ["EmbedPageFiles"]
     ),
     .module(
         "APIRoutes",

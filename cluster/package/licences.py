@@ -9,7 +9,7 @@ import sys
 NAMES = ("LICENSE", "LICENCE", "COPYING", "NOTICE")
 # Parts of other projects inside a package have files of their own.
 DEPTH = 4
-PASSWORD_LIST = pathlib.Path(__file__).resolve().parents[2] / "Sources/API/Kit/Sessions/CommonPasswords+List.swift"
+PASSWORD_LIST = pathlib.Path(__file__).resolve().parents[2] / "Sources/API/Kit/Sessions/Assets/common-passwords.txt"
 
 
 def texts(package):
@@ -49,7 +49,7 @@ def main(checkouts):
             places.setdefault(text, []).append(f"{package.name}/{name}")
     # The list of common passwords is in Gala's own sources, with its notice in the file's header.
     header = PASSWORD_LIST.read_text().split("\n\n")[0]
-    places["\n".join(line[3:] for line in header.splitlines())] = ["zxcvbn (the list of common passwords)"]
+    places["\n".join(line[2:] for line in header.splitlines())] = ["zxcvbn (the list of common passwords)"]
     print("Gala's programs contain the Swift standard library (Apache License 2.0 with Runtime Library Exception) and code")
     print("of the packages named below, whose licences and notices follow.")
     for text, files in places.items():

@@ -19,16 +19,12 @@ extension AccountsCapability: PersonalDataProvider {
         .export("passwordResets", under: PasswordReset.keys(of:)) { (reset: PasswordResetListing) in
             ["createdAt": .init(reset.createdAt)]
         },
-        .tables([.users, .usernames, .credentials, .sessions, .userList], "deleted in the first commit"),
-        .tables([.revocations], "ids"),
         .export("block", at: UserBlock.key) { (block: UserBlock) in ["since": .init(block.since)] },
-        .begin { user, _ in { $0.removeBlock(of: user) } },
-        .tables([.userBlocks, .blockList], "deleted in the first commit"),
+        .begin { user, _ in { try await $0.removeBlock(of: user) } },
         .begin(forgetSignUp),
         .each("password-resets", under: PasswordReset.keys(of:)) { (reset: Stored<PasswordResetListing>, context) in
             context.delete(PasswordReset.key(reset.record.name))
         },
-        .tables([.passwordResets], "deleted through the user's list"),
         .delete(under: PasswordReset.keys(of:)),
         .dropJobs(PasswordResetRequested.self) { job, context in
             job.username.folded == context.erasure.username?.lowercased()
@@ -46,23 +42,16 @@ extension AccountsCapability: PersonalDataProvider {
         .each("memberships", under: DomainKey.memberships) { (stored: Stored<Membership>, context) in
             context.change { try await $0.leave(stored.record) }
         },
-        .tables([.members, .memberships], "the user's rows are deleted"),
-        .tables([.organizations], "an organization's own name; a personal organization has no record"),
     ]
 
     /// Deletes the stored response of the sign-up. It is not among the user's requests, because it had no caller.
     @Sendable private static func forgetSignUp(_ id: UserID, _ snapshot: Snapshot) async throws -> JobChanges {
-        guard let user = try await snapshot.record(User.self, at: .user(id))?.record else { throw DomainError.notFound }
-        var range = Table.requests.rows(of: user.username.signUpScope).range
-        while true {
-            let page = try await snapshot.scan(range, limit: ErasureContext.pageSize)
-            for item in page.entries
-            where try Stored<RequestRecord>(item.entry, at: item.key).record.subject == RequestSubject(.user, id) {
-                return { $0.delete(item.key) }
-            }
-            guard let next = page.next else { return { _ in } }
-            range = KeyRange(next, range.upper)
+        guard let user = try await snapshot.user(id) else { throw DomainError.notFound }
+        for try await item in snapshot.allEntries(under: Table.requests.rows(of: user.username.signUpScope))
+        where try Stored<RequestRecord>(item.entry, at: item.key).record.subject == RequestSubject(.user, id) {
+            return { $0.delete(item.key) }
         }
+        return { _ in }
     }
 
     /// The maximum number of organizations that the first commit leaves. A step leaves the others.
@@ -73,8 +62,7 @@ extension AccountsCapability: PersonalDataProvider {
         _ user: UserID,
         _ snapshot: Snapshot
     ) async throws -> JobChanges {
-        let memberships: [Stored<Membership>] = try await snapshot.allRecords(under: .memberships(user))
-        let owned = memberships.map(\.record).filter { $0.role == .owner }
+        let owned = try await snapshot.memberships(of: user).filter { $0.role == .owner }
         for membership in owned { try await requireOtherOwner(membership, snapshot) }
         return { txn in
             for membership in owned.prefix(ownedLimit) {
@@ -86,11 +74,10 @@ extension AccountsCapability: PersonalDataProvider {
 
     private static func requireOtherOwner(_ membership: Membership, _ view: some RecordView) async throws {
         let id = membership.organization
-        let members: [Stored<Membership>] = try await view.allRecords(under: .members(id))
-        let owners = members.map(\.record).filter { $0.role == .owner }
+        let owners = try await view.members(of: id).filter { $0.role == .owner }
         // An owner that was added and never acted may leave.
         guard owners.map(\.user) == [membership.user], owners[0].addedBy == nil else { return }
-        let name = try await view.record(Organization.self, at: .organization(id))?.record.name ?? ""
+        let name = try await view.organization(id)?.name ?? ""
         throw DomainError(
             .conflict,
             "last-owner",
@@ -105,8 +92,7 @@ extension Transaction {
         var change = RoleChanged(membership, to: nil, by: membership.user)
         change.revision = membership.organization.rawValue
         if change.isDismissal { try await schedule(change, at: Home(of: membership.organization), due: now()) }
-        delete(DomainKey.members(membership.organization).appending(membership.user))
-        delete(DomainKey.memberships(membership.user).appending(membership.organization))
+        try await remove(membership)
     }
 }
 
@@ -131,16 +117,14 @@ extension Accounts {
         passwordHash: String?,
         _ txn: Transaction
     ) async throws -> (Erasure, Revocation) {
-        guard let user = try await txn.record(User.self, at: .user(id))?.record else { throw DomainError.notFound }
+        guard let user = try await txn.user(id) else { throw DomainError.notFound }
         let credentials = try await credentials(id, txn)
         if let passwordHash, passwordHash != credentials.passwordHash { throw sessionEnded }
 
         let revocation = try await endSessions(of: id, credentials, txn)
-        for key in [DomainKey.user(id), .credentials(id), UserList.key(of: id)] {
-            txn.delete(key)
-        }
-        // A guest user does not hold their user name, so an account may have it.
-        if !id.isGuest { txn.delete(DomainKey.username(user.username)) }
+        try await txn.remove(user)
+        txn.delete(.credentials(id))
+        if user.roles.handlesCases { txn.delete(AgentIndex.key(of: id)) }
         let now = try await txn.now()
         var erasure = Erasure(id, name: user.profile.name, username: user.username.description, by: requester, at: now)
         // Requests for a password reset wait there.

@@ -15,6 +15,11 @@ extension RecordView {
         try await record(UsernameEntry.self, at: .username(name))?.record.user
     }
 
+    /// Returns the user for whom an address is confirmed.
+    package func userID(confirmed address: FoldedAddress) async throws(TransactionError) -> UserID? {
+        try await record(UsernameEntry.self, at: AddressIndex.holder(of: address))?.record.user
+    }
+
     package func credentials(of user: UserID) async throws(TransactionError) -> Credentials? {
         try await record(at: .credentials(user))?.record
     }

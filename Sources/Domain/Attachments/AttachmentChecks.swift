@@ -5,7 +5,7 @@ internal import KVStore
 ///
 /// - A visible file has all its parts, and every part belongs to a file.
 /// - A file has either an owner or a job that deletes it.
-/// - The uploader's index and list of unbound files agree with the files, and the list is within its limit.
+/// - The uploader's list of unbound files agrees with the files, and is within its limit.
 ///
 /// A home's jobs are scanned before its files, and a bucket's files before their parts.
 struct AttachmentChecks: VerificationRule {
@@ -28,9 +28,7 @@ struct AttachmentChecks: VerificationRule {
             let job = try JobIdentity(&key)
             if job.kind == AttachmentExpiry.kind.rawValue { expiring.insert(job.subject) }
         case .attachments:
-            let file: AttachedFile = try entry.record()
-            try entry.require(AttachmentKeys.file(file.id))
-            return check(file, &report)
+            return check(try entry.record(AttachedFile.self), &report)
         case .attachmentParts:
             let (id, index) = (AttachmentID(try key.number()), try key.number())
             guard let file = files[id]?.file, index < file.partCount else {
@@ -38,15 +36,12 @@ struct AttachmentChecks: VerificationRule {
                 return []
             }
             files[id]?.found += try entry.record(AttachmentPart.self).content.count
-        case .attachmentsOfUsers:
-            let (user, id) = (UserID(try key.number()), try entry.record(AttachmentIndexEntry.self).file)
-            return [expect(id, of: user) { $0.isVisible }]
         case .unboundAttachments:
             let (user, ids) = (UserID(try key.number()), try entry.record(UnboundAttachments.self).files)
             if ids.count > AttachmentLimits.unbound {
                 report.breach(Self.rule, "user \(user) has \(ids.count) unbound files")
             }
-            return ids.map { id in expect(id, of: user) { $0.state == .unbound } }
+            return ids.map { expectUnbound($0, of: user) }
         default: break
         }
         return []
@@ -77,28 +72,22 @@ struct AttachmentChecks: VerificationRule {
     private mutating func check(_ file: AttachedFile, _ report: inout VerificationReport) -> [Expectation] {
         files[file.id] = (file, 0)
         if file.isVisible { count += 1 }
-        let hasTimer = expiring.contains(file.id.rawValue)
-        if hasTimer == (file.state == .bound) {
-            report.breach(Self.rule, "file \(file.id) is \(file.state), and has \(hasTimer ? "a" : "no") deletion job")
+        if file.state == .bound ? expiring.contains(file.id.rawValue) : file.expiresAt == nil {
+            report.breach(Self.rule, "file \(file.id) is \(file.state), which contradicts its expiry")
         }
         if file.state == .bound, file.owner == nil { report.breach(Self.rule, "file \(file.id) has no owner") }
-        guard let user = file.uploader, file.isVisible else { return [] }
+        guard let user = file.uploader, file.state == .unbound else { return [] }
         let label = "the entry of user \(user) for file \(file.id)"
-        let indexed = Expectation(Self.rule, AttachmentKeys.file(file.id, of: user), label) {
-            (entry: AttachmentIndexEntry) in entry.file == file.id
-        }
-        guard file.state == .unbound else { return [indexed] }
         return [
-            indexed,
             Expectation(Self.rule, AttachmentKeys.unbound(of: user), label) { (unbound: UnboundAttachments) in
                 unbound.files.contains(file.id)
-            },
+            }
         ]
     }
 
-    private func expect(_ id: AttachmentID, of user: UserID, _ holds: @escaping (AttachedFile) -> Bool) -> Expectation {
+    private func expectUnbound(_ id: AttachmentID, of user: UserID) -> Expectation {
         Expectation(Self.rule, AttachmentKeys.file(id), "file \(id) of user \(user)") { (file: AttachedFile) in
-            file.uploader == user && holds(file)
+            file.uploader == user && file.state == .unbound
         }
     }
 }

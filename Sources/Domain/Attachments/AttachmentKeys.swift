@@ -1,18 +1,5 @@
 package import DomainCore
 
-extension Table {
-    static let attachments = Table(0xB0)
-    static let attachmentParts = Table(0xB1)
-    static let attachmentsOfUsers = Table(0xB2)
-    static let unboundAttachments = Table(0xB3)
-}
-
-/// The key layout of files.
-///
-///     file      0x10 │ bucket of the file │ 0xB0 │ file           AttachedFile
-///     part      0x10 │ bucket of the file │ 0xB1 │ file │ index   AttachmentPart
-///     of user   0x10 │ bucket of the user │ 0xB2 │ user │ file    AttachmentIndexEntry, while the file is visible
-///     unbound   0x10 │ bucket of the user │ 0xB3 │ user           UnboundAttachments
 package enum AttachmentKeys {
     package static func file(_ id: AttachmentID) -> DomainKey {
         DomainKey(.attachments, in: Bucket(of: id)).appending(id)

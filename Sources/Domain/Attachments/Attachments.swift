@@ -88,7 +88,8 @@ package struct Attachments: Sendable {
                         try await txn.move(file, to: .staged, expiringAt: due)
                     } else {
                         // Rewriting the description makes this commit conflict with the file's deletion.
-                        txn.put(try await Self.staged(file.id, in: txn), at: AttachmentKeys.file(file.id))
+                        let staged = try await Self.staged(file.id, in: txn)
+                        try await txn.save(staged, replacing: staged)
                     }
                     let end = min(first + AttachmentLimits.partsPerCommit, file.partCount)
                     Self.put(first..<end, of: file, content, in: txn)
@@ -123,12 +124,10 @@ package struct Attachments: Sendable {
     /// Returns the descriptions of files whose owner the caller has been allowed to read.
     package func files(_ ids: [AttachmentID]) async throws -> [AttachedFile] {
         guard !ids.isEmpty else { return [] }
-        let keys = ids.map(AttachmentKeys.file)
-        let entries = try await services.database.snapshot().entries(at: keys)
-        return try zip(keys, entries).compactMap { key, entry in
-            try entry.map { try Stored<AttachedFile>($0, at: key.bytes).record }
-        }
-        .filter(\.isVisible)
+        let files: [AttachedFile?] = try await services.database.snapshot().optionalRecords(
+            at: ids.map(AttachmentKeys.file)
+        )
+        return files.compactMap(\.self).filter(\.isVisible)
     }
 
     /// Opens a file for a reader of its owner or, while it is unbound, for its uploader.

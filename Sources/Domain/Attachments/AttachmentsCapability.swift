@@ -19,10 +19,9 @@ package enum AttachmentsCapability: SettingsProvider {
 extension AttachmentsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("attachments") { context in
-            let page: Page<Stored<AttachmentIndexEntry>> =
-                try await context.snapshot.records(under: AttachmentKeys.files(of: context.user), context.page)
-            let rows = try await context.snapshot.attachments(page.items.map(\.record.file)).map {
-                file -> ExportValue in
+            let files = AttachmentKeys.files(of: context.user)
+            let page = try await context.snapshot.page(AttachedFile.ofUploader, under: files, context.page)
+            let rows = page.items.map(\.record).map { file -> ExportValue in
                 [
                     "id": .init(file.id), "name": .text(file.name), "mediaType": .text(file.mediaType),
                     "bytes": .integer(Int64(file.bytes)), "createdAt": .init(file.createdAt),
@@ -33,18 +32,17 @@ extension AttachmentsCapability: PersonalDataProvider {
         },
         // Removing a file takes more operations than a page of an erasure allows for, so each has its own commit.
         .each("attachments", under: AttachmentKeys.files(of:)) { (entry: Stored<AttachmentIndexEntry>, context) in
-            let (user, registry) = (context.user, context.registry)
+            let registry = context.registry
             _ = try await registry.services.database.transact { txn in
-                guard var file = try await txn.attachment(entry.record.file) else { return }
+                guard let file = try await txn.attachment(entry.record.file) else { return }
                 guard file.owner.flatMap(registry.provider)?.keepsFilesOfErasedUsers == true else {
                     return try await txn.removeAttachments([file.id])
                 }
-                file.uploader = nil
-                txn.put(file, at: AttachmentKeys.file(file.id))
-                txn.delete(AttachmentKeys.file(file.id, of: user))
+                var kept = file
+                kept.uploader = nil
+                try await txn.save(kept, replacing: file)
             }
         },
-        .tables([.attachments, .attachmentParts, .attachmentsOfUsers], "deleted, or a meeting's and without uploader"),
         .delete(under: AttachmentKeys.unbound(of:)),
     ]
 }

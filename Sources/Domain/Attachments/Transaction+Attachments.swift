@@ -88,26 +88,19 @@ extension Transaction {
     ) async throws(TransactionError) {
         var file = old
         (file.state, file.expiresAt) = (state, due)
-        let home = Home(of: file.id)
-        if let due = old.expiresAt { cancel(AttachmentExpiry(old), at: home, due: due) }
-        if let due { try schedule(AttachmentExpiry(file), at: home, due: due) }
-        put(file, at: AttachmentKeys.file(file.id))
-        try await index(old, as: state)
+        try await save(file, replacing: old)
+        try await updateUnbound(old, as: state)
     }
 
     /// Deletes a file with its parts and index entries.
     func delete(_ file: AttachedFile) async throws(TransactionError) {
-        delete(AttachmentKeys.file(file.id))
+        try await remove(file)
         for index in 0..<file.partCount { delete(AttachmentKeys.part(index, of: file.id)) }
-        try await index(file, as: .removed)
+        try await updateUnbound(file, as: .removed)
     }
 
-    private func index(_ file: AttachedFile, as state: AttachedFile.State) async throws(TransactionError) {
-        guard let user = file.uploader else { return }
-        let entry = AttachmentKeys.file(file.id, of: user)
-        if state == .unbound { put(AttachmentIndexEntry(file.id), at: entry) }
-        if state == .removed, file.isVisible { delete(entry) }
-        guard state == .unbound || file.state == .unbound else { return }
+    private func updateUnbound(_ file: AttachedFile, as state: AttachedFile.State) async throws(TransactionError) {
+        guard let user = file.uploader, state == .unbound || file.state == .unbound else { return }
         var unbound = try await unboundAttachments(of: user)
         unbound.files.removeAll { $0 == file.id }
         if state == .unbound { unbound.files.append(file.id) }

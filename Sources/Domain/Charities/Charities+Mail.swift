@@ -19,7 +19,7 @@ extension CharitiesCapability {
             guard let invitation = try await mail.snapshot.record(TeamInvitation.self, at: key)?.record else {
                 return nil
             }
-            let inviter = try await mail.snapshot.record(User.self, at: .user(invitation.inviter))?.record.profile.name
+            let inviter = try await mail.snapshot.user(invitation.inviter)?.profile.name
             content.arguments = ["link": site + invitation.path, "inviter": inviter ?? mail.text("organization") ?? ""]
             content.organization = organization
         case Notices.yearlyStatement.rawValue:
@@ -72,17 +72,15 @@ extension CharitiesCapability: MailDecorator {
     ) async throws -> [EventID] {
         switch subject.type {
         case "donation":
-            let key = DonationKeys.donation(DonationID(subject.id), of: user)
-            return try await snapshot.record(Donation.self, at: key)?.record.legs.map(\.event) ?? []
+            return try await snapshot.donation(DonationID(subject.id), of: user)?.record.legs.map(\.event) ?? []
         case "recurring-gift":
-            let key = RecurringGiftKeys.gift(RecurringGiftID(subject.id), of: user)
-            return try await snapshot.record(RecurringGift.self, at: key)?.record.gift.allocations.map(\.event) ?? []
+            return try await snapshot.recurringGift(RecurringGiftID(subject.id), of: user)?.record.gift.allocations.map(
+                \.event
+            ) ?? []
         case "refund":
-            let key = RefundKeys.refund(RefundID(subject.id), of: user)
-            return try await snapshot.record(Refund.self, at: key)?.record.shares.compactMap(\.event) ?? []
+            return try await snapshot.refund(RefundID(subject.id), of: user)?.record.shares.compactMap(\.event) ?? []
         case "reservation":
-            let key = TicketKeys.reservation(ReservationID(subject.id), of: user)
-            return try await snapshot.record(Reservation.self, at: key).map { [$0.record.event] } ?? []
+            return try await snapshot.reservation(ReservationID(subject.id), of: user).map { [$0.event] } ?? []
         default: return []
         }
     }

@@ -1,6 +1,5 @@
 internal import DomainAccounts
 package import DomainCore
-internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
@@ -17,10 +16,6 @@ extension CharitiesCapability: PersonalDataProvider {
         },
         .delete(under: Table.activity.rows(of:)),
         .concealed(statementNotifications),
-        .tables([.organizationProfiles, .organizationSlugs], "an organization's own details; a personal one has none"),
-        .tables([.teamInvitations], "an address that an owner typed, tied to no account and deleted within 14 days"),
-        .tables([.organizerNews], "sums per event"),
-        .tables([.statementMailings], "counts, and the ids of donors while a mailing runs"),
     ]
 
     /// A statement's total includes anonymous gifts.
@@ -29,8 +24,8 @@ extension CharitiesCapability: PersonalDataProvider {
         _ snapshot: Snapshot
     ) async throws -> Set<UInt64> {
         var ids: Set<UInt64> = []
-        try await snapshot.forEach(under: NotificationKeys.inbox(of: user)) { (notification: Notification) in
-            if notification.notice == Notices.yearlyStatement.rawValue { ids.insert(notification.id.rawValue) }
+        for try await stored in snapshot.notifications(of: user) {
+            if stored.record.notice == Notices.yearlyStatement.rawValue { ids.insert(stored.record.id.rawValue) }
         }
         return ids
     }

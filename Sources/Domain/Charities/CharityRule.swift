@@ -1,9 +1,8 @@
 internal import DomainAccounts
 internal import DomainCore
-internal import DomainEvents
 internal import KVStore
 
-/// Checks that profiles, slugs, logos, invitations and mailings agree with each other and with their organizations.
+/// Checks that profiles, slugs, logos and mailings agree with each other.
 struct CharityRule: VerificationRule {
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         var key = item.key
@@ -11,7 +10,7 @@ struct CharityRule: VerificationRule {
         case .organizationProfiles:
             let (id, part) = (OrganizationID(try key.number()), try key.byte())
             try item.require(OrganizationProfile.key(id, part: part))
-            return [organization(id)] + (part == 1 ? parts(of: try item.record(), id) : [])
+            return part == 1 ? parts(of: try item.record(), id) : []
         case .organizationSlugs:
             let (slug, id) = (try key.text(), try item.record(OrganizationSlug.self).organization)
             try item.require(OrganizationSlug.key(slug))
@@ -20,10 +19,6 @@ struct CharityRule: VerificationRule {
                     (profile: OrganizationProfile) in profile.slug == slug || profile.formerSlugs.contains(slug)
                 }
             ]
-        case .teamInvitations:
-            let invitation = try item.record(TeamInvitation.self)
-            try item.require(invitation.key)
-            return [organization(invitation.organization)]
         case .statementMailings:
             let id = OrganizationID(try key.number())
             guard try key.byte() == 1 else {
@@ -36,16 +31,8 @@ struct CharityRule: VerificationRule {
                     (mailing: StatementMailing) in !mailing.isFinished
                 }
             ]
-        case .activity: _ = try item.record(ActivityEntry.self)
-        case .organizerAlerts: _ = try item.record(AlertChoice.self)
-        case .organizerNews: _ = try item.record(PendingDigest.self)
-        default: break
+        default: return []
         }
-        return []
-    }
-
-    private func organization(_ id: OrganizationID) -> Expectation {
-        Expectation("organization", .organization(id), "organization \(id)") { (_: Organization) in true }
     }
 
     private func parts(of profile: OrganizationProfile, _ id: OrganizationID) -> [Expectation] {

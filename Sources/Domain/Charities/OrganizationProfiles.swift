@@ -47,8 +47,8 @@ package struct OrganizationProfiles: Sendable {
         let draft = try draft.validated()
         return try await services.database.transact { txn in
             try await services.requireOwner(of: id, actor, txn)
-            let name = try await txn.record(Organization.self, at: .organization(id))?.record.name ?? ""
-            let old = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))?.record
+            let name = try await txn.organization(id)?.name ?? ""
+            let old = try await txn.profile(of: id)
             let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
             var (profile, texts) = (old ?? OrganizationProfile(), oldTexts ?? OrganizationTexts())
             profile.legalName = draft.legalName
@@ -160,7 +160,7 @@ package struct OrganizationProfiles: Sendable {
             try await services.recordActivity(.bankAccountChanged, by: actor.user, for: id, in: txn)
             guard let account else { return txn.delete(key) }
             txn.put(SavedBankAccount(account, savedAt: try await txn.now()), at: key)
-            let name = try await txn.record(Organization.self, at: .organization(id))?.record.name ?? ""
+            let name = try await txn.organization(id)?.name ?? ""
             let ending = String(account.filter { !$0.isWhitespace }.suffix(4))
             try await txn.notifyOwners(
                 of: id,

@@ -1,11 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
 
-extension Table {
-    /// slug → ``OrganizationSlug``
-    static let organizationSlugs = Table(0x56)
-}
-
 /// Reserves `/o/{slug}` for an organization.
 struct OrganizationSlug: Record {
     let organization: OrganizationID

@@ -3,11 +3,6 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-extension Table {
-    /// user │ organization → ``AlertChoice``
-    static let organizerAlerts = Table(0x5A)
-}
-
 /// How often a manager is notified of an organization's gifts and ticket orders.
 package enum AlertFrequency: UInt64, Hashable, Sendable, CaseIterable {
     /// At once, but at most every 15 minutes.
@@ -21,7 +16,7 @@ package enum AlertFrequency: UInt64, Hashable, Sendable, CaseIterable {
 
     /// An organization opts in by saving a profile, so that those of earlier releases get no mail they never asked for.
     static func standard(of organization: OrganizationID, _ view: some RecordView) async throws -> AlertFrequency {
-        try await view.get(OrganizationProfile.key(organization).bytes) == nil ? .never : .often
+        try await view.profile(of: organization) == nil ? .never : .often
     }
 }
 

@@ -43,8 +43,6 @@ struct OrganizerDigest: Job {
     private static let listedEvents = 20
     /// Bounds the record. It takes more events than this with income in one day to lose a line.
     private static let sumLimit = 2_000
-    /// Two notifications each must fit into one commit.
-    private static let recipientLimit = 200
 
     init(_ organization: OrganizationID, _ frequency: AlertFrequency) {
         self.organization = organization
@@ -88,8 +86,8 @@ struct OrganizerDigest: Job {
 
     private func due(after last: Instant?, _ now: Instant, _ txn: Transaction) async throws -> Instant {
         guard frequency == .daily else { return max(now, last?.advanced(by: Self.pause) ?? now) }
-        let profile = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(organization))
-        let zone = NamedTimeZone(storedOrUTC: profile?.record.timeZone)
+        let profile = try await txn.profile(of: organization)
+        let zone = NamedTimeZone(storedOrUTC: profile?.timeZone)
         let today = LocalDateTime(zone.date(at: now), hour: Self.dailyHour)
         return zone.instant(of: zone.instant(of: today) > now ? today : today.adding(days: 1))
     }
@@ -126,7 +124,7 @@ struct OrganizerDigest: Job {
         let chosen = try zip(keys, await snapshot.entries(at: keys)).map { key, entry in
             try entry.map { try Stored<AlertChoice>($0, at: key.bytes).record.frequency } ?? standard
         }
-        return zip(managers, chosen).filter { $1 == frequency }.prefix(Self.recipientLimit).map(\.0)
+        return zip(managers, chosen).filter { $1 == frequency }.map(\.0)
     }
 
     /// Names no donor, because an erasure would not find the name in other users' inboxes.
@@ -134,7 +132,7 @@ struct OrganizerDigest: Job {
         let count: UInt64 = sums.reduce(0) { $0 + $1.count }
         var facts = [NoticeArgument("count", .text(String(count)))]
         for sum in sums.sorted(by: { ($1.count, $0.event) < ($0.count, $1.event) }).prefix(listedEvents) {
-            let event = try await txn.record(Event.self, at: EventKeys.event(sum.event))?.record
+            let event = try await txn.event(sum.event)
             facts.append(NoticeArgument("events", .share(of: event?.details.name ?? sum.event.description, sum.money)))
         }
         return sums.count > listedEvents ? facts + [NoticeArgument("events", .text("…"))] : facts

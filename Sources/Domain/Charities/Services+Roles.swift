@@ -14,7 +14,7 @@ extension Services {
         _ view: some RecordView
     ) async throws -> OrganizationRole {
         if organization == .personal(actor.user) { return .owner }
-        guard try await view.get(DomainKey.organization(organization).bytes) != nil else { throw DomainError.notFound }
+        guard try await view.organization(organization) != nil else { throw DomainError.notFound }
         if actor.isAdmin { return .owner }
         guard let held = try await Organizations(self).role(of: actor.user, in: organization, view), held >= role else {
             throw DomainError.forbidden
@@ -38,7 +38,7 @@ extension Services {
 extension RecordView {
     /// Returns the managers and owners of an organization.
     func managers(of organization: OrganizationID) async throws(TransactionError) -> [UserID] {
-        let members = try await allRecords(Membership.self, under: .members(organization)).map(\.record)
+        let members = try await members(of: organization)
         // A personal organization has no membership records.
         return members.isEmpty ? [UserID(organization.rawValue)] : members.filter { $0.role >= .manager }.map(\.user)
     }

@@ -1,10 +1,5 @@
 package import DomainCore
 
-extension Table {
-    /// organization │ 0 │ newest year first → ``StatementMailing``; organization │ 1 │ year │ donor → its recipients
-    static let statementMailings = Table(0x5B)
-}
-
 /// The progress of mailing one year's statements.
 ///
 ///     each event's gifts ──▶ offline gifts ──▶ one row per donor ──▶ mails ──▶ finished

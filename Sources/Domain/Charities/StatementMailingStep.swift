@@ -176,7 +176,7 @@ struct StatementMailingStep: Job {
             return try await notifier.notify([mail], run.group)
         }
         let user = UserID(recipient.donor)
-        guard try await snapshot.get(DomainKey.user(user).bytes) != nil else { return nil }
+        guard try await snapshot.userExists(user) else { return nil }
         return try await notifier.notify(
             .init(user: user, notice: Notices.yearlyStatement, subject: subject, facts: facts),
             run

@@ -3,11 +3,6 @@ package import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-extension Table {
-    /// organization │ invitation → ``TeamInvitation``
-    static let teamInvitations = Table(0x58)
-}
-
 package struct TeamInvitationID: Identifier {
     package let rawValue: UInt64
 
@@ -133,9 +128,12 @@ struct TeamInvitationJob: Job {
     static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(TeamInvitationJob.self) { job, run in
             let key = TeamInvitation.keys(of: job.organization).appending(job.invitation)
-            if job.isExpiry { return { $0.delete(key) } }
-            guard let invitation = try await run.snapshot.record(TeamInvitation.self, at: key)?.record,
-                let identity = try await run.snapshot.identity(of: job.organization)
+            guard let invitation = try await run.snapshot.record(TeamInvitation.self, at: key)?.record else {
+                return { _ in }
+            }
+            // An invitation never changes, so the snapshot has the stored record.
+            if job.isExpiry { return { try await $0.remove(invitation) } }
+            guard let identity = try await run.snapshot.identity(of: job.organization)
             else { return { _ in } }
             let mail = AddressMail(
                 to: invitation.email,

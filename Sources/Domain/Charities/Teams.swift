@@ -27,7 +27,7 @@ package struct Teams: Sendable {
     package func members(of id: OrganizationID, _ actor: Actor) async throws -> [Member] {
         let snapshot = try await services.database.snapshot()
         try await services.require(.member, in: id, actor, snapshot)
-        let all = try await snapshot.allRecords(Membership.self, under: .members(id)).map(\.record)
+        let all = try await snapshot.members(of: id)
         let names = try await snapshot.userNames(all.filter { $0.addedBy == nil || $0.user == actor.user }.map(\.user))
         return all.sorted { ($1.role, $0.since, $0.user) < ($0.role, $1.since, $1.user) }
             .map { Member(membership: $0, name: names[$0.user]) }
@@ -55,11 +55,10 @@ package struct Teams: Sendable {
             guard open.count - replaced.count < Self.invitationLimit else { throw DomainError.tooManyInvitations }
             let now = try await txn.now()
             try await Allowance.invitations(by: actor.user).require(at: now, txn)
-            for old in replaced { remove(old, txn) }
+            for old in replaced { try await txn.remove(old) }
             let new = TeamInvitation(number, to: id, email: email, role: role, by: actor, secret: secret, at: now)
-            try txn.insert(new, at: new.key)
+            try await txn.insert(new)
             try txn.schedule(TeamInvitationJob(new, isExpiry: false), at: Home(of: id), due: services.now)
-            try txn.schedule(TeamInvitationJob(new, isExpiry: true), at: Home(of: id), due: new.expiresAt)
             try await services.recordActivity(
                 .invited(role),
                 by: actor.user,
@@ -90,7 +89,7 @@ package struct Teams: Sendable {
             try await services.requireOwner(of: id, actor, txn)
             let key = TeamInvitation.keys(of: id).appending(invitation)
             guard let found = try await txn.record(TeamInvitation.self, at: key)?.record else { return }
-            remove(found, txn)
+            try await txn.remove(found)
             try await services.recordActivity(
                 .withdrawn,
                 by: actor.user,
@@ -123,12 +122,12 @@ package struct Teams: Sendable {
         guard let id else { throw DomainError.invitationEnded }
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             let invitation = try await valid(token, at: txn.now(), operators, txn)
-            guard !actor.user.isGuest, try await txn.get(DomainKey.user(actor.user).bytes) != nil else {
+            guard !actor.user.isGuest, try await txn.userExists(actor.user) else {
                 throw DomainError.forbidden
             }
             let member = try await Organizations(services)
                 .admit(actor.user, as: invitation.role, to: id, invitedBy: invitation.inviter, txn)
-            remove(invitation, txn)
+            try await txn.remove(invitation)
             let subject = invitation.id.rawValue
             try await services.recordActivity(.joined(member.role), by: actor.user, for: id, subject: subject, in: txn)
             return answer(member)
@@ -155,17 +154,11 @@ package struct Teams: Sendable {
         _ view: some RecordView
     ) async throws -> Bool {
         let inviter = invitation.inviter
-        guard try await view.get(UserBlock.key(inviter).bytes) == nil else { return false }
-        let user = try await view.record(User.self, at: .user(inviter))?.record
+        guard try await !view.isBlocked(inviter) else { return false }
+        let user = try await view.user(inviter)
         guard let roles = user?.roles ?? operators.roles(of: inviter) else { return false }
         if invitation.isByAdmin, roles.contains(.admin) { return true }
         return try await Organizations(services).role(of: inviter, in: invitation.organization, view) == .owner
-    }
-
-    private func remove(_ invitation: TeamInvitation, _ txn: Transaction) {
-        txn.delete(invitation.key)
-        let timer = TeamInvitationJob(invitation, isExpiry: true)
-        txn.cancel(timer, at: Home(of: invitation.organization), due: invitation.expiresAt)
     }
 
     // MARK: Activity
@@ -184,15 +177,8 @@ package struct Teams: Sendable {
 
 extension Snapshot {
     /// Users without a record are omitted.
-    fileprivate func userNames(_ users: [UserID]) async throws -> [UserID: String] {
-        let keys = users.map { DomainKey.user($0) }
-        var names: [UserID: String] = [:]
-        for (key, entry) in zip(keys, try await entries(at: keys)) {
-            guard let entry else { continue }
-            let user = try Stored<User>(entry, at: key.bytes).record
-            names[user.id] = user.profile.name
-        }
-        return names
+    fileprivate func userNames(_ ids: [UserID]) async throws -> [UserID: String] {
+        try await users(ids).compactMap(\.self).reduce(into: [:]) { $0[$1.id] = $1.profile.name }
     }
 }
 

@@ -23,13 +23,11 @@ extension Snapshot {
         statement.donor = details.name
         statement.donorAddress = details.address
         var gifts: [OfflineGift] = []
-        var cursor: [UInt8]?
-        repeat {
-            let page = try await offlineGifts(from: contact, of: id, PageRequest(limit: 200, after: cursor))
-            gifts += page.items.filter { statement.period.contains($0.date) }
+        for try await gift in ListCursor(pageSize: 200, { try await offlineGifts(from: contact, of: id, $0) }) {
+            if gift.date < statement.period.lowerBound { break }
+            if statement.period.contains(gift.date) { gifts.append(gift) }
             guard gifts.count <= YearlyStatement.lineLimit else { throw DomainError.tooManyStatementLines }
-            cursor = page.items.contains { $0.date < statement.period.lowerBound } ? nil : page.next
-        } while cursor != nil
+        }
         let events = try await statementEvents(gifts.map(\.event))
         statement.lines = gifts.reversed().map { gift in
             let cause = events[gift.event]?.details.name ?? gift.event.description

@@ -63,15 +63,12 @@ package struct YearlyStatement: Sendable {
 }
 
 extension Snapshot {
-    /// The number of a donor's newest gifts that their list of statements covers.
-    private static let listedGifts = 10_000
-
     /// Returns a user's statement. It includes the gifts that they made as a guest with their confirmed address.
     ///
     /// - Throws: `too-many-gifts`.
     package func statement(of user: UserID, from id: OrganizationID, year: Int) async throws -> YearlyStatement {
         let empty = YearlyStatement(id, try await identity(of: id), year: year, now: timestamp.instant)
-        let all = try await statements(of: user, only: id, since: empty.earliest, limit: .max)
+        let all = try await statements(of: user, only: id, since: empty.earliest)
         guard var found = all.first(where: { $0.year == year }) else {
             var statement = empty
             statement.donor = try await accountName(of: user)
@@ -84,22 +81,21 @@ extension Snapshot {
 
     /// Returns all statements of a user that have a gift, newest year first.
     package func statements(of user: UserID) async throws -> [YearlyStatement] {
-        try await statements(of: user, only: nil, since: Instant(milliseconds: 0), limit: Self.listedGifts)
+        try await statements(of: user, only: nil, since: Instant(milliseconds: 0))
     }
 
     private func accountName(of user: UserID) async throws -> String? {
-        user.isGuest ? nil : try await record(User.self, at: .user(user))?.record.profile.name
+        user.isGuest ? nil : try await self.user(user)?.profile.name
     }
 
     private func statements(
         of user: UserID,
         only wanted: OrganizationID?,
-        since: Instant,
-        limit: Int
+        since: Instant
     ) async throws -> [YearlyStatement] {
-        var gifts = try await settledGifts(of: user, since: since, limit: limit)
+        var gifts = try await settledGifts(of: user, since: since)
         if !user.isGuest, let guest = try await guestUser(of: user) {
-            gifts += try await settledGifts(of: guest, since: since, limit: limit)
+            gifts += try await settledGifts(of: guest, since: since)
         }
         let events = try await statementEvents(gifts.flatMap { $0.donation.legs.map(\.event) })
         let isWanted = { (leg: Donation.Leg) in wanted == nil || events[leg.event]?.organizationID == wanted }
@@ -144,33 +140,19 @@ extension Snapshot {
 
     private func settledGifts(
         of user: UserID,
-        since: Instant,
-        limit: Int
+        since: Instant
     ) async throws -> [(donation: Donation, made: Instant)] {
         var found: [(donation: Donation, made: Instant)] = []
-        var cursor: [UInt8]?
-        repeat {
-            let request = PageRequest(limit: PageRequest.limits.upperBound, after: cursor)
-            let page: Page<Stored<Donation>> = try await records(under: DonationKeys.history(of: user), request)
-            for stored in page.items {
-                let made = stored.record.made ?? stored.version.instant
-                if made < since { return found }
-                if stored.record.status == .succeeded { found.append((stored.record, made)) }
-            }
-            cursor = page.next
-        } while cursor != nil && found.count < limit
+        for try await stored in ListCursor({ try await donations(of: user, $0) }) {
+            let made = stored.record.made ?? stored.version.instant
+            if made < since { break }
+            if stored.record.status == .succeeded { found.append((stored.record, made)) }
+        }
         return found
     }
 
     func statementEvents(_ ids: [EventID]) async throws -> [EventID: Event] {
-        let keys = Set(ids).sorted().map { EventKeys.event($0) }
-        var events: [EventID: Event] = [:]
-        for (key, entry) in zip(keys, try await entries(at: keys)) {
-            guard let entry else { continue }
-            let event = try Stored<Event>(entry, at: key.bytes).record
-            events[event.id] = event
-        }
-        return events
+        try await events(Set(ids).sorted()).compactMap(\.self).reduce(into: [:]) { $0[$1.id] = $1 }
     }
 }
 

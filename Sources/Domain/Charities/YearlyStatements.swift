@@ -48,7 +48,7 @@ package struct YearlyStatements: Sendable {
     ) async throws -> IdempotentResult {
         try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             try await services.require(.manager, in: id, actor, txn)
-            let profile = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))?.record
+            let profile = try await txn.profile(of: id)
             try check(year, profile, isApproved: await txn.isApproved(id))
             let mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
             if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record,

@@ -7,8 +7,6 @@ extension ConfigurationCapability: PersonalDataProvider {
         .export("configurationChanges", changes),
         .step("configuration-history", anonymizeHistory),
         .step("configuration-effects", anonymizeEffects),
-        .tables([.configurationHistory], "values and times, once the author and the comment are removed"),
-        .tables([.configuration, .settingHistory], "values and versions"),
     ]
 
     @Sendable private static func changes(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
@@ -43,8 +41,7 @@ extension ConfigurationCapability: PersonalDataProvider {
             var change = stored.record
             guard change.changedBy == context.user else { return }
             (change.changedBy, change.comment) = (nil, nil)
-            let key = ConfigurationKeys.change(change.version, of: change.name)
-            context.replace(key, version: stored.version, with: change)
+            context.replace(stored, with: change)
         }
     }
 

@@ -27,13 +27,10 @@ package struct ConfigurationEdit: Sendable {
     }
 
     /// Every version has a history row, even if it changes no setting.
-    func write(to txn: Transaction) {
+    func write(to txn: Transaction) async throws {
         txn.put(state, at: ConfigurationKeys.state)
         for change in changes.isEmpty ? [change(nil, to: nil)] : changes {
-            txn.put(change, at: ConfigurationKeys.change(version, of: change.name))
-            guard let name = change.name else { continue }
-            let entry = ConfigurationEntry(name, version: version, value: change.value)
-            txn.put(entry, at: ConfigurationKeys.entry(version, of: name))
+            try await txn.save(change, replacing: nil)
         }
     }
 

@@ -47,19 +47,14 @@ package final class ConfigurationFollower: Sendable {
     package func refresh() async throws(TransactionError) {
         let snapshot = try await database.snapshot()
         var versions: [UInt64: Int] = [:]
-        var cursor: [UInt8]?
-        repeat {
-            let page = try await snapshot.entries(under: ConfigurationKeys.polled, PageRequest(after: cursor))
-            for (item, place) in zip(page.items, page.places) {
-                if item.key == ConfigurationKeys.state.bytes {
-                    settings.apply(try Stored<ConfigurationState>(item.entry, at: item.key).record)
-                } else {
-                    let node = place.reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-                    versions[node] = try Stored<AppliedConfiguration>(item.entry, at: item.key).record.version
-                }
+        for item in try await snapshot.allEntries(under: ConfigurationKeys.polled).collect() {
+            if item.key == ConfigurationKeys.state.bytes {
+                settings.apply(try Stored<ConfigurationState>(item.entry, at: item.key).record)
+            } else {
+                let node = ConfigurationKeys.polled.place(of: item.key).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+                versions[node] = try Stored<AppliedConfiguration>(item.entry, at: item.key).record.version
             }
-            cursor = page.next
-        } while cursor != nil
+        }
         reported.withLock { $0 = versions }
         loaded.store(true, ordering: .releasing)
     }

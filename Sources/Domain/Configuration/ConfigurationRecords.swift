@@ -1,14 +1,5 @@
 package import DomainCore
 
-extension Table {
-    /// 0 → ``ConfigurationState``; node → ``AppliedConfiguration``. One scan reads all that a node polls for.
-    package static let configuration = Table(0xD0)
-    /// ~version │ name → ``ConfigurationChange``.
-    package static let configurationHistory = Table(0xD1)
-    /// name │ ~version → ``ConfigurationEntry``.
-    package static let settingHistory = Table(0xD2)
-}
-
 extension RequestSubject.Kind {
     static let configuration = RequestSubject.Kind(205, isPreexisting: true)
 }

@@ -1,7 +1,7 @@
 internal import DomainCore
 
 /// Checks that the history has every version once, that each change starts from the value before it, and that the
-/// current values and the index by name agree with it.
+/// current values agree with it.
 ///
 /// The state sorts before the history, which is newest first.
 struct ConfigurationRule: VerificationRule {
@@ -27,25 +27,20 @@ struct ConfigurationRule: VerificationRule {
             }
             return []
         case .configurationHistory:
-            let change = try entry.record(ConfigurationChange.self)
-            try entry.require(ConfigurationKeys.change(change.version, of: change.name))
-            return check(change, &report)
-        case .settingHistory:
-            let indexed = try entry.record(ConfigurationEntry.self)
-            try entry.require(ConfigurationKeys.entry(indexed.version, of: indexed.name))
-            return [Self.expectChange(indexed)]
+            check(try entry.record(ConfigurationChange.self), &report)
+            return []
         default: return []
         }
     }
 
-    private mutating func check(_ change: ConfigurationChange, _ report: inout VerificationReport) -> [Expectation] {
+    private mutating func check(_ change: ConfigurationChange, _ report: inout VerificationReport) {
         let version = change.version
         let expected = oldest.map { $0 - 1 } ?? state.version
         if version != oldest, version != expected {
             report.breach(Self.name, "the history has version \(version) in place of version \(expected)")
         }
         oldest = version
-        guard let name = change.name else { return [] }
+        guard let name = change.name else { return }
         if let next = later.updateValue(change, forKey: name) {
             if next.previous != change.value {
                 report.breach(Self.name, "version \(next.version) of \(name) does not follow from version \(version)")
@@ -53,12 +48,6 @@ struct ConfigurationRule: VerificationRule {
         } else if state[name]?.version != version {
             report.breach(Self.name, "the current value of \(name) is not that of its last change, version \(version)")
         }
-        let label = "the index entry of \(name) in version \(version)"
-        return [
-            Expectation(Self.name, ConfigurationKeys.entry(version, of: name), label) {
-                (entry: ConfigurationEntry) in entry.value == change.value
-            }
-        ]
     }
 
     func finish(_ report: inout VerificationReport) {

@@ -18,7 +18,7 @@ extension ConfigurationStore {
             for change in edit.changes where change.name == Self.effectsName {
                 _ = try await effects.write(Effects.Mode(change.value), author.comment, by: author.user, in: txn)
             }
-            edit.write(to: txn)
+            try await edit.write(to: txn)
             return answer(edit)
         }
         // The last attempt need not be the one that committed. If this read fails, the next poll applies the change.
@@ -67,16 +67,10 @@ extension ConfigurationStore {
 
     private func value(of name: String, after version: Int, in txn: Transaction) async throws -> SettingValue? {
         let entries = ConfigurationKeys.entries(of: name)
-        var cursor = entries.place(before: ConfigurationKeys.entry(version, of: name).bytes)
-        repeat {
-            let page = try await txn.records(
-                ConfigurationEntry.self,
-                under: entries,
-                PageRequest(limit: 1, after: cursor)
-            )
-            if let entry = page.items.first { return entry.record.value }
-            cursor = page.next
-        } while cursor != nil
-        return nil
+        let start = entries.place(before: ConfigurationKeys.entry(version, of: name).bytes)
+        let older = ListCursor(pageSize: 1, after: start) {
+            try await txn.records(ConfigurationEntry.self, under: entries, $0)
+        }
+        return try await older.collect(limit: 1).items.first?.record.value
     }
 }

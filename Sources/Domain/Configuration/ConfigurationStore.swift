@@ -65,14 +65,8 @@ package struct ConfigurationStore: Sendable {
             let found = try await snapshot.records(ConfigurationChange.self, under: ConfigurationKeys.history, page)
             return Page(items: found.items.map(\.record), places: found.places, next: found.next)
         }
-        let found = try await snapshot.records(
-            ConfigurationEntry.self,
-            under: ConfigurationKeys.entries(of: name),
-            page
-        )
-        let keys = found.items.map { ConfigurationKeys.change($0.record.version, of: name) }
-        let changes: [Stored<ConfigurationChange>] = try await snapshot.records(at: keys)
-        return Page(items: changes.map(\.record), places: found.places, next: found.next)
+        let entries = ConfigurationKeys.entries(of: name)
+        return try await snapshot.page(ConfigurationChange.ofSetting, under: entries, page).map(\.record)
     }
 
     // MARK: Changing
@@ -104,7 +98,7 @@ package struct ConfigurationStore: Sendable {
             guard SettingStatus.tag(ofVersion: known?.version ?? 0) == tag else { throw DomainError.stale }
             if value == nil, known?.value == nil { return nil }
             edit.set(name, to: value)
-            edit.write(to: txn)
+            try await edit.write(to: txn)
             return edit
         }.value
         guard let edit else { return try await status(of: name) }
@@ -125,7 +119,7 @@ package struct ConfigurationStore: Sendable {
             guard try await effects.setting(in: txn).version == tag else { throw DomainError.stale }
             var edit = try await ConfigurationEdit(by: author, in: txn)
             edit.set(Self.effectsName, to: value)
-            edit.write(to: txn)
+            try await edit.write(to: txn)
             return (edit, try await effects.write(mode, author.comment, by: author.user, in: txn))
         }
         let (edit, record) = committed.value

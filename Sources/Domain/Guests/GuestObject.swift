@@ -63,17 +63,14 @@ extension Snapshot {
     package func origin(of object: GuestObject, guest: UserID) async throws(TransactionError) -> GuestOrigin? {
         switch object.kind {
         case .donation:
-            let key = DonationKeys.donation(DonationID(object.id), of: guest)
-            guard let donation = try await record(Donation.self, at: key)?.record else { return nil }
+            guard let donation = try await donation(DonationID(object.id), of: guest)?.record else { return nil }
             let root = donation.recurringGift.map { GuestObject(.recurringGift, $0.rawValue) } ?? object
             return GuestOrigin(root: root, shown: object, mark: donation.guest)
         case .recurringGift:
-            let key = RecurringGiftKeys.gift(RecurringGiftID(object.id), of: guest)
-            let gift = try await record(RecurringGift.self, at: key)?.record
+            let gift = try await recurringGift(RecurringGiftID(object.id), of: guest)?.record
             return gift.map { GuestOrigin(root: object, shown: object, mark: $0.gift.guest) }
         case .reservation:
-            let key = TicketKeys.reservation(ReservationID(object.id), of: guest)
-            let reservation = try await record(Reservation.self, at: key)?.record
+            let reservation = try await reservation(ReservationID(object.id), of: guest)
             return reservation.map { GuestOrigin(root: object, shown: object, mark: $0.guest) }
         case .ticket:
             guard let ticket = try await ticket(TicketID(object.id), heldBy: guest) else { return nil }
@@ -88,13 +85,11 @@ extension Snapshot {
     private func parent(of object: GuestObject, _ guest: UserID) async throws(TransactionError) -> GuestObject? {
         switch object.kind {
         case .payment:
-            let key = PaymentKeys.payment(PaymentID(object.id), of: guest)
-            return try await record(Payment.self, at: key).flatMap { GuestObject($0.record.purpose) }
+            return try await payment(PaymentID(object.id), of: guest).flatMap { GuestObject($0.record.purpose) }
         case .refund:
-            let key = RefundKeys.refund(RefundID(object.id), of: guest)
-            return try await record(Refund.self, at: key).flatMap { GuestObject($0.record.purpose) }
+            return try await refund(RefundID(object.id), of: guest).flatMap { GuestObject($0.record.purpose) }
         default:
-            let transfer = try await record(Transfer.self, at: LedgerKeys.transfer(TransferID(object.id)))?.record
+            let transfer = try await transfer(TransferID(object.id), in: nil)?.record
             guard let transfer, transfer.kind == .donation, transfer.payer == guest else { return nil }
             return GuestObject(.donation, transfer.reference)
         }

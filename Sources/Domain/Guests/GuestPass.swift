@@ -59,7 +59,7 @@ extension Snapshot {
     /// Returns false once a pass has expired or its guest user is erased.
     package func isValid(_ pass: GuestPass) async throws(TransactionError) -> Bool {
         guard timestamp.instant < pass.expiresAt else { return false }
-        return try await get(DomainKey.user(pass.user).bytes) != nil
+        return try await userExists(pass.user)
     }
 
     /// Returns whether a valid pass gives access to an object.

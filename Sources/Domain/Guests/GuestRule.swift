@@ -25,9 +25,6 @@ struct GuestRule: VerificationRule {
                     id.isGuest && user.address == address
                 }
             ]
-        case .reservedGuestIDs:
-            _ = try item.record(ReservedGuestID.self)
-            return []
         case .guestSignIns:
             let unused = try item.record(GuestSignIns.self).links.count { $0.usedBy == nil }
             if unused > GuestSignIns.unusedLimit { report.breach(Self.name, "a guest has \(unused) sign-in links") }

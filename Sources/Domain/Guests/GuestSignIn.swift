@@ -68,11 +68,6 @@ struct GuestSignIns: Record {
     static func key(of user: UserID) -> DomainKey { Table.guestSignIns.rows(of: user) }
 }
 
-extension Table {
-    /// guest user → ``GuestSignIns``
-    static let guestSignIns = Table(0x73)
-}
-
 extension GuestVisits {
     static let signInPurpose = "guest-sign-in"
 
@@ -122,7 +117,7 @@ extension GuestSignInRequested {
             return { txn in
                 let key = GuestSignIns.key(of: user)
                 var signIns = try await txn.record(GuestSignIns.self, at: key)?.record ?? GuestSignIns()
-                guard try await txn.get(DomainKey.user(user).bytes) != nil,
+                guard try await txn.userExists(user),
                     signIns.issue(job.subject, at: try await txn.now())
                 else { return }
                 txn.put(signIns, at: key)

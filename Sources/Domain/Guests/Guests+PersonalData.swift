@@ -1,7 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
 internal import DomainDonations
-internal import DomainPayments
 internal import DomainRecurringGifts
 internal import DomainTickets
 internal import KVStore
@@ -16,14 +15,11 @@ extension GuestsCapability: PersonalDataProvider {
         },
         .begin { id, _ in
             { txn in
-                guard id.isGuest, let user = try await txn.record(User.self, at: .user(id))?.record else { return }
+                guard id.isGuest, let user = try await txn.user(id) else { return }
                 txn.delete(GuestEntry.key(of: user.address))
                 txn.delete(GuestSignIns.key(of: id))
             }
         },
-        .tables([.guestAddresses, .guestSignIns], "deleted in the first commit"),
-        .tables([.reservedGuestIDs], "a hash of an address that has no guest user; deleted when it gets one"),
-        .tables([.guestLiabilities], "ids; a guest to whom money is owed cannot be erased"),
         eraseNames("guest-donations", under: DonationKeys.history(of:)) { (gift: inout Donation) in gift.guest.take() },
         eraseNames("guest-recurring-gifts", under: RecurringGiftKeys.gifts(of:)) { (gift: inout RecurringGift) in
             gift.removeGuest()

@@ -9,15 +9,14 @@ extension Snapshot {
         of gifts: [Posting],
         for viewer: CauseViewer
     ) async throws(TransactionError) -> [TransferID: String] {
-        let wanted = gifts.compactMap { gift -> (transfer: TransferID, key: DomainKey)? in
+        let wanted = gifts.compactMap { gift -> (transfer: TransferID, donation: (DonationID, UserID))? in
             guard let donor = gift.donor(for: viewer), donor.isGuest else { return nil }
-            return (gift.transfer, DonationKeys.donation(DonationID(gift.entry.reference), of: donor))
+            return (gift.transfer, (DonationID(gift.entry.reference), donor))
         }
         if wanted.isEmpty { return [:] }
         var names: [TransferID: String] = [:]
-        for (gift, entry) in zip(wanted, try await entries(at: wanted.map(\.key))) {
-            guard let entry else { continue }
-            names[gift.transfer] = try Stored<Donation>(entry, at: gift.key.bytes).record.guest?.name
+        for (gift, donation) in zip(wanted, try await donations(wanted.map(\.donation))) {
+            names[gift.transfer] = donation.record.guest?.name
         }
         return names
     }

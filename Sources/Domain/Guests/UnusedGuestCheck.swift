@@ -28,7 +28,7 @@ struct UnusedGuestCheck: Job {
 
     static func handler(_ secrets: any SecretMaker) -> JobHandler {
         JobHandler.commit(UnusedGuestCheck.self) { job, run in
-            guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record,
+            guard let user = try await run.snapshot.user(job.user),
                 try await !job.hasRecords(run.snapshot)
             else { return { _ in } }
             return { txn in
@@ -40,10 +40,8 @@ struct UnusedGuestCheck: Job {
                 guard entry.usedAt.advanced(by: delay) <= run.now else {
                     return try job.schedule(after: entry.usedAt, in: txn)
                 }
-                for key in [key, .user(user.id), .credentials(user.id), NotificationKeys.preferences(of: user.id)] {
-                    txn.delete(key)
-                }
-                txn.put(ReservedGuestID(user.id), at: ReservedGuestID.key(of: user.address, secrets))
+                try await txn.removeUnusedGuest(user, secrets)
+                txn.delete(NotificationKeys.preferences(of: user.id))
             }
         }
     }

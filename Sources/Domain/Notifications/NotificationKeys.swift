@@ -1,24 +1,5 @@
 package import DomainCore
 
-extension Table {
-    /// user │ newest notification first → ``Notification``
-    package static let notifications = Table(0x40)
-    /// user → ``NoticePreferences``
-    static let noticePreferences = Table(0x41)
-    /// user → ``ReadMarks``
-    static let readMarks = Table(0x42)
-    /// user │ device → ``Device``
-    static let devices = Table(0x43)
-    /// newest delivery first → ``Delivery``; in the first bucket of its home
-    static let deliveries = Table(0x44)
-    /// organization │ webhook → ``Webhook``
-    package static let webhooks = Table(0x47)
-    /// webhook → ``WebhookOwner``, in the bucket derived from the id
-    static let webhookOwners = Table(0x48)
-    /// webhook │ newest delivery first → ``WebhookDeliveryListing``, in the bucket derived from the webhook's id
-    static let webhookDeliveries = Table(0x49)
-}
-
 /// The keys of notifications and deliveries, which are stored with the receiving user or organization.
 package enum NotificationKeys {
     package static func inbox(of user: UserID) -> DomainKey {

@@ -30,9 +30,6 @@ extension NotificationsCapability: PersonalDataProvider {
             }
             context.delete(NotificationKeys.notification(stored.record.id, of: context.user))
         },
-        .tables([.notifications, .deliveries], "the user's are deleted; who quotes a user elsewhere removes that"),
-        .tables([.waitingMail], "ids of deliveries, deleted with them"),
-        .tables([.mailboxStatuses], "opt-outs and bounces under a hash, of addresses that belong to no account"),
         .delete(under: NotificationKeys.preferences(of:)),
         .delete(under: NotificationKeys.readMarks(of:)),
         .delete(under: NotificationKeys.devices(of:)),
@@ -48,20 +45,18 @@ extension NotificationsCapability: PersonalDataProvider {
         },
         .each("webhooks", under: personalWebhooks(of:)) {
             (stored: Stored<Webhook>, context) in
-            context.delete(NotificationKeys.webhook(stored.record.id, of: stored.record.organization))
-            context.delete(NotificationKeys.owner(of: stored.record.id))
+            context.replace(stored, with: nil)
         },
         // Not through the webhooks' lists: the deliveries of a deleted webhook remain.
         .step("webhook-deliveries") { context in
             let prefix = NotificationKeys.deliveries(at: Home(of: context.user))
             return try await context.visit(under: prefix, after: context.cursor) { item, context in
-                let delivery = try Stored<Delivery>(item.entry, at: item.key).record
-                guard case .webhook(let webhook, .personal(context.user)) = delivery.target else { return }
-                context.delete(NotificationKeys.delivery(delivery.id))
-                context.delete(Webhooks.listing(delivery, of: webhook))
+                let stored = try Stored<Delivery>(item.entry, at: item.key)
+                if case .webhook(_, .personal(context.user)) = stored.record.target {
+                    context.replace(stored, with: nil)
+                }
             }
         },
-        .tables([.webhooks, .webhookOwners, .webhookDeliveries], "those of the personal organization are deleted"),
     ]
 
     private static let jobs: [PersonalDataPart] = [
@@ -142,12 +137,13 @@ extension ErasureContext {
     ) async throws -> [UInt8]? {
         let deliveries = { NotificationKeys.deliveries(at: $0).range }
         return try await visit(inHomes: deliveries) { item, context in
-            var delivery = try Stored<Delivery>(item.entry, at: item.key).record
+            let stored = try Stored<Delivery>(item.entry, at: item.key)
+            var delivery = stored.record
             guard delivery.kind == type.name, let body = delivery.body, let new = try await rewrite(body) else {
                 return
             }
             delivery.body = new
-            context.replace(NotificationKeys.delivery(delivery.id), version: item.entry.version, with: delivery)
+            context.replace(stored, with: delivery)
         }
     }
 }

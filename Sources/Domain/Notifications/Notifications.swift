@@ -60,7 +60,8 @@ public struct Notifications: Sendable {
                 PasswordResetGranted.handler(notifier, secrets, services.database), PasswordResetCleanup.handler(),
                 WebhookDispatch.handler(encoder.webhooks), WebhookDisabled.handler(),
                 WebhookDisabledNotification.handler(notifier),
-                RoleChanged.handler(), OwnersFanOut.handler(), OwnerNotification.handler(notifier, templates),
+                RoleChanged.handler(), OwnersFanOut.handler(), MembersFanOut.handler(),
+                OwnerNotification.handler(notifier, templates),
             ] + notifier.accountSecurityHandlers
             + providers.flatMap { $0.notificationHandlers(notifier, among: capabilities) }
             + sending.handlers

@@ -105,7 +105,7 @@ package struct Notifier: Sendable {
             for var notice in notices {
                 if notice.isLimited { try await notice.applyLimit(perDay: settings.unconfirmedPerDay, txn) }
                 if hasBudgets { try await notice.applyBudgets(txn) }
-                try notice.write(in: txn)
+                try await notice.write(in: txn)
             }
         }
     }
@@ -243,7 +243,7 @@ private struct PreparedNotification: Sendable {
         }
     }
 
-    func write(in txn: Transaction) throws(TransactionError) {
+    func write(in txn: Transaction) async throws(TransactionError) {
         let notification = Notification(
             id: id,
             user: message.user,
@@ -265,7 +265,7 @@ private struct PreparedNotification: Sendable {
                 at: createdAt
             )
             delivery.isWebPush = target.isWebPush
-            try txn.begin(delivery, message.notice.topic, isUrgent: message.notice.isUrgent, due: createdAt)
+            try await txn.begin(delivery, message.notice.topic, isUrgent: message.notice.isUrgent, due: createdAt)
         }
     }
 }
@@ -279,10 +279,10 @@ extension Transaction {
         only subscription: PushSubscriptionID,
         ids: [UInt64],
         at now: Instant
-    ) throws(TransactionError) {
+    ) async throws(TransactionError) {
         let target = Notifier.Target(channel: .push, device: subscription.rawValue, isWebPush: true)
         let recipient = Notifier.Recipient(isListed: false, targets: [target])
-        try PreparedNotification(message, recipient, ids[...], at: now).write(in: self)
+        try await PreparedNotification(message, recipient, ids[...], at: now).write(in: self)
     }
 
     /// Inserts a delivery and schedules the job that sends it.
@@ -291,8 +291,8 @@ extension Transaction {
         _ topic: Topic,
         isUrgent: Bool = false,
         due: Instant
-    ) throws(TransactionError) {
-        try insert(delivery, at: NotificationKeys.delivery(delivery.id))
+    ) async throws(TransactionError) {
+        try await insert(delivery)
         try schedule(delivery, topic, isUrgent: isUrgent, due: due)
     }
 

@@ -11,6 +11,10 @@ extension RecordView {
         try await record(at: NotificationKeys.notification(id, of: user))?.record
     }
 
+    func delivery(_ id: DeliveryID) async throws(TransactionError) -> Delivery? {
+        try await record(at: NotificationKeys.delivery(id))?.record
+    }
+
     /// Returns all of a user's notifications, newest first.
     package func notifications(of user: UserID) -> ListCursor<Stored<Notification>, TransactionError> {
         all(under: NotificationKeys.inbox(of: user))

@@ -67,7 +67,7 @@ package struct PersonalData: Sendable {
     /// - Throws: `not-found`, or a store error.
     package func export(of user: UserID, for reader: UserID) async throws -> Export {
         let snapshot = try await services.database.snapshot()
-        guard try await snapshot.get(DomainKey.user(user).bytes) != nil else { throw DomainError.notFound }
+        guard try await snapshot.userExists(user) else { throw DomainError.notFound }
         var concealed: Set<UInt64> = []
         for find in concealments where reader != user { concealed.formUnion(try await find(user, snapshot)) }
         return Export(
@@ -103,7 +103,7 @@ package struct PersonalData: Sendable {
         var changes: [JobChanges] = []
         var guest: UserID?
         if try await !snapshot.isErased(user) {
-            guard try await snapshot.get(DomainKey.user(user).bytes) != nil else { throw DomainError.notFound }
+            guard try await snapshot.userExists(user) else { throw DomainError.notFound }
             for plan in beginnings { changes.append(try await plan(user, snapshot)) }
             // In the same commit, because only the account leads to its guest user.
             guest = try await snapshot.guestUser(of: user)

@@ -6,7 +6,14 @@ package enum CommonPasswords {
     static let rule = "must not be a commonly used password; four unrelated words are a good choice"
     static let code = "common-password"
 
-    private static let all = Set(list.utf8.split { $0 <= 0x20 }.map { String(decoding: $0, as: UTF8.self) })
+    /// The file has its credit, an empty line, and one password per line.
+    static let all: Set<String> = {
+        guard let file = EmbeddedFiles.all.first(where: { $0.path.hasSuffix("/common-passwords.txt") }) else {
+            preconditionFailure("the list of common passwords is not embedded")
+        }
+        let lines = file.text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        return Set(lines.drop { !$0.isEmpty }.filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self) })
+    }()
 
     /// Returns whether a password is on the list or repeats one character. Case and surrounding spaces are ignored.
     package static func contains(_ password: String) -> Bool {

@@ -70,12 +70,10 @@ struct YourOrganizations: Sendable {
     let personal: String
 
     init(of user: UserID, _ platform: Platform) async throws {
-        let memberships = try await PageRequest.all {
-            try await Organizations(platform.services).memberships(of: user, $0)
-        }
-        let identities = try await platform.services.database.snapshot()
-            .identities(of: memberships.map(\.record.organization))
-        rows = memberships.map(\.record).compactMap { membership in
+        let snapshot = try await platform.services.database.snapshot()
+        let memberships = try await snapshot.memberships(of: user)
+        let identities = try await snapshot.identities(of: memberships.map(\.organization))
+        rows = memberships.compactMap { membership in
             identities[membership.organization].map {
                 Row(address: "/organizations/\($0.id)", name: $0.name, role: membership.role.label)
             }

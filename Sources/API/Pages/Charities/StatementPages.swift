@@ -12,7 +12,7 @@ struct StatementPages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/me/statements", for: .users, show: showOwn),
+            PageRoute("/me/statements", for: .users, guests: .address, show: showOwn),
             PageRoute("/organizations/{organization}/statements", for: .users, show: showMailings, send: mail),
         ]
     }
@@ -79,7 +79,8 @@ struct StatementPages: OrganizerPageGroup {
         let (start, current) = (profile?.taxYearStart ?? .january, platform.statements.currentYear(of: profile))
         let chosen = call.form.text("year").flatMap { Int($0) } ?? current - 1
         let clock = EventTimeFormatter(zone: profile?.timeZone, now: platform.services.now)
-        let mailings = try await platform.statements.mailings(of: visit.id, PageRequest(), visit.actor).items
+        let mailings = try await ListCursor { try await platform.statements.mailings(of: visit.id, $0, visit.actor) }
+            .collect()
         let view = Mailings(
             head: visit.head(.statements),
             years: (0..<Self.offeredYears).map { current - $0 }.filter(YearlyStatement.years.contains).map { year in

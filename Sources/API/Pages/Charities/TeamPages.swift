@@ -60,7 +60,8 @@ struct TeamPages: OrganizerPageGroup {
         guard let identity = visit.identity else { throw Problem.notFound() }
         let open =
             visit.role == .owner
-            ? try await platform.teams.invitations(of: visit.id, PageRequest(), visit.actor).items.map(\.record) : []
+            ? try await ListCursor { try await platform.teams.invitations(of: visit.id, $0, visit.actor) }.collect()
+                .map(\.record) : []
         let clock = EventTimeFormatter(zone: identity.profile.timeZone, now: platform.services.now)
         let view = Team(
             head: visit.head(.team),

@@ -81,7 +81,7 @@ struct SettingsHistoryPages: PageGroup {
         let snapshot = try await database.snapshot()
         var names: [UserID: String] = [:]
         for user in Set(users) {
-            names[user] = try await snapshot.record(User.self, at: .user(user))?.record.profile.name
+            names[user] = try await snapshot.user(user)?.profile.name
         }
         return names
     }

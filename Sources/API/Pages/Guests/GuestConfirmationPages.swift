@@ -13,7 +13,15 @@ struct GuestConfirmationPages: PageGroup {
     }
 
     var routes: [PageRoute] {
-        [PageRoute("/reservations/{reservation}/confirm", for: .users, show: show, send: confirm)]
+        [
+            PageRoute(
+                "/reservations/{reservation}/confirm",
+                for: .users,
+                guests: .object(.reservation),
+                show: show,
+                send: confirm
+            )
+        ]
     }
 
     /// The query with which a confirmed guest gets the reservation's own page, to answer the organizer's questions.
@@ -44,14 +52,14 @@ struct GuestConfirmationPages: PageGroup {
         guard let pass = call.context.caller?.guest, shown.status == .held, reservation.needsConfirmation else {
             return .redirect("/reservations/\(id)")
         }
-        let holder = try await platform.services.database.snapshot().record(User.self, at: .user(pass.user))
+        let holder = try await platform.services.database.snapshot().user(pass.user)
         let seconds = reservation.expires.duration(since: platform.services.now).components.seconds
         let view = View(
             id: "\(id)",
             name: try await platform.events.event(reservation.event).record.details.name,
             places: tr(reservation.places, "{n} free place is held for you", "{n} free places are held for you"),
             isConfirmed: pass.mark.isConfirmed,
-            email: holder?.record.profile.email ?? "",
+            email: holder?.profile.email ?? "",
             minutes: tr(max(1, seconds / 60), "The hold ends in {n} minute.", "The hold ends in {n} minutes.")
         )
         return .page("guest-confirm", view, title: view.places)

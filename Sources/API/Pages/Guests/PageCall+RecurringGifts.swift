@@ -12,11 +12,11 @@ extension PageCall {
         switch pass.scope {
         case .address: return try await gifts.list(of: pass.user, page(limit: limit))
         case .visit:
-            found = try await PageRequest.all { try await gifts.list(of: pass.user, $0) }
+            found = try await ListCursor { try await gifts.list(of: pass.user, $0) }.collect()
                 .filter { $0.record.gift.guest?.visit == pass.mark.visit }
         case .object(let object) where object.kind == .recurringGift:
-            let key = RecurringGiftKeys.gift(RecurringGiftID(object.id), of: pass.user)
-            if let gift = try await platform.services.database.snapshot().record(RecurringGift.self, at: key),
+            let id = RecurringGiftID(object.id)
+            if let gift = try await platform.services.database.snapshot().recurringGift(id, of: pass.user),
                 gift.record.status != .ended, gift.record.status != .declined
             {
                 found = [gift]

@@ -64,7 +64,7 @@ struct UserModerationPages: PageGroup {
     }
 
     private func user(_ id: UserID) async throws -> User? {
-        try await platform.services.database.snapshot().record(User.self, at: .user(id))?.record
+        try await platform.services.database.snapshot().user(id)
     }
 
     private struct One: Sendable {

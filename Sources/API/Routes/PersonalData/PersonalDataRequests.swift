@@ -97,8 +97,9 @@ package struct PersonalDataRequests: Sendable {
 
     /// Returns whether a user exists or was erased.
     package func isKnown(_ user: UserID) async throws -> Bool {
-        let keys = [DomainKey.user(user), Erasure.key(of: user)]
-        return try await users.accounts.services.database.snapshot().entries(at: keys).contains { $0 != nil }
+        let snapshot = try await users.accounts.services.database.snapshot()
+        if try await snapshot.userExists(user) { return true }
+        return try await snapshot.isErased(user)
     }
 
     private func finish(_ user: UserID, _ revocation: Revocation?) async -> Bool {

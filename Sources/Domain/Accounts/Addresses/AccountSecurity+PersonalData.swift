@@ -14,10 +14,7 @@ extension AccountsCapability {
             ["active": .flag(factor.isActive), "createdAt": .init(factor.createdAt)]
         },
         .begin { user, _ in { txn in try await AddressIndex.remove(user, txn) } },
-        .tables([.addressHolders, .addressListings, .formerAddresses], "deleted in the first commit"),
         .delete(under: SecondFactor.key(of:)),
         .delete(under: Allowance.keys(of:)),
-        .tables([.addressAllowances], "a count under a hash; erasing an account must not renew a stranger's limit"),
-        .tables([.addressBackfill], "a cursor"),
     ]
 }

@@ -56,16 +56,17 @@ extension Accounts {
             guard old.address == address else { throw Self.linkExpired }
             guard !old.isEmailConfirmed else { return }
             let now = try await txn.now()
-            if let holder = try await txn.record(UsernameEntry.self, at: AddressIndex.holder(of: address)) {
-                var other = try await Self.user(holder.record.user, txn)
+            if let holder = try await txn.userID(confirmed: address) {
+                let previous = try await Self.user(holder, txn)
+                var other = previous
                 other.emailStatus = .unconfirmed
                 other.updatedAt = now
-                txn.put(other, at: .user(other.id))
+                try await txn.save(other, replacing: previous)
             }
             var user = old
             user.emailStatus = .confirmed
             user.updatedAt = now
-            txn.put(user, at: .user(id))
+            try await txn.save(user, replacing: old)
             let former = try await FormerAddresses.read(of: id, txn)
             AddressIndex.update(from: (old, former), to: (user, former), txn)
         }
@@ -79,7 +80,7 @@ extension Accounts {
     func addressChanged(from old: User, to user: inout User, wasVerified: Bool, _ txn: Transaction) async throws {
         try await Self.endResets(of: user.id, txn)
         // A status proves that the cluster has reached the level, even if this node has not heard of it yet.
-        guard services.database.level >= .realMoney || old.emailStatus != nil else { return }
+        guard try await txn.maintains(AddressIndex.backfill) || old.emailStatus != nil else { return }
         let start = try await txn.startTimestamp()
         let before = try await FormerAddresses.read(of: user.id, txn)
         var former = before

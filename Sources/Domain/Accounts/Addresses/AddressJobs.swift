@@ -47,7 +47,7 @@ package enum FormerAddressExpired: AccountJobKind {
     package static func handler() -> JobHandler {
         JobHandler.commit(AccountJob<Self>.self) { job, _ in
             { txn in
-                guard let user = try await txn.record(User.self, at: .user(job.user))?.record else { return }
+                guard let user = try await txn.user(job.user) else { return }
                 let former = try await FormerAddresses.read(of: job.user, txn)
                 var rest = former
                 rest.remove(job.revision)

@@ -1,6 +1,6 @@
 internal import DomainCore
 
-/// Checks that an address is confirmed for at most one user, and that the address index matches the users.
+/// Checks that the current and former addresses of users are listed.
 struct AddressRule: VerificationRule {
     private static let name = "addresses"
 
@@ -9,21 +9,7 @@ struct AddressRule: VerificationRule {
         case .users:
             let user: User = try item.record()
             guard user.emailStatus != nil else { return [] }
-            var keys = [AddressIndex.listing(of: user.address, user.id)]
-            if user.isEmailConfirmed { keys.append(AddressIndex.holder(of: user.address)) }
-            return keys.map { Self.entry(at: $0, names: user.id) }
-        case .addressHolders:
-            let id = try item.record(UsernameEntry.self).user
-            var key = item.key
-            let address = FoldedAddress(try key.text())
-            return [
-                Expectation(Self.name, .user(id), "the confirmed address of user \(id)") { (user: User) in
-                    user.isEmailConfirmed && user.address == address
-                }
-            ]
-        case .addressListings:
-            let id = try item.record(UsernameEntry.self).user
-            return [Expectation(Self.name, .user(id), "user \(id) of the address index") { (_: User) in true }]
+            return [Self.entry(at: AddressIndex.listing(of: user.address, user.id), names: user.id)]
         case .formerAddresses:
             var key = item.key
             let id = UserID(try key.number())

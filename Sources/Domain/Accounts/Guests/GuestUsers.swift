@@ -52,13 +52,6 @@ package struct ReservedGuestID: Record {
     }
 }
 
-extension Table {
-    /// hash of an address → ``ReservedGuestID``; in the address's bucket
-    package static let reservedGuestIDs = Table(0x75)
-    /// address, folded → ``GuestEntry``; in the address's bucket
-    package static let guestAddresses = Table(0x72)
-}
-
 extension User {
     /// The name of every guest user. A name that one visitor has typed must not be shown to the next.
     package static let guestName = "Guest"
@@ -90,21 +83,26 @@ extension Transaction {
         guard let username = Username("guest-\(newID)") else { preconditionFailure("an id is a valid user name") }
         // The folded spelling, because the first visitor's spelling would be shown to later ones.
         let profile = Profile(name: User.guestName, email: folded.text)
-        try insert(
-            User(id: newID, username: username, profile: profile, roles: .donor, createdAt: now),
-            at: .user(newID)
-        )
+        try await insert(User(id: newID, username: username, profile: profile, roles: .donor, createdAt: now))
         // No password has this hash. Erasure and blocking expect the record.
         try insert(Credentials(passwordHash: ""), at: .credentials(newID))
         put(GuestEntry(newID, usedAt: now), at: key)
         return (newID, true)
+    }
+
+    /// Deletes a guest user who has no other records, and reserves their id for their address.
+    package func removeUnusedGuest(_ user: User, _ secrets: any SecretMaker) async throws(TransactionError) {
+        try await remove(user)
+        delete(.credentials(user.id))
+        delete(GuestEntry.key(of: user.address))
+        put(ReservedGuestID(user.id), at: ReservedGuestID.key(of: user.address, secrets))
     }
 }
 
 extension RecordView {
     /// Returns the guest user of the address that an account has confirmed, if there is one.
     package func guestUser(of account: UserID) async throws(TransactionError) -> UserID? {
-        guard !account.isGuest, let user = try await record(User.self, at: .user(account))?.record,
+        guard !account.isGuest, let user = try await self.user(account),
             user.isEmailConfirmed
         else { return nil }
         return try await record(GuestEntry.self, at: GuestEntry.key(of: user.address))?.record.user

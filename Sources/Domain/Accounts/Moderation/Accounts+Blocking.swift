@@ -12,10 +12,8 @@ extension Accounts {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         return try await services.database.transact { txn in
             let credentials = try await Self.credentials(user, txn)
-            if try await txn.get(UserBlock.key(user).bytes) == nil {
-                let block = UserBlock(user, by: actor.user, since: try await txn.now())
-                txn.put(block, at: UserBlock.key(user))
-                txn.put(block, at: UserBlock.list.appending(user))
+            if try await !txn.isBlocked(user) {
+                try await txn.save(UserBlock(user, by: actor.user, since: txn.now()), replacing: nil)
             }
             return try await Self.endSessions(of: user, credentials, txn)
         }.value
@@ -27,13 +25,13 @@ extension Accounts {
     package func unblock(_ user: UserID, _ actor: Actor) async throws {
         try actor.require(.admin)
         _ = try await services.database.transact { txn in
-            if try await txn.get(UserBlock.key(user).bytes) != nil { return txn.removeBlock(of: user) }
+            if try await txn.isBlocked(user) { return try await txn.removeBlock(of: user) }
             _ = try await Self.credentials(user, txn)
         }
     }
 
     package func isBlocked(_ user: UserID) async throws -> Bool {
-        try await services.database.snapshot().get(UserBlock.key(user).bytes) != nil
+        try await services.database.snapshot().isBlocked(user)
     }
 
     /// Lists the blocks in the order of the users' ids. Requires an admin.

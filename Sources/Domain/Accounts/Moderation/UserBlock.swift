@@ -1,12 +1,5 @@
 package import DomainCore
-package import KVStore
-
-extension Table {
-    /// user → ``UserBlock``
-    package static let userBlocks = Table(0x1E)
-    /// user → ``UserBlock``; the list of all blocks, in one bucket
-    package static let blockList = Table(0x4F)
-}
+internal import KVStore
 
 /// An admin's decision that a user may not sign in.
 ///
@@ -45,31 +38,21 @@ package struct UserBlock: Record, Hashable {
 extension Transaction {
     /// Throws `user-blocked` if the user is blocked. A concurrent block restarts this transaction.
     func requireNotBlocked(_ user: UserID) async throws {
-        guard try await get(UserBlock.key(user).bytes) != nil else { return }
+        guard try await isBlocked(user) else { return }
         throw DomainError(.forbidden, "user-blocked", "This account is blocked. Contact the people who run this site.")
     }
 
-    package func removeBlock(of user: UserID) {
-        delete(UserBlock.key(user))
-        delete(UserBlock.list.appending(user))
+    func removeBlock(of user: UserID) async throws(TransactionError) {
+        if let block = try await block(of: user) { try await remove(block.record) }
     }
 }
 
-/// Checks that both copies of a block exist, and that a blocked user has no session.
+/// Checks that a blocked user has no session.
 struct UserBlockRule: VerificationRule {
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        switch item.table {
-        case .userBlocks, .blockList:
-            let block: UserBlock = try item.record()
-            let (own, listed) = (UserBlock.key(block.user), UserBlock.list.appending(block.user))
-            try item.require(item.table == .userBlocks ? own : listed)
-            let other = item.table == .userBlocks ? listed : own
-            return [Expectation("block", other, "a copy of the block of user \(block.user)") { $0 == block }]
-        case .sessions:
-            var reader = item.key
-            let user = UserID(try reader.number())
-            return [Expectation("block", nothingAt: UserBlock.key(user), "the block of signed-in user \(user)")]
-        default: return []
-        }
+        guard item.table == .sessions else { return [] }
+        var reader = item.key
+        let user = UserID(try reader.number())
+        return [Expectation("block", nothingAt: UserBlock.key(user), "the block of signed-in user \(user)")]
     }
 }

@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension Table {
-    /// organization │ newest timestamp first │ actor │ subject │ action → ``ActivityEntry``
-    package static let activity = Table(0x57)
-}
-
 /// A kind of entry in an organization's activity log. Each capability declares its own.
 package struct ActivityAction: Hashable, Sendable {
     /// The name used in the API, such as `gift-refunded`.

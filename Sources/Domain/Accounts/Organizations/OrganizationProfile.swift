@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension Table {
-    /// organization │ part → ``OrganizationProfile`` (part 1), and the parts that few readers need
-    package static let organizationProfiles = Table(0x55)
-}
-
 /// The public details of an organization. Pages, mails and documents read it, so it holds only short values.
 package struct OrganizationProfile: Record, Hashable {
     /// The last part of the organization's page address, `/o/{slug}`.

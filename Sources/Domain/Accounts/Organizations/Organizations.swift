@@ -49,7 +49,8 @@ public struct Organizations: Sendable {
             let now = try await transaction.now()
             let organization = Organization(id: id, name: name, createdAt: now)
             try transaction.insert(organization, at: .organization(id))
-            transaction.put(Membership(organization: id, user: actor.user, role: .owner, since: now))
+            let owner = Membership(organization: id, user: actor.user, role: .owner, since: now)
+            try await transaction.save(owner, replacing: nil)
             return answer(organization)
         }
     }
@@ -135,16 +136,17 @@ public struct Organizations: Sendable {
         try await services.database.transact { transaction in
             _ = try await found(id, transaction)
             try await requireOwner(id, actor, transaction)
-            let members = try await members(id, transaction)
+            let members = try await transaction.members(of: id)
             if !members.contains(where: { $0.user == user && $0.role == role }) {
                 try await log(.roleSet(role), of: user, in: id, actor, transaction)
             }
-            if var known = members.first(where: { $0.user == user }) {
+            if let known = members.first(where: { $0.user == user }) {
                 if role != .owner { try Self.requireOtherOwner(than: user, members) }
                 try await announce(RoleChanged(known, to: role, by: actor.user), transaction)
-                known.role = role
-                transaction.put(known)
-                return known
+                var changed = known
+                changed.role = role
+                try await transaction.save(changed, replacing: known)
+                return changed
             }
             guard try await transaction.record(User.self, at: .user(user)) != nil else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
@@ -154,7 +156,7 @@ public struct Organizations: Sendable {
             }
             var new = Membership(organization: id, user: user, role: role, since: try await transaction.now())
             if services.database.level >= .realMoney, user != actor.user { new.addedBy = actor.user }
-            transaction.put(new)
+            try await transaction.save(new, replacing: nil)
             try await announce(RoleChanged(added: new, by: actor.user), transaction)
             return new
         }.value
@@ -169,13 +171,12 @@ public struct Organizations: Sendable {
         _ = try await services.database.transact { transaction in
             _ = try await found(id, transaction)
             if actor.user != user { try await requireOwner(id, actor, transaction) }
-            let members = try await members(id, transaction)
+            let members = try await transaction.members(of: id)
             guard let member = members.first(where: { $0.user == user }) else { return }
             if actor.user != user || member.addedBy == nil { try Self.requireOtherOwner(than: user, members) }
             try await announce(RoleChanged(member, to: nil, by: actor.user), transaction)
             try await log(actor.user == user ? .memberLeft : .memberRemoved, of: user, in: id, actor, transaction)
-            transaction.delete(DomainKey.members(id).appending(user))
-            transaction.delete(DomainKey.memberships(user).appending(id))
+            try await transaction.remove(member)
         }
     }
 
@@ -189,7 +190,7 @@ public struct Organizations: Sendable {
         invitedBy inviter: UserID,
         _ transaction: Transaction
     ) async throws -> Membership {
-        let members = try await members(id, transaction)
+        let members = try await transaction.members(of: id)
         let known = members.first { $0.user == user }
         guard known != nil || members.count < Self.memberLimit else {
             throw DomainError(.conflict, "too-many-members", "The limit is \(Self.memberLimit) members.")
@@ -198,7 +199,7 @@ public struct Organizations: Sendable {
         var member = known ?? Membership(organization: id, user: user, role: role, since: now)
         member.role = max(member.role, role)
         member.addedBy = nil
-        transaction.put(member)
+        try await transaction.save(member, replacing: known)
         let change =
             known.map { RoleChanged($0, to: member.role, by: inviter) } ?? RoleChanged(added: member, by: inviter)
         try await announce(change, transaction)
@@ -236,10 +237,6 @@ public struct Organizations: Sendable {
             guard try await role(of: actor.user, in: id, transaction) == .owner else { throw DomainError.forbidden }
         }
         try await transaction.recordAction(of: actor.user, for: id)
-    }
-
-    private func members(_ id: OrganizationID, _ transaction: Transaction) async throws -> [Membership] {
-        try await transaction.allRecords(under: .members(id)).map(\.record)
     }
 
     /// Throws if the user is the last owner, because the organization could then no longer manage its members.

@@ -205,7 +205,7 @@ extension Accounts {
 
     /// Admins must be able to log in to a cluster whose disks are full.
     private static func allowDiskReserve(ifAdmin user: UserID, _ transaction: Transaction) async throws {
-        let roles = try await transaction.record(User.self, at: .user(user))?.record.roles
+        let roles = try await transaction.user(user)?.roles
         if roles?.contains(.admin) == true { transaction.allowDiskReserve() }
     }
 

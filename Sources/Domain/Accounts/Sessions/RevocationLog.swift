@@ -37,16 +37,9 @@ public struct RevocationLog: Sendable {
         var revocations: [Revocation] = []
         for number in 0..<Self.shards {
             let shard = Self.shard(number)
-            var after = moment.map { shard.place(of: shard.appending($0.milliseconds).bytes) }
-            while true {
-                let page: Page<Stored<Revocation>> = try await snapshot.records(
-                    under: shard,
-                    PageRequest(limit: PageRequest.limits.upperBound, after: after)
-                )
-                revocations += page.items.map(\.record)
-                guard let next = page.next else { break }
-                after = next
-            }
+            let after = moment.map { shard.place(of: shard.appending($0.milliseconds).bytes) }
+            let log = ListCursor(after: after) { try await snapshot.records(Revocation.self, under: shard, $0) }
+            revocations += try await log.collect().map(\.record)
         }
         return (revocations, snapshot.timestamp.instant)
     }

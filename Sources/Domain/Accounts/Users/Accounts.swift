@@ -127,15 +127,13 @@ public struct Accounts: Sendable {
             roles: request.roles,
             createdAt: now
         )
-        if services.database.level >= .realMoney {
+        if try await transaction.maintains(AddressIndex.backfill) {
             user.emailStatus = .unconfirmed
             transaction.put(UsernameEntry(id), at: AddressIndex.listing(of: user.address, id))
-            if user.roles.handlesCases { transaction.updateAgentIndex(user) }
         }
-        try transaction.insert(UsernameEntry(id), at: .username(request.username))
-        try transaction.insert(user, at: .user(id))
+        if user.roles.handlesCases { try await transaction.updateAgentIndex(user) }
+        try await transaction.insert(user)
         try transaction.insert(Credentials(passwordHash: request.passwordHash), at: .credentials(id))
-        try transaction.insert(UsernameEntry(id), at: UserList.key(of: id))
         if services.database.level >= .jobs {
             try transaction.schedule(UserSignedUp(id), at: Home(of: id), due: services.now)
         }
@@ -164,18 +162,7 @@ public struct Accounts: Sendable {
     /// Lists all users, newest first. Requires an admin.
     public func users(_ page: PageRequest, _ actor: Actor) async throws -> Page<Stored<User>> {
         try actor.require(.admin)
-        let snapshot = try await services.database.snapshot()
-        let ids = try await UserList.page(page, snapshot)
-        if ids.items.isEmpty { return Page(items: [], places: [], next: nil) }
-        let entries = try await snapshot.get(ids.items.map { DomainKey.user($0).bytes })
-        var users: [Stored<User>] = []
-        var places: [[UInt8]] = []
-        for (index, entry) in entries.enumerated() {
-            guard let entry else { continue }
-            users.append(try Stored(entry, at: DomainKey.user(ids.items[index]).bytes))
-            places.append(ids.places[index])
-        }
-        return Page(items: users, places: places, next: ids.next)
+        return try await UserList.page(page, services.database.snapshot())
     }
 
     // MARK: Updates
@@ -234,11 +221,12 @@ public struct Accounts: Sendable {
             throw DomainError(.conflict, "own-role", "Admins cannot remove their own admin role.")
         }
         let committed = try await services.database.transact { transaction in
-            var user = try await Self.current(id, version, transaction)
+            let old = try await Self.current(id, version, transaction)
+            var user = old
             user.roles = roles
-            if services.database.level >= .realMoney { transaction.updateAgentIndex(user) }
+            try await transaction.updateAgentIndex(user)
             user.updatedAt = try await transaction.now()
-            transaction.put(user, at: .user(id))
+            try await transaction.save(user, replacing: old)
             var credentials = try await Self.credentials(id, transaction)
             credentials.beginEpoch()
             transaction.put(credentials, at: .credentials(id))

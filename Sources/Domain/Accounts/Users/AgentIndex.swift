@@ -1,13 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension Table {
-    /// user → ``UsernameEntry``, for agents and admins; in bucket 0
-    package static let agentIndex = Table(0xAF)
-    /// The number is shared with tables of support cases.
-    static let agentBackfill = Table(0xAB)
-}
-
 /// The users who handle support cases. Roles granted below feature level 3 are missing until they are backfilled.
 package enum AgentIndex {
     package static let entries = DomainKey(.agentIndex, in: Bucket(0))
@@ -24,21 +17,7 @@ package enum AgentIndex {
     /// Returns the cursor of `Snapshot.agents(_:)` that resumes after a user.
     package static func cursor(after user: UserID) -> [UInt8] { entries.place(of: key(of: user).bytes) }
 
-    /// Returns the agents among one page of all users, and the cursor of the next page.
-    package static func search(
-        _ page: PageRequest,
-        _ snapshot: Snapshot
-    ) async throws -> (agents: [UserID], next: [UInt8]?) {
-        let ids = try await UserList.page(page, snapshot)
-        let keys = ids.items.map(DomainKey.user)
-        var agents: [UserID] = []
-        for (key, entry) in zip(keys, try await snapshot.entries(at: keys)) {
-            guard let entry else { continue }
-            let user = try Stored<User>(entry, at: key.bytes).record
-            if user.roles.handlesCases { agents.append(user.id) }
-        }
-        return (agents, ids.next)
-    }
+    static let scan = BackfillScan.ofUsers(backfill) { $0.roles.handlesCases ? key(of: $0.id) : nil }
 }
 
 extension Snapshot {
@@ -63,7 +42,8 @@ extension Roles {
 }
 
 extension Transaction {
-    package func updateAgentIndex(_ user: User) {
+    func updateAgentIndex(_ user: User) async throws(TransactionError) {
+        guard try await maintains(AgentIndex.backfill) else { return }
         let key = AgentIndex.key(of: user.id)
         if user.roles.handlesCases { put(UsernameEntry(user.id), at: key) } else { delete(key) }
     }

@@ -12,10 +12,8 @@ enum UserList {
     }
 
     /// Returns one page, merged from all shards.
-    static func page(_ page: PageRequest, _ snapshot: Snapshot) async throws(TransactionError) -> Page<UserID> {
-        try await snapshot.entries(under: (0..<shards).map(shard), page).map { row throws(TransactionError) in
-            try Stored<UsernameEntry>(row.entry, at: row.key).record.user
-        }
+    static func page(_ page: PageRequest, _ snapshot: Snapshot) async throws(TransactionError) -> Page<Stored<User>> {
+        try await snapshot.page(User.newestFirst, under: (0..<shards).map(shard), page)
     }
 
     /// Reads every user, and returns the selected ones, oldest first. It stands in for an index during its backfill.
@@ -26,7 +24,7 @@ enum UserList {
         var cursor = ListCursor { request throws(TransactionError) in try await page(request, snapshot) }
         var found: [UserID] = []
         while let page = try await cursor.nextPage() {
-            found += try await snapshot.users(page.items).compactMap(\.self).filter(isIncluded).map(\.id)
+            found += page.items.map(\.record).filter(isIncluded).map(\.id)
         }
         return found.reversed()
     }

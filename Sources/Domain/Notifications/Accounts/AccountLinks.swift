@@ -21,7 +21,7 @@ package struct AccountLinks: Sendable {
     package func confirmation(_ token: String) async throws -> User {
         let snapshot = try await services.database.snapshot()
         guard let (id, expiry) = LinkTokens.contents(of: token), snapshot.timestamp.milliseconds < expiry,
-            let user = try await snapshot.record(User.self, at: .user(id))?.record,
+            let user = try await snapshot.user(id),
             tokens.isValid(token, for: .confirmation, sentTo: user.address)
         else { throw Accounts.linkExpired }
         return user
@@ -35,7 +35,7 @@ package struct AccountLinks: Sendable {
         guard let (id, change) = LinkTokens.contents(of: token),
             let entry = try await FormerAddresses.read(of: id, snapshot).entry(change, at: snapshot.timestamp.instant),
             tokens.isValid(token, for: .undo, sentTo: FoldedAddress(entry.address)),
-            let user = try await snapshot.record(User.self, at: .user(id))?.record
+            let user = try await snapshot.user(id)
         else { throw Accounts.linkExpired }
         return (user, entry)
     }

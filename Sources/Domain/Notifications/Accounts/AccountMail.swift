@@ -52,6 +52,6 @@ extension Transaction {
             let recipient = try await record(Notification.self, at: NotificationKeys.notification(id, of: user))?
                 .record.recipient
         else { return true }
-        return try await record(User.self, at: .user(user))?.record.address == FoldedAddress(recipient)
+        return try await self.user(user)?.address == FoldedAddress(recipient)
     }
 }

@@ -4,7 +4,7 @@ package import DomainCore
 extension UserSignedUp {
     package static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(UserSignedUp.self) { job, run in
-            guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record else {
+            guard let user = try await run.snapshot.user(job.user) else {
                 return { _ in }
             }
             let facts = [
@@ -33,7 +33,7 @@ extension UserSignedUp {
 extension PasswordWasChanged {
     package static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(PasswordWasChanged.self) { job, run in
-            guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record else {
+            guard let user = try await run.snapshot.user(job.user) else {
                 return { _ in }
             }
             let facts = [

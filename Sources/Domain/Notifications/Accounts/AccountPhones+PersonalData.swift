@@ -14,6 +14,5 @@ extension AccountPhones {
                 txn.delete(NotificationKeys.preferences(of: user))
             }
         },
-        .tables([.phoneCodes, .phoneHolders], "deleted in the first commit"),
     ]
 }

@@ -118,16 +118,8 @@ package struct AccountPhones: Sendable {
     }
 
     static func preferences(of user: UserID, _ txn: Transaction) async throws -> NoticePreferences {
-        let stored = try await txn.record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))
-        return stored?.record ?? NoticePreferences()
+        try await txn.noticePreferences(of: user) ?? NoticePreferences()
     }
-}
-
-extension Table {
-    /// user → ``PhoneCode``
-    static let phoneCodes = Table(0x4B)
-    /// phone number → ``UsernameEntry``, the user for whom it is confirmed
-    static let phoneHolders = Table(0x4D)
 }
 
 /// The code for a user's current number. A change of the number deletes it.

@@ -45,7 +45,7 @@ extension Notifier {
         _ message: @escaping @Sendable (User, _ revision: UInt64, JobRun) async throws -> Message?
     ) -> JobHandler {
         JobHandler.commit(AccountJob<Kind>.self) { job, run in
-            guard let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record,
+            guard let user = try await run.snapshot.user(job.user),
                 let message = try await message(user, job.revision, run)
             else { return { _ in } }
             return try await notify(message, run)

@@ -17,7 +17,9 @@ extension Transaction {
         try await schedule(job, inLine: organization.rawValue, at: Home(of: organization), due: now)
     }
 
-    /// Notifies some members of an organization after the commit, at one write each.
+    /// Notifies some members of an organization after the commit.
+    ///
+    /// The first 200 cost one write each. Jobs notify the others, which needs feature level 4.
     ///
     /// - Parameter revision: A new id, which tells this message from others to the same users.
     package func notify(
@@ -29,8 +31,13 @@ extension Transaction {
         at now: Instant
     ) throws(TransactionError) {
         let message = OwnerMessage(notice, about: topic, facts)
-        for user in members {
-            try schedule(OwnerNotification(user, message, revision: revision), at: Home(of: user), due: now)
+        for start in stride(from: 0, to: members.count, by: MembersFanOut.batchSize) {
+            let batch = MembersFanOut(members[start...].prefix(MembersFanOut.batchSize), message, revision: revision)
+            if start == 0 {
+                try batch.run(at: now, in: self)
+            } else if level >= .declaredTables {
+                try schedule(batch, at: Home(of: members[start]), due: now)
+            }
         }
     }
 }
@@ -87,11 +94,11 @@ struct OwnersFanOut: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(OwnersFanOut.self) { job, run in
-            let members: [Stored<Membership>] = try await run.snapshot.allRecords(under: .members(job.organization))
+            let members = try await run.snapshot.members(of: job.organization)
             // A personal organization has no membership records.
             let owners =
                 members.isEmpty
-                ? [UserID(job.organization.rawValue)] : members.map(\.record).filter { $0.role == .owner }.map(\.user)
+                ? [UserID(job.organization.rawValue)] : members.filter { $0.role == .owner }.map(\.user)
             let revision = try await run.mint(1)[0]
             return { txn in
                 for owner in owners {

@@ -28,8 +28,8 @@ struct PasswordResetGranted: Job {
     static func handler(_ notifier: Notifier, _ secrets: any SecretMaker, _ database: Database) -> JobHandler {
         JobHandler.commit(PasswordResetGranted.self) { job, run in
             guard notifier.settings.hasMail,
-                let user = try await run.snapshot.record(User.self, at: .user(job.user))?.record,
-                let credentials = try await run.snapshot.record(Credentials.self, at: .credentials(job.user))?.record,
+                let user = try await run.snapshot.user(job.user),
+                let credentials = try await run.snapshot.credentials(of: job.user),
                 try await isWithinLimit(job.user, run)
             else { return { _ in } }
             let token = LinkTokens(notifier.settings.linkKeys, secrets).reset(job.id)
@@ -69,7 +69,7 @@ struct PasswordResetGranted: Job {
 
     /// Returns the one address that gets a user's reset links, or nil if there is no such user.
     static func resetAddress(of user: UserID, at now: Instant, _ view: some RecordView) async throws -> String? {
-        guard let current = try await view.record(User.self, at: .user(user))?.record.profile.email else { return nil }
+        guard let current = try await view.user(user)?.profile.email else { return nil }
         return try await FormerAddresses.read(of: user, view).resetEntry(at: now)?.address ?? current
     }
 
@@ -122,8 +122,7 @@ struct PasswordResetCleanup: Job {
 extension PasswordResetRequested {
     package static func handler() -> JobHandler {
         JobHandler.commit(PasswordResetRequested.self) { job, run in
-            let entry = try await run.snapshot.record(UsernameEntry.self, at: .username(job.username))
-            guard let user = entry?.record.user else { return { _ in } }
+            guard let user = try await run.snapshot.userID(named: job.username) else { return { _ in } }
             return { txn in try txn.schedule(PasswordResetGranted(user, id: job.id), at: Home(of: user), due: run.now)
             }
         }
@@ -131,23 +130,24 @@ extension PasswordResetRequested {
 }
 
 extension ResetByAddressRequested {
+    private static let backfillPollInterval = Duration.seconds(15)
+
     static func handler() -> JobHandler {
         JobHandler.commit(ResetByAddressRequested.self) { job, run in
-            if let backfill = try await AddressIndex.backfill(run.snapshot) {
+            guard let listed = try await AddressIndex.users(with: job.address, run.snapshot) else {
                 return { txn in
-                    try await backfill(txn)
                     var next = job
                     next.revision += 1
-                    try txn.schedule(next, at: run.home, due: run.now)
+                    try txn.schedule(next, at: run.home, due: run.now.advanced(by: backfillPollInterval))
                 }
             }
             var users: [UserID] = []
-            for user in try await AddressIndex.users(with: job.address, run.snapshot) {
+            for user in listed {
                 let address = try await PasswordResetGranted.resetAddress(of: user, at: run.now, run.snapshot)
                 if address.map(FoldedAddress.init) == job.address { users.append(user) }
             }
             if let username = job.username,
-                let named = try await run.snapshot.record(UsernameEntry.self, at: .username(username))?.record.user,
+                let named = try await run.snapshot.userID(named: username),
                 !users.contains(named)
             {
                 users.append(named)

@@ -14,7 +14,7 @@ extension RoleChanged {
     }
 
     private func announce(at now: Instant, in txn: Transaction) async throws {
-        guard let name = try await txn.record(Organization.self, at: .organization(organization))?.record.name else {
+        guard let name = try await txn.organization(organization)?.name else {
             return
         }
         try await txn.notifyOwners(
@@ -31,10 +31,11 @@ extension RoleChanged {
 
     private func pauseWebhooks(at now: Instant, in txn: Transaction) async throws {
         let webhooks: [Stored<Webhook>] = try await txn.allRecords(under: NotificationKeys.webhooks(of: organization))
-        for var webhook in webhooks.map(\.record) where webhook.author == user && webhook.status == .active {
+        for old in webhooks.map(\.record) where old.author == user && old.status == .active {
+            var webhook = old
             webhook.status = .disabled
             webhook.pausedAt = now
-            txn.put(webhook, at: NotificationKeys.webhook(webhook.id, of: organization))
+            try await txn.save(webhook, replacing: old)
             try await txn.notifyOwners(of: webhook, Notices.webhookPaused, naming: user, at: now)
         }
     }

@@ -69,18 +69,18 @@ public struct Deliveries: Sendable {
     /// - Throws: ``DomainError`` (`not-found`, `illegal-transition`), or ``TransactionError``.
     public func redeliver(_ id: DeliveryID, of webhook: WebhookID? = nil) async throws -> Delivery {
         try await services.database.transact { txn in
-            let key = NotificationKeys.delivery(id)
-            guard var delivery = try await txn.record(Delivery.self, at: key)?.record else {
+            guard let old = try await txn.delivery(id) else {
                 throw DomainError.notFound
             }
             if let webhook {
-                guard case .webhook(webhook, _) = delivery.target else { throw DomainError.notFound }
+                guard case .webhook(webhook, _) = old.target else { throw DomainError.notFound }
             }
             let now = services.now
+            var delivery = old
             try delivery.step(.redeliver)
             delivery.isRepeat = true
             delivery.nextTry = now
-            txn.put(delivery, at: key)
+            try await txn.save(delivery, replacing: old)
             let isAccountMail = NotificationsCapability.templates.contains {
                 $0.name == delivery.kind && $0.topic == .account
             }

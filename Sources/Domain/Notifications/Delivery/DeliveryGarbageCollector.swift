@@ -33,9 +33,9 @@ public struct DeliveryGarbageCollector: Sendable {
                 now.duration(since: delivery.createdAt) > Deliveries.kept
             else { continue }
             old.append(item)
-            guard case .webhook(let webhook, _) = delivery.target else { continue }
-            let listing = Webhooks.listing(delivery, of: webhook).bytes
-            if let entry = try await snapshot.get(listing) { old.append(EntryPage.Entry(key: listing, entry: entry)) }
+            for key in Delivery.ofWebhook.entries(delivery).map(\.key.bytes) {
+                if let entry = try await snapshot.get(key) { old.append(EntryPage.Entry(key: key, entry: entry)) }
+            }
         }
         let removed = try await database.removeUnchanged(old)
         if let after = page.next { return (removed, Place(home: place.home, after: after)) }

@@ -11,7 +11,6 @@ struct DeliveryRule: VerificationRule {
             return []
         case .deliveries:
             let delivery: Delivery = try item.record()
-            try item.require(NotificationKeys.delivery(delivery.id))
             return Self.of(delivery).map { [$0] } ?? []
         default: return []
         }

@@ -35,11 +35,11 @@ struct DeliveryService: Sendable {
             limit: Lane.maxConcurrency,
             isPutOff: { job, now in await circuitBreaker.postpone(job.destination, now) },
             claimed: { job, txn in
-                let key = NotificationKeys.delivery(job.delivery)
-                guard var delivery = try await txn.record(Delivery.self, at: key)?.record else { return }
+                guard let old = try await txn.delivery(job.delivery) else { return }
+                var delivery = old
                 try delivery.step(.claim)
                 delivery.nextTry = nil
-                txn.put(delivery, at: key)
+                try await txn.save(delivery, replacing: old)
             },
             { job, run in
                 let result = try await send(job.delivery, run)
@@ -228,12 +228,12 @@ struct DeliveryService: Sendable {
         _ run: JobRun,
         _ txn: Transaction
     ) async throws -> JobEnd {
-        let key = NotificationKeys.delivery(id)
-        guard var delivery = try await txn.record(Delivery.self, at: key)?.record else {
+        guard let old = try await txn.delivery(id) else {
             txn.delete(WaitingMail.key(id))
             return .over
         }
         let now = services.now
+        var delivery = old
         delivery.note(result, at: now)
         var end = JobEnd.over
         switch result {
@@ -251,7 +251,7 @@ struct DeliveryService: Sendable {
                 end = .again(after: delay)
             }
         }
-        txn.put(delivery, at: key)
+        try await txn.save(delivery, replacing: old)
         if services.database.level >= .realMoney { txn.updateWaitingMail(delivery) }
         if case .webhook(let webhook, let organization) = delivery.target {
             try await Webhooks.note(delivery, result, at: now, NotificationKeys.webhook(webhook, of: organization), txn)

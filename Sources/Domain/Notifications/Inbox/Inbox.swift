@@ -56,13 +56,11 @@ public struct Inbox: Sendable {
         let (preferences, marks) = try await state(of: user, snapshot)
         var items: [Item] = []
         var places: [[UInt8]] = []
-        var after = page.after
+        var cursor = ListCursor(after: page.after) {
+            try await snapshot.records(Notification.self, under: NotificationKeys.inbox(of: user), $0)
+        }
         var scanned = 0
-        while true {
-            let found: Page<Stored<Notification>> = try await snapshot.records(
-                under: NotificationKeys.inbox(of: user),
-                PageRequest(limit: PageRequest.limits.upperBound, after: after)
-            )
+        while let found = try await cursor.nextPage() {
             for (stored, itemCursor) in zip(found.items, found.places) {
                 let notification = stored.record
                 if filter.isUnread, let last = marks.last, notification.id <= last {
@@ -77,11 +75,9 @@ public struct Inbox: Sendable {
                 places.append(itemCursor)
             }
             scanned += found.items.count
-            after = found.next
-            if after == nil || scanned >= Self.maxScannedNotifications {
-                return Page(items: items, places: places, next: after)
-            }
+            if scanned >= Self.maxScannedNotifications { return Page(items: items, places: places, next: found.next) }
         }
+        return Page(items: items, places: places, next: nil)
     }
 
     private func item(_ notification: Notification, _ language: Language, _ marks: ReadMarks) -> Item? {

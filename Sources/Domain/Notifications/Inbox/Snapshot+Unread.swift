@@ -8,14 +8,14 @@ extension Snapshot {
     package func unreadNotifications(of user: UserID, limit: Int) async throws(TransactionError) -> Int {
         let lastRead = try await record(ReadMarks.self, at: NotificationKeys.readMarks(of: user))?.record.last
         var count = 0
-        var cursor: [UInt8]?
+        var cursor = ListCursor(pageSize: PageRequest.usualLimit) { request throws(TransactionError) in
+            try await records(Notification.self, under: NotificationKeys.inbox(of: user), request)
+        }
         for _ in 0..<5 {
-            let request = PageRequest(after: cursor)
-            let page = try await records(Notification.self, under: NotificationKeys.inbox(of: user), request)
+            guard let page = try await cursor.nextPage() else { break }
             let unread = page.items.prefix { item in lastRead.map { item.record.id > $0 } ?? true }
             count += unread.count { $0.record.isListed }
-            cursor = page.next
-            if cursor == nil || unread.count < page.items.count || count >= limit { break }
+            if unread.count < page.items.count || count >= limit { break }
         }
         return min(count, limit)
     }

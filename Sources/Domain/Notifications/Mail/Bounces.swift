@@ -34,17 +34,17 @@ public struct Bounces: Sendable {
         }
         guard let id = LinkTokens.delivery(in: report.proof) else { return false }
         return try await services.database.transact { txn in
-            let key = NotificationKeys.delivery(id)
-            guard var delivery = try await txn.record(Delivery.self, at: key)?.record,
-                case .user(let user, _, _) = delivery.target,
-                let address = try await txn.record(User.self, at: .user(user))?.record.profile.email,
+            guard let old = try await txn.delivery(id),
+                case .user(let user, _, _) = old.target,
+                let address = try await txn.user(user)?.profile.email,
                 // Ignore the bounce if the user has changed their address since.
                 tokens.isProof(report.proof, of: address)
             else { return false }
-            if delivery.status == .delivered {
+            if old.status == .delivered {
+                var delivery = old
                 delivery.note(report.reason, at: services.now)
                 try delivery.step(.bounce)
-                txn.put(delivery, at: key)
+                try await txn.save(delivery, replacing: old)
             }
             try await txn.stopMail(to: user)
             return true
@@ -56,7 +56,7 @@ public struct Bounces: Sendable {
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     package func clear(for user: UserID) async throws {
         _ = try await services.database.transact { txn in
-            guard try await txn.get(DomainKey.user(user).bytes) != nil else { throw DomainError.notFound }
+            guard try await txn.userExists(user) else { throw DomainError.notFound }
             let key = NotificationKeys.preferences(of: user)
             guard var preferences = try await txn.record(NoticePreferences.self, at: key)?.record,
                 preferences.bouncedAddress != nil
@@ -70,7 +70,7 @@ public struct Bounces: Sendable {
 extension Transaction {
     /// Suppresses mail to a user, except password resets, until the mark is cleared or the address changes.
     func stopMail(to user: UserID) async throws {
-        guard let address = try await record(User.self, at: .user(user))?.record.profile.email else { return }
+        guard let address = try await self.user(user)?.profile.email else { return }
         let key = NotificationKeys.preferences(of: user)
         var preferences = try await record(NoticePreferences.self, at: key)?.record ?? NoticePreferences()
         guard !preferences.isBounced(address) else { return }

@@ -2,11 +2,6 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-extension Table {
-    /// fingerprint of an address → ``MailboxStatus``, in the bucket derived from the fingerprint
-    static let mailboxStatuses = Table(0x90)
-}
-
 /// Why an address without an account gets no mail. The key holds only a fingerprint of the address.
 ///
 /// An opt-out is stored for the address without its `+tag`, so that a sender cannot evade it. A bounce is stored for

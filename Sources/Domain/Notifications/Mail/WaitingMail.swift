@@ -1,11 +1,6 @@
 package import DomainCore
 internal import KVStore
 
-extension Table {
-    /// newest delivery first → one byte, while a mail waits after a failed attempt; in the first bucket of its home
-    package static let waitingMail = Table(0x50)
-}
-
 /// The mail that the mail server has not accepted so far, whichever node tried to send it.
 package struct WaitingMail: Sendable {
     /// One mail and its last attempt.

@@ -1,13 +1,6 @@
 package import DomainAccounts
 package import DomainCore
 
-extension Table {
-    /// user │ subscription → ``PushSubscription``
-    static let pushSubscriptions = Table(0x53)
-    /// the cluster's ``VAPIDKey``; in bucket 0
-    static let vapidKey = Table(0x54)
-}
-
 package struct PushSubscriptionID: Identifier {
     package let rawValue: UInt64
 

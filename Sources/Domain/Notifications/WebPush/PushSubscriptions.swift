@@ -73,7 +73,7 @@ package struct PushSubscriptions: Sendable {
         let greetingIDs = try await accounts.services.ids.mint(at: [Home(of: user), Home(of: user)])
         let greeting = Notifier.Message(user: user, notice: Notices.pushEnabled, subject: .init("user", user.rawValue))
         return try await Requests(accounts.services).run(key, RequestSubject(.pushSubscriptions, user)) { txn in
-            guard try await txn.get(DomainKey.user(user).bytes) != nil else { throw DomainError.notFound }
+            guard try await txn.userExists(user) else { throw DomainError.notFound }
             let all = try await txn.allRecords(PushSubscription.self, under: PushSubscription.keys(of: user))
                 .map(\.record)
             let known = all.first { $0.address.endpoint == address.endpoint }
@@ -88,7 +88,7 @@ package struct PushSubscriptions: Sendable {
             if known == nil {
                 try await evict(from: all, of: user, txn)
                 try await Self.choosePush(for: user, txn)
-                try txn.notify(greeting, only: id, ids: greetingIDs, at: now)
+                try await txn.notify(greeting, only: id, ids: greetingIDs, at: now)
             }
             return answer(subscription)
         }
@@ -163,6 +163,5 @@ extension PushSubscriptions {
             ]
         },
         .delete(under: PushSubscription.keys(of:)),
-        .tables([.vapidKey], "the cluster's key"),
     ]
 }

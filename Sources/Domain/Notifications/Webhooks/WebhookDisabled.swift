@@ -31,8 +31,8 @@ struct WebhookDisabled: Job {
 
     static func handler() -> JobHandler {
         JobHandler.commit(WebhookDisabled.self) { job, run in
-            let members: [Stored<Membership>] = try await run.snapshot.allRecords(under: .members(job.organization))
-            var owners = members.map(\.record).filter { $0.role == .owner }.map(\.user)
+            let members = try await run.snapshot.members(of: job.organization)
+            var owners = members.filter { $0.role == .owner }.map(\.user)
             // A personal organization has no membership records.
             if owners.isEmpty { owners = [UserID(job.organization.rawValue)] }
             let recipients = owners

@@ -67,8 +67,7 @@ package struct WebhookDispatch: Job {
         }
         return { txn in
             for (delivery, webhook) in zip(deliveries, webhooks) {
-                try txn.insert(delivery, at: NotificationKeys.delivery(delivery.id))
-                try txn.insert(WebhookDeliveryListing(delivery.id), at: Webhooks.listing(delivery, of: webhook.id))
+                try await txn.insert(delivery)
                 try await txn.schedule(
                     DeliveryJob<WebhookLane>(delivery),
                     inLine: line(to: webhook.id, about: subject),

@@ -101,8 +101,7 @@ public struct Webhooks: Sendable {
             )
             webhook.eventTypes = types
             try await announce(&webhook, by: user, txn)
-            try txn.insert(webhook, at: NotificationKeys.webhook(id, of: organization))
-            try txn.insert(WebhookOwner(organization), at: NotificationKeys.owner(of: id))
+            try await txn.insert(webhook)
             return webhook
         }
         return Stored(committed.value, version: committed.timestamp)
@@ -152,8 +151,7 @@ public struct Webhooks: Sendable {
         _ = try await services.database.transact { txn in
             let stored = try await find(id, user, txn)
             guard stored.version == version else { throw DomainError.stale }
-            txn.delete(NotificationKeys.webhook(id, of: stored.record.organization))
-            txn.delete(NotificationKeys.owner(of: id))
+            try await txn.remove(stored.record)
         }
     }
 
@@ -171,7 +169,7 @@ public struct Webhooks: Sendable {
             {
                 webhook.author = user
             }
-            txn.put(webhook, at: NotificationKeys.webhook(id, of: webhook.organization))
+            try await txn.save(webhook, replacing: stored.record)
             return webhook
         }
         return Stored(committed.value, version: committed.timestamp)
@@ -213,22 +211,11 @@ public struct Webhooks: Sendable {
     ) async throws -> Page<Delivery> {
         let snapshot = try await services.database.snapshot()
         _ = try await find(id, user, snapshot)
-        let listed: Page<Stored<WebhookDeliveryListing>> = try await snapshot.records(
-            under: NotificationKeys.deliveries(to: id),
-            page
-        )
-        if listed.items.isEmpty { return Page(items: [], places: [], next: listed.next) }
-        let keys = listed.items.map { NotificationKeys.delivery($0.record.delivery) }
-        var items: [Delivery] = []
-        var places: [[UInt8]] = []
-        for (index, entry) in try await snapshot.get(keys.map(\.bytes)).enumerated() {
-            guard let entry else { continue }
-            let delivery = try Stored<Delivery>(entry, at: keys[index].bytes).record
-            guard status == nil || delivery.status == status else { continue }
-            items.append(delivery)
-            places.append(listed.places[index])
+        let listed = try await snapshot.page(Delivery.ofWebhook, under: NotificationKeys.deliveries(to: id), page)
+        let selected = zip(listed.items, listed.places).filter { item, _ in
+            status == nil || item.record.status == status
         }
-        return Page(items: items, places: places, next: listed.next)
+        return Page(items: selected.map(\.0.record), places: selected.map(\.1), next: listed.next)
     }
 
     /// Sends a `webhook.test` request, so that a manager can check the endpoint.
@@ -246,8 +233,7 @@ public struct Webhooks: Sendable {
                 at: now,
                 body: encoder.testMessage(now)
             )
-            try txn.insert(message, at: NotificationKeys.delivery(delivery))
-            try txn.insert(WebhookDeliveryListing(delivery), at: Self.listing(message, of: id))
+            try await txn.insert(message)
             try txn.schedule(message, nil, due: now)
             return message
         }.value
@@ -259,10 +245,6 @@ public struct Webhooks: Sendable {
         return try await Deliveries(services).redeliver(delivery, of: id)
     }
 
-    package static func listing(_ delivery: Delivery, of id: WebhookID) -> DomainKey {
-        NotificationKeys.deliveries(to: id).appendingNewestFirst(delivery.id)
-    }
-
     /// Records the result of a request. Disables the webhook after a permanent failure or three days without a success.
     package static func note(
         _ delivery: Delivery,
@@ -271,9 +253,8 @@ public struct Webhooks: Sendable {
         _ key: DomainKey,
         _ txn: Transaction
     ) async throws {
-        guard var webhook = try await txn.record(Webhook.self, at: key)?.record, webhook.status == .active else {
-            return
-        }
+        guard let old = try await txn.record(Webhook.self, at: key)?.record, old.status == .active else { return }
+        var webhook = old
         let lastSuccess = webhook.lastSuccess ?? webhook.createdAt
         switch result {
         case .done:
@@ -284,7 +265,7 @@ public struct Webhooks: Sendable {
             guard now.duration(since: lastSuccess) > DeliveryService.retryPeriod else { return }
             webhook.status = .disabled
         }
-        txn.put(webhook, at: key)
+        try await txn.save(webhook, replacing: old)
         guard webhook.status == .disabled else { return }
         try txn.schedule(WebhookDisabled(webhook), at: Home(of: webhook.organization), due: now)
     }

@@ -1,0 +1,110 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainEvents
+
+extension Table {
+    static let organizationSlugs = Table(0x56)
+    static let teamInvitations = Table(0x58)
+    static let organizerAlerts = Table(0x5A)
+    static let statementMailings = Table(0x5B)
+}
+
+extension CharitiesCapability {
+    package static let tables: [any DeclaredTables] = [
+        TeamInvitation.table,
+        profilePart(1, "organization-profiles", OrganizationProfile.self),
+        profilePart(2, "organization-texts", OrganizationTexts.self),
+        profilePart(3, "organization-bank-accounts", SavedBankAccount.self),
+        profilePart(4, "organization-logos", OrganizationLogo.self),
+        // Not a `TableIndex`: a profile does not hold its organization's id. `CharityRule` checks it.
+        TableDeclaration(
+            .organizationSlugs,
+            "organization-slugs",
+            key: "slug",
+            value: .record(OrganizationSlug.self),
+            personalData: ownDetails
+        ),
+        TableDeclaration(
+            .activity,
+            "activity",
+            key: "organization │ newest timestamp first │ actor │ subject │ event │ action",
+            value: .record(ActivityEntry.self),
+            personalData: .deleted
+        ),
+        TableDeclaration(
+            .organizerNews,
+            "organizer-news-subscriptions",
+            key: "organization │ 0",
+            value: .record(OrganizerNews.Subscription.self),
+            personalData: .none,
+            where: .byte(0...0, at: 8)
+        ),
+        TableDeclaration(
+            .organizerNews,
+            "organizer-digests",
+            key: "organization │ frequency",
+            value: .record(PendingDigest.self),
+            personalData: .none,
+            where: .byte(1...2, at: 8)
+        ),
+        TableDeclaration(
+            .organizerAlerts,
+            "organizer-alerts",
+            key: "user │ organization",
+            value: .record(AlertChoice.self),
+            personalData: .deleted
+        ),
+        TableDeclaration(
+            .statementMailings,
+            "statement-mailings",
+            key: "organization │ 0 │ newest year first",
+            value: .record(StatementMailing.self),
+            personalData: .none,
+            where: .byte(0...0, at: 8)
+        ),
+        TableDeclaration(
+            .statementMailings,
+            "statement-recipients",
+            key: "organization │ 1 │ year │ kind of donor │ donor",
+            value: .record(StatementRecipient.self),
+            personalData: .none,
+            where: .byte(1...1, at: 8)
+        ),
+    ]
+
+    private static let ownDetails = TableDeclaration.PersonalData.retained(
+        "an organization's own details; a personal organization has none"
+    )
+
+    private static func profilePart(_ part: UInt8, _ name: String, _ type: any Record.Type) -> TableDeclaration {
+        TableDeclaration(
+            .organizationProfiles,
+            name,
+            key: "organization │ \(part)",
+            value: .record(type),
+            personalData: ownDetails,
+            where: .byte(part...part, at: 8),
+            references: leadingOrganization
+        )
+    }
+
+    @Sendable fileprivate static func leadingOrganization(_ row: ScannedEntry) throws -> DomainKey {
+        var key = row.key
+        return .organization(OrganizationID(try key.number()))
+    }
+}
+
+extension TeamInvitation: TableRecord {
+    package static let table = RecordTable<Self>(
+        TableDeclaration(
+            .teamInvitations,
+            "team-invitations",
+            key: "organization │ invitation",
+            value: .record(Self.self),
+            personalData: .retained("an address that an owner typed, tied to no account and deleted within 14 days"),
+            references: CharitiesCapability.leadingOrganization
+        ),
+        timers: [RecordTimer { (TeamInvitationJob($0, isExpiry: true), $0.expiresAt) }],
+        key: { $0.key }
+    )
+}

@@ -1,0 +1,11 @@
+import Testing
+
+@testable import APIKit
+
+@Suite struct CommonPasswordsTests {
+    @Test func theEmbeddedListIsCompleteAndOmitsItsCredit() {
+        #expect(CommonPasswords.all.count == 12_369)
+        #expect(CommonPasswords.contains("Password") && CommonPasswords.contains("broderick"))
+        #expect(!CommonPasswords.contains("# MIT License"))
+    }
+}

@@ -1,0 +1,91 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainAccounts
+@testable import DomainCore
+
+/// Users who signed up at feature level 1 have no rows in the indexes of addresses and agents.
+@Suite struct AccountBackfillTests {
+    private let jobs = TestJobs()
+
+    private var database: Database { jobs.services.database }
+
+    init() { jobs.model.level = 1 }
+
+    private func signUp(_ name: String, as roles: Roles = .donor) async throws -> UserID {
+        let profile = Profile(name: name, email: "\(name)@example.org")
+        let username = try #require(Username(name))
+        return try await jobs.accounts.signUp(
+            .init(username: username, passwordHash: "hash", profile: profile, roles: roles)
+        ).record.id
+    }
+
+    private func backfill() async throws {
+        try await Backfills(database, capabilities: [AccountsCapability.self]).complete()
+    }
+
+    private func agents() async throws -> [UserID] {
+        let snapshot = try await database.snapshot()
+        return try await ListCursor(pageSize: 1) { try await snapshot.agents($0) }.collect()
+    }
+
+    private func resets(of user: UserID) async throws -> Int {
+        try await jobs.drain(for: .seconds(20))
+        return try await database.snapshot().allEntries(under: PasswordReset.keys(of: user)).collect().count
+    }
+
+    @Test(arguments: [FeatureLevel.realMoney, .declaredTables], [false, true])
+    func olderUsersAreFoundBeforeAndAfterTheBackfill(level: FeatureLevel, isComplete: Bool) async throws {
+        let (agent, donor) = (try await signUp("gil", as: .agent), try await signUp("ada"))
+        jobs.model.level = level
+        let admin = try await signUp("root", as: .admin)
+        if isComplete { try await backfill() }
+        #expect(try await agents() == [agent, admin])
+        try await jobs.accounts.askForReset(byAddress: FoldedAddress("ADA@example.org"))
+        #expect(try await resets(of: donor) == 1)
+        #expect(try await Verification(database).run().breaches.isEmpty)
+    }
+
+    @Test func withManyUsersAgentsAreListedAtOnceAndAResetWaitsForTheBackfill() async throws {
+        let oldest = try await signUp("gil", as: .agent)
+        for number in 1...1_000 { _ = try await signUp("user\(number)") }
+        jobs.model.level = .realMoney
+        #expect(try await agents() == [oldest])
+        try await jobs.accounts.askForReset(byAddress: FoldedAddress("gil@example.org"))
+        #expect(try await resets(of: oldest) == 0)
+        try await backfill()
+        #expect(try await resets(of: oldest) == 1)
+        #expect(try await agents() == [oldest])
+    }
+
+    @Test func aNodeThatLearnsOfTheLevelLateKeepsBothIndexes() async throws {
+        let ada = try await jobs.user("ada")
+        jobs.model.level = .realMoney
+        try await backfill()
+        jobs.model.level = .jobs
+        let agent = try await signUp("gil", as: .agent)
+        _ = try await jobs.accounts.update(ada.record.id, ifVersion: ada.version) { $0.email = "gil@example.org" }
+        #expect(try await agents() == [agent])
+        let listed = try await AddressIndex.users(with: FoldedAddress("gil@example.org"), database.snapshot())
+        #expect(listed == [ada.record.id, agent])
+    }
+
+    @Test func aUserWhoChangesAfterTheScanGetsNoStaleEntry() async throws {
+        let id = try await signUp("gil", as: .agent)
+        jobs.model.level = .realMoney
+        let snapshot = try await database.snapshot()
+        let rows = try await snapshot.allEntries(under: .user(id)).collect()
+        let version = try #require(rows.first).entry.version
+        _ = try await jobs.accounts.setRoles(
+            .donor,
+            of: id,
+            ifVersion: version,
+            Actor(user: UserID(7), roles: [.admin])
+        )
+        try await AgentIndex.scan.visit(rows, snapshot, database)
+        try await backfill()
+        #expect(try await agents().isEmpty)
+    }
+}

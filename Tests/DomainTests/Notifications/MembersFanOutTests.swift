@@ -1,0 +1,35 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainNotifications
+
+@Suite struct MembersFanOutTests {
+    @Test(arguments: [(FeatureLevel.declaredTables, 1), (.realMoney, 0)])
+    func theLargestTeamIsNotifiedCompletelyFromLevelFour(level: FeatureLevel, beyondFirstBatch: Int) async throws {
+        let jobs = TestJobs()
+        jobs.model.level = level
+        let (first, last) = (try await jobs.user("ada").record.id, try await jobs.user("zoe").record.id)
+        let members = [first] + (2..<Organizations.memberLimit).map { UserID(1 << 40 + UInt64($0)) } + [last]
+        let notices = [Notices.ownerAdded, Notices.managerAdded]
+        _ = try await jobs.services.database.transact { txn in
+            for notice in notices {
+                let topic = NoticeSubject("organization", 1)
+                try txn.notify(
+                    members,
+                    notice,
+                    about: topic,
+                    facts: [],
+                    revision: notice.rawValue,
+                    at: jobs.services.now
+                )
+            }
+        }
+        try await jobs.drain()
+        for (user, expected) in [(first, 1), (last, beyondFirstBatch)] {
+            let inbox = try await jobs.services.database.snapshot().notifications(of: user).collect()
+            for notice in notices { #expect(inbox.count { $0.record.notice == notice.rawValue } == expected) }
+        }
+    }
+}
