@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-/// Messages that make no sense change nothing that they may not change, are counted, and never end a replica.
+/// Invalid messages are counted, and never corrupt or crash a replica.
 @Suite("Bad input")
 struct BadInputTests {
     private func envelope(
@@ -94,7 +94,7 @@ struct BadInputTests {
         #expect(replica.core.rejections[.impossibleFields] == 1)
     }
 
-    @Test("Answers from somebody who is not a member")
+    @Test("Responses from a non-member")
     func strangers() {
         var replica = leader()
         let before = replica.core.status
@@ -109,7 +109,7 @@ struct BadInputTests {
         #expect(replica.core.rejections[.notAMember] == 3)
     }
 
-    @Test("Votes from somebody who does not vote elect nobody")
+    @Test("Votes from non-voters elect no leader")
     func strangersDoNotElect() {
         var candidate = Replica(1)
         candidate.core.campaign()
@@ -132,7 +132,7 @@ struct BadInputTests {
         #expect(replica.core.rejections[.secondLeader] + follower.core.rejections[.secondLeader] == 2)
     }
 
-    @Test("More acknowledged than there is, or a round that never was")
+    @Test("An acknowledgement past the log's end, or of a nonexistent round")
     func beyondTheLog() {
         var replica = leader()
         replica.core.step(envelope(.appended(AppendAcknowledgement(match: LogIndex(5)))))
@@ -141,7 +141,7 @@ struct BadInputTests {
         #expect(replica.core.rejections[.impossibleFields] == 2)
     }
 
-    @Test("Entries that contradict what was compacted away")
+    @Test("Entries that contradict the compacted prefix")
     func contradictsBase() {
         var state = restored([1, 1, 3, 3, 3], term: 7, commit: 5, applied: 5)
         state.log = TermHistory(base: at(3, 5))
@@ -154,7 +154,7 @@ struct BadInputTests {
         #expect(replica.core.rejections[.contradictsCommitted] == 2)
     }
 
-    @Test("A heartbeat that counts on entries which are not here is answered and not believed")
+    @Test("A heartbeat that assumes missing entries gets a response but is not trusted")
     func heartbeatBeyondTheLog() {
         var follower = Replica(2)
         follower.receive(.heartbeat(commit: 9), from: 1, term: 1)
@@ -176,8 +176,8 @@ struct BadInputTests {
         }
         #expect(replica.core.status == before)
         #expect(replica.core.rejections[.staleTerm] == 6)
-        let answers = Set(replica.takeSent().map(\.term))
-        #expect(answers == [Term(9)], "leaders and candidates of old terms are told the term")
+        let responses = Set(replica.takeSent().map(\.term))
+        #expect(responses == [Term(9)], "leaders and candidates of old terms learn the term")
     }
 
     @Test("Options that cannot work name the field and the rule")
@@ -193,7 +193,7 @@ struct BadInputTests {
         }
     }
 
-    @Test("A disk that has lost something is not started from")
+    @Test("A replica does not start from inconsistent state")
     func inconsistentState() {
         #expect(throws: RestoredState.Inconsistency.termBehindLog) { try restored([1, 5], term: 4).validate() }
         #expect(throws: RestoredState.Inconsistency.commitBehindLog) { try restored([1], commit: 2).validate() }

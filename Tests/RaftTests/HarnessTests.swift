@@ -14,7 +14,7 @@ struct HarnessTests {
         return bounds[0]...bounds[1]
     }
 
-    @Test("Clusters keep every promise under faults, and heal when faults stop")
+    @Test("Clusters keep every invariant under faults, and recover when faults stop")
     func campaign() async {
         let campaign = await RaftCampaign(seeds: Self.seeds, steps: 2_000, workers: 2) { $0.violation == nil }
         for run in campaign.failures {
@@ -27,11 +27,11 @@ struct HarnessTests {
                 """
             )
         }
-        #expect(campaign.coverage.missing == [], "a campaign proves nothing about what never happened in it")
+        #expect(campaign.coverage.missing == [], "a campaign proves nothing about events that never occurred in it")
         print("\(campaign.runs) seeds: \(campaign.coverage)")
     }
 
-    @Test("A seed decides everything", arguments: UInt64(1)...20)
+    @Test("A seed determines the run", arguments: UInt64(1)...20)
     func determinism(seed: UInt64) {
         let first = RaftRun(seed: seed, steps: 2_000, isRecording: true)
         let second = RaftRun(seed: seed, steps: 2_000, isRecording: true)

@@ -1,7 +1,7 @@
 import RaftScripts
 import Testing
 
-/// The format of interaction scripts, and that a script which lies is found out.
+/// The format of interaction scripts, and the detection of wrong expected output.
 @Suite struct ScriptFormatTests {
     private let honest = """
         # A group of one.
@@ -18,7 +18,7 @@ import Testing
         #expect(try Script(parsing: honest).text == honest)
     }
 
-    @Test func runningAnHonestScriptGivesItAgain() throws {
+    @Test func runningACorrectScriptReproducesIt() throws {
         #expect(try Script(parsing: honest).run().text == honest)
     }
 
@@ -39,7 +39,7 @@ import Testing
         )
     }
 
-    @Test func missingAndSuperfluousOutputIsFoundOut() throws {
+    @Test func missingAndExtraOutputIsDetected() throws {
         let silent = "# Nothing said.\n> nodes 1\n> campaign 1\n"
         #expect(!LineDifference(expected: silent, actual: try Script(parsing: silent).run().text).isEmpty)
         let talkative = "# Too much said.\n> nodes 1\n  something\n"
@@ -50,7 +50,7 @@ import Testing
         ("  output first\n", "line 1: output must follow its command"),
         ("# a comment\nplain words\n", "line 2: a line is empty, '# comment', '> command' or indented output"),
     ])
-    func whatIsNoScriptIsNotRead(_ text: String, _ reason: String) {
+    func malformedScriptsAreRejected(_ text: String, _ reason: String) {
         #expect { try Script(parsing: text) } throws: { "\($0)" == reason }
     }
 
@@ -61,7 +61,7 @@ import Testing
         ("> nodes 1 election 0\n", "line 1: nodes 1 election 0: electionTicks must be greater than heartbeatTicks"),
         ("> nodes 2\n> deliver 1→2 vote\n", "line 2: deliver 1→2 vote: no such message is on its way"),
     ])
-    func commandsThatMakeNoSenseAreNamed(_ text: String, _ reason: String) {
+    func invalidCommandsAreReported(_ text: String, _ reason: String) {
         #expect { try Script(parsing: text).run() } throws: { "\($0)" == reason }
     }
 
@@ -81,7 +81,7 @@ import Testing
         "read-reply term 2 id 1.1 index 5",
         "quiesce term 2 last 2/8",
     ])
-    func messagesAreReadAsTheyAreWritten(_ message: String) throws {
+    func messagesRoundTrip(_ message: String) throws {
         let script = "> nodes 2\n> echo 1→2 \(message)\n"
         #expect(try Script(parsing: script).run().text == "\(script)  1→2 \(message)\n")
     }

@@ -2,10 +2,10 @@ import FoundationEssentials
 import RaftScripts
 import Testing
 
-/// Runs every interaction script and compares what happens with what the script says.
+/// Runs every interaction script and compares the output with the script's expected output.
 ///
-/// `GALA_REWRITE_SCRIPTS=1 swift test --filter ScriptTests` writes what happens into the scripts instead; read the
-/// difference before it is committed.
+/// `GALA_REWRITE_SCRIPTS=1 swift test --filter ScriptTests` rewrites the scripts instead. Review the diff before
+/// committing it.
 @Suite struct ScriptTests {
     /// The scripts beside this file, by name.
     static let names: [String] = {
@@ -18,7 +18,7 @@ import Testing
     private static let isRewriting = ProcessInfo.processInfo.environment["GALA_REWRITE_SCRIPTS"] == "1"
 
     @Test(arguments: names)
-    func scriptsSayWhatHappens(_ name: String) throws {
+    func scriptsMatchTheirExpectedOutput(_ name: String) throws {
         let path = "\(Self.folder)/\(name)"
         let expected = try String(contentsOfFile: path, encoding: .utf8)
         let actual = try Script(parsing: expected).run().text
@@ -27,19 +27,19 @@ import Testing
             return
         }
         let difference = LineDifference(expected: expected, actual: actual)
-        #expect(difference.isEmpty, "\(name) (- the script, + what happens)\n\(difference)")
+        #expect(difference.isEmpty, "\(name) (- expected, + actual)\n\(difference)")
     }
 
     @Test func scriptsAreFound() { #expect(Self.names.count >= 32) }
 
-    @Test func everyScriptSaysFirstWhatItShows() throws {
+    @Test func everyScriptStartsWithADescription() throws {
         for name in Self.names {
             let text = try String(contentsOfFile: "\(Self.folder)/\(name)", encoding: .utf8)
             #expect(text.hasPrefix("# "), "\(name) has no heading")
         }
     }
 
-    @Test func noScriptShowsABrokenPromise() throws {
+    @Test func noScriptShowsASafetyViolation() throws {
         for name in Self.names {
             let text = try String(contentsOfFile: "\(Self.folder)/\(name)", encoding: .utf8)
             for mark in [" BREAKS ", "TWO LEADERS", " APPLIED "] {

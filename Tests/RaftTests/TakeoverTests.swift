@@ -37,7 +37,7 @@ import Testing
         #expect(cores[0].role == .leader && cores[0].term == term.next && cores[0].configuration == alone)
     }
 
-    @Test func replicasThatHavePromisedElectNobodyEvenIfTheyAreAQuorum() {
+    @Test func replicasThatHavePromisedElectNoLeaderEvenIfTheyAreAQuorum() {
         var cores = [core(2, voters: [1, 2, 3]), core(3, voters: [1, 2, 3])]
         for index in cores.indices { _ = cores[index].promise(term, to: NodeID(1)) }
         run(&cores)

@@ -1,11 +1,11 @@
 import Simulation
 import Testing
 
-/// Clusters of simulated machines under faults. `galasim run` lives through as many more as one likes.
+/// Clusters of simulated machines under faults. `galasim run` runs more seeds.
 @Suite("Simulated clusters")
 struct WorldTests {
-    @Test("Nothing that was answered is lost or contradicted, and everything heals", arguments: 0..<20)
-    func lives(block: UInt64) {
+    @Test("No acknowledged result is lost or contradicted, and the cluster recovers", arguments: 0..<20)
+    func randomRuns(block: UInt64) {
         for seed in block * 3 + 1...block * 3 + 3 {
             let run = SimulationRun(seed: seed)
             if let violation = run.violation {
@@ -37,7 +37,7 @@ struct WorldTests {
         #expect(Set(hashes).count == 20)
     }
 
-    @Test("Every kind of trouble strikes, and clients get their work done all the same")
+    @Test("Every kind of fault occurs, and clients still make progress")
     func coverage() {
         var coverage = SimulationCoverage()
         for seed: UInt64 in 1...40 { coverage.add(SimulationRun(seed: seed).coverage) }

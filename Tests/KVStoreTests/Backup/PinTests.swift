@@ -15,7 +15,7 @@ import Testing
         #expect(view.safePoint(at: Self.time(1_000), retention: .seconds(900)) == Self.time(100))
     }
 
-    @Test func aStaleViewCollectsOnlyWhatItCouldHaveCollectedAtItsDate() {
+    @Test func aStaleViewLimitsGarbageCollectionToItsOwnTimestamp() {
         let date = Self.time(1_000)
         let empty = PinView(pins: [], date: date)
         #expect(empty.safePoint(at: Self.time(1_500), retention: .seconds(60)) == Self.time(940))

@@ -2,12 +2,11 @@ import Testing
 
 @testable import KVStore
 
-/// Commits that are applied a little out of order, scans that end later than they began, memory that runs short: whatever
-/// is answered is what was written.
-@Suite("Changes: a leader's memory")
+/// Responses must match the writes despite commits applied out of order, slow scans and memory pressure.
+@Suite("Changes: the leader's in-memory feed")
 struct ChangeFeedTests {
-    @Test("Every answer has all that was written up to its end, and nothing else", arguments: 0..<200)
-    func answers(seed: UInt64) throws {
+    @Test("Every response has exactly the writes up to its end", arguments: 0..<200)
+    func responses(seed: UInt64) throws {
         var world = FeedWorld(seed: seed)
         for _ in 0..<400 { try world.act() }
         try world.finish()
@@ -16,7 +15,7 @@ struct ChangeFeedTests {
 
     private let range = KeyRange(bytes("a"), bytes("c"))
 
-    @Test("Who watches is woken by the next write in his range, and not by others")
+    @Test("A watcher is woken only by the next write in its range")
     func watching() {
         var feed = ChangeFeed()
         #expect(feed.watch(1, range, after: 10, until: 100).wakes == [1])
@@ -29,13 +28,13 @@ struct ChangeFeedTests {
         #expect(feed.watch(5, range, after: 22, until: 100).wakes == [])
         #expect(feed.tidy(at: 99).isEmpty)
         guard case .release(5)? = feed.tidy(at: 100).only else {
-            Issue.record("who has watched for long enough is told nothing")
+            Issue.record("an expired watch was not released")
             return
         }
     }
 
-    @Test("What may be forgotten is refused, and a range that nobody follows is forgotten")
-    func forgetting() {
+    @Test("Expired cursors are rejected, and a range without consumers is dropped")
+    func garbageCollection() {
         var feed = ChangeFeed()
         guard case .refuse(1)? = feed.handleRequest(1, in: range, after: 9, through: 20, safePoint: 10, at: 0).only
         else {
@@ -52,9 +51,9 @@ struct ChangeFeedTests {
     }
 }
 
-@Suite("Changes: what is noted of writes")
+@Suite("Changes: recording writes")
 struct ChangeRecorderTests {
-    @Test("Writes in followed ranges are noted, and no others", arguments: 0..<50)
+    @Test("Only writes in followed ranges are recorded", arguments: 0..<50)
     func ranges(seed: UInt64) {
         var random = SplitMix(seed: seed)
         func key() -> [UInt8] {
@@ -80,7 +79,7 @@ extension [ChangeFeed.Action] {
     fileprivate var wakes: [UInt64] { compactMap { if case .wake(let number) = $0 { number } else { nil } } }
 }
 
-/// One partition's feed, and what was really written.
+/// One partition's feed and a model of its writes.
 private struct FeedWorld {
     struct Wrong: Error, CustomStringConvertible { let description: String }
 
@@ -111,7 +110,7 @@ private struct FeedWorld {
             let keys = Set((0..<pick(1..<4)).map { _ in bytes(["a", "b", "c", "d", "e"][pick(0..<5)]) })
             pending.append((Timestamp(now), keys.sorted { KeyOrder.compare($0, $1) < 0 }))
         case 35..<70: applyOne()
-        case 70..<90: try ask()
+        case 70..<90: try requestChanges()
         case 90..<97: try endScan()
         case 97: feed.evictSome()
         default: try carryOut(feed.take(recorder.take()))
@@ -120,9 +119,9 @@ private struct FeedWorld {
 
     mutating func finish() throws {
         while !pending.isEmpty { applyOne() }
-        for _ in 0..<4 { try ask() }
+        for _ in 0..<4 { try requestChanges() }
         while !scans.isEmpty { try endScan() }
-        guard questions.isEmpty else { throw Wrong(description: "\(questions) are never answered") }
+        guard questions.isEmpty else { throw Wrong(description: "\(questions) never get a response") }
     }
 
     private mutating func applyOne() {
@@ -133,8 +132,8 @@ private struct FeedWorld {
         for write in writes { recorder.note(write.key[...], write.timestamp) }
     }
 
-    /// Asks for a moment up to which everything is applied.
-    private mutating func ask() throws {
+    /// Requests changes up to a timestamp at which all commits are applied.
+    private mutating func requestChanges() throws {
         let settled = pending.map(\.timestamp.rawValue).min().map { $0 - 1 } ?? now
         let range = Self.ranges[pick(0..<Self.ranges.count)]
         let after = UInt64(pick(max(0, Int(settled) - 40)..<Int(settled)))
@@ -166,23 +165,23 @@ private struct FeedWorld {
             case .scan(let range, let after):
                 var found = written(in: range, after: after, through: .max)
                 var end = Timestamp.max
-                let most = pick(1..<30)
-                if found.count > most {
-                    end = found[most - 1].timestamp
+                let maximum = pick(1..<30)
+                if found.count > maximum {
+                    end = found[maximum - 1].timestamp
                     found.removeAll { $0.timestamp > end }
                 }
                 scans.append((range, ChangeList(writes: found[...], through: end)))
             case .respond(let number, let list):
-                guard let question = questions.removeValue(forKey: number) else {
-                    throw Wrong(description: "answered twice")
+                guard let request = questions.removeValue(forKey: number) else {
+                    throw Wrong(description: "two responses")
                 }
                 answers += 1
-                let expected = written(in: question.range, after: question.after, through: list.through)
-                guard question.after < list.through, list.through <= question.through, Array(list.writes) == expected
+                let expected = written(in: request.range, after: request.after, through: list.through)
+                guard request.after < list.through, list.through <= request.through, Array(list.writes) == expected
                 else {
-                    throw Wrong(description: "\(question) has \(expected), and was answered with \(list)")
+                    throw Wrong(description: "\(request) has \(expected), but the response was \(list)")
                 }
-            case .refuse, .wake, .release: throw Wrong(description: "nobody is refused here, and nobody watches")
+            case .refuse, .wake, .release: throw Wrong(description: "unexpected rejection or watch")
             }
         }
     }

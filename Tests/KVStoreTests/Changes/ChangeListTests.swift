@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Changes: what an answer has")
+@Suite("Changes: response contents")
 struct ChangeListTests {
     /// As `b21 a30`; up to 50.
     private func page(_ writes: String, limit: Int) -> String {
@@ -14,12 +14,12 @@ struct ChangeListTests {
             )
         }
         let page = ChangeList(writes: writes[...], through: Timestamp(50)).page(limit: limit)
-        let told = page.writes.map { "\(String(decoding: $0.key, as: UTF8.self))\($0.timestamp)" }
-        return (told + ["up to \(page.through)"]).joined(separator: " ")
+        let reported = page.writes.map { "\(String(decoding: $0.key, as: UTF8.self))\($0.timestamp)" }
+        return (reported + ["up to \(page.through)"]).joined(separator: " ")
     }
 
     @Test(
-        "Whole commits, one at least, and of each key the last write",
+        "A page has at least one whole commit, and the last write of each key",
         arguments: [
             (1, "a21 b21 up to 21"), (2, "b21 a30 up to 30"), (4, "b21 a30 up to 30"),
             (5, "b21 a30 c41 d41 e41 up to 50"),
@@ -29,14 +29,14 @@ struct ChangeListTests {
         #expect(page("a21 b21 a30 c41 d41 e41", limit: limit) == expected)
     }
 
-    @Test("Writes of one key need the room of one")
+    @Test("Writes to one key count once against the limit")
     func oneKey() {
         #expect(page("a1 a2 a3 a4", limit: 1) == "a4 up to 50")
         #expect(page("", limit: 1) == "up to 50")
     }
 }
 
-@Suite("Changes: what is found in a partition")
+@Suite("Changes: scanning a partition")
 struct ChangeScanTests {
     let machine: StateMachine
 
@@ -46,24 +46,24 @@ struct ChangeScanTests {
         ChangesRequest(range: KeyRange(bytes("a"), bytes("z")), after: Timestamp(after), through: 100, limit: limit)
     }
 
-    private func told(_ page: ChangesPage) -> [String] {
+    private func reported(_ page: ChangesPage) -> [String] {
         page.entries.map { change in
             String(decoding: change.key, as: UTF8.self) + "=" + (change.entry?.text ?? "gone@\(change.timestamp)")
         }
     }
 
-    @Test("Deletions are told, and what is written later is not")
+    @Test("Deletions are reported, and later writes are not")
     func deletions() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("b", "1"), .add("n", 1))))
         try machine.step(once(at: 20, draft(.delete("b"), .delete("never"), .add("n", 1))))
         try machine.step(once(at: 30, draft(.put("c", "1"))))
         try machine.step(once(at: 101, draft(.put("a", "2"), .add("n", 5))))
-        #expect(told(try machine.changes(request(after: 0))) == ["a=1@10", "b=gone@20", "n=2@20", "c=1@30"])
-        #expect(told(try machine.changes(request(after: 20))) == ["c=1@30"])
-        #expect(told(try machine.changes(request(after: 30))) == [])
+        #expect(reported(try machine.changes(request(after: 0))) == ["a=1@10", "b=gone@20", "n=2@20", "c=1@30"])
+        #expect(reported(try machine.changes(request(after: 20))) == ["c=1@30"])
+        #expect(reported(try machine.changes(request(after: 30))) == [])
     }
 
-    @Test("A commit that one answer has no room for is gone on with; commits behind it wait")
+    @Test("A commit too large for one response is continued before later commits")
     func large() throws {
         let value = String(repeating: "x", count: 100)
         try machine.step(once(at: 10, draft(.put("a", value), .put("b", value), .put("c", value))))
@@ -75,15 +75,15 @@ struct ChangeScanTests {
         request.through = first.through
         request.from = .init(timestamp: 10, key: bytes("b"))
         let second = try machine.changes(request)
-        #expect(told(second) == ["c=\(value)@10"] && second.isWhole && second.through == 10)
-        #expect(told(try machine.changes(self.request(after: 10))) == ["b=later@20"])
+        #expect(reported(second) == ["c=\(value)@10"] && second.isWhole && second.through == 10)
+        #expect(reported(try machine.changes(self.request(after: 10))) == ["b=later@20"])
     }
 
     @Test(
-        "Where there are too many writes the earliest are kept, to the end of their last commit",
+        "Above the limit the earliest writes are kept, up to a commit boundary",
         arguments: [1, 4, 7]
     )
-    func most(most: Int) throws {
+    func writeLimit(most: Int) throws {
         for timestamp in 1...40 as ClosedRange<UInt64> {
             try machine.step(once(at: timestamp, draft(.put("k\(timestamp % 7)", "x"), .add("n", 1))))
         }
@@ -94,7 +94,7 @@ struct ChangeScanTests {
         #expect(list.writes.map(\.timestamp.rawValue) == (11...10 + commits).flatMap { [$0, $0] })
     }
 
-    @Test("The keys of the range, a million timers perhaps, are read past the cache")
+    @Test("The range's keys, possibly a million timers, bypass the cache")
     func caching() throws {
         let snapshot = WatchedSnapshot(try EngineFixture(.memory).engine.snapshot())
         let keys = PartitionKeys(PartitionID(1))
@@ -104,7 +104,7 @@ struct ChangeScanTests {
     }
 }
 
-/// Remembers what was read through the cache. Used by one thread.
+/// Records reads that go through the cache. Used by one thread.
 private final class WatchedSnapshot: EngineSnapshot, @unchecked Sendable {
     private let snapshot: any EngineSnapshot
     private(set) var cached: [KeyRange?] = []

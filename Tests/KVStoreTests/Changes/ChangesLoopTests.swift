@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// Followers of changes through three real loops.
+/// Change-feed consumers on three real loops.
 @Suite struct ChangesLoopTests {
     /// Keys of different partitions.
     private static let a = OperatorKeys.stored(Array("1/a".utf8))
@@ -19,16 +19,16 @@ import Testing
         in ranges: [KeyRange] = [KeySpace.everything],
         meanwhile: () throws -> Void = {}
     ) throws -> Result<Changes, TransactionError> {
-        var answer: Result<Changes, TransactionError>?
+        var response: Result<Changes, TransactionError>?
         started.cluster.loop(node).changes(in: ranges, after: cursor, limit: limit, wait: wait) {
-            answer = $0
+            response = $0
         }
         try meanwhile()
-        started.cluster.run(milliseconds: 60_000) { answer != nil }
-        return try #require(answer)
+        started.cluster.run(milliseconds: 60_000) { response != nil }
+        return try #require(response)
     }
 
-    @Test func whatIsWrittenInSeveralPartitionsIsToldInOneOrder() throws {
+    @Test func writesToSeveralPartitionsAreReportedInOneOrder() throws {
         let started = try StartedCluster()
         let start = try started.timestamp()
         let first = try started.committed([.init(key: Self.c, .put([1])), .init(key: Self.a, .put([1]))])
@@ -42,19 +42,19 @@ import Testing
             #expect(all.isComplete && all.next > third)
             #expect(try changes(started, after: all.next, at: node).get().entries == [])
         }
-        // As little at a time as can be: commits stay whole, and nothing is told that is not so yet.
+        // With the smallest pages, commits stay whole and no change is reported early.
         var cursor = start
-        var told: [[StoredEntry.Content?]] = []
+        var reported: [[StoredEntry.Content?]] = []
         for _ in 0..<3 {
             let part = try changes(started, after: cursor, limit: 1).get()
-            told.append(part.entries.map(\.entry?.content))
+            reported.append(part.entries.map(\.entry?.content))
             cursor = part.next
         }
-        #expect(told == [[.bytes([1]), .bytes([1])], [.counter(5)], [nil]])
+        #expect(reported == [[.bytes([1]), .bytes([1])], [.counter(5)], [nil]])
         started.cluster.end()
     }
 
-    @Test func whoFollowsSeveralRangesIsToldOfThemAlone() throws {
+    @Test func aConsumerOfSeveralRangesSeesOnlyTheirChanges() throws {
         let started = try StartedCluster()
         let start = try started.timestamp()
         let ranges = [Self.c, Self.a].map { KeyRange($0, $0 + [0]) }
@@ -63,7 +63,7 @@ import Testing
         let second = try started.committed([.init(key: Self.a, .put([2]))])
         let all = try changes(started, after: start, in: ranges).get()
         #expect(all.entries.map(\.key) == [Self.c, Self.a] && all.entries.map(\.timestamp) == [first, second])
-        // A write elsewhere wakes nobody, one in any of the ranges does.
+        // Only a write in one of the ranges wakes the consumer.
         let change = try changes(started, after: all.next, wait: .seconds(20), in: ranges) {
             _ = try started.committed([.init(key: Self.b, .put([2]))])
             started.cluster.run(milliseconds: 500)
@@ -73,7 +73,7 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func whoWaitsIsToldWhenSomethingChangesOrHisTimeIsOver() throws {
+    @Test func aLongPollReturnsOnAChangeOrTimeout() throws {
         let started = try StartedCluster()
         let start = try started.timestamp()
         let before = started.cluster.nanoseconds
@@ -99,15 +99,15 @@ import Testing
             let leader = try #require(started.cluster.loop(1).store.leader(of: home))
             started.cluster.node(leader.rawValue).kill()
             try started.cluster.node(leader.rawValue).start(TransactionLoopTests.options)
-            let told = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
-            #expect(told.entries.map(\.timestamp) == [version])
-            cursor = told.next
+            let reported = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
+            #expect(reported.entries.map(\.timestamp) == [version])
+            cursor = reported.next
         }
         started.cluster.end()
     }
 
-    /// A range that is written to all the time is looked through when somebody asks first, and not for each question.
-    @Test func aHotRangeIsLookedThroughOnce() throws {
+    /// A constantly written range is scanned for the first request, not for every request.
+    @Test func aHotRangeIsScannedOnce() throws {
         let started = try StartedCluster()
         let old = (0..<300).map {
             TransactionDraft.Change(key: Self.c + [UInt8($0 >> 8), UInt8($0 & 0xFF)], .put([1]))
@@ -115,20 +115,20 @@ import Testing
         var cursor = try started.committed(old)
         for round in 0..<40 as Range<UInt8> {
             let version = try started.committed([.init(key: Self.c, .put([round])), .init(key: Self.a, .add(.init(1)))])
-            let told = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
-            #expect(told.entries.map(\.timestamp) == [version, version])
-            cursor = told.next
+            let reported = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
+            #expect(reported.entries.map(\.timestamp) == [version, version])
+            cursor = reported.next
         }
         let scans = started.cluster.ids.reduce(0) {
             $0 + started.cluster.loop($1.rawValue).transactionCounts.changeScans
         }
-        // Leaderships may move at first, and memory with them.
+        // Leadership may move at first, and a new leader has to scan again.
         #expect(scans <= 3 * started.cluster.loop(1).routing.descriptors.count)
         started.cluster.end()
     }
 
-    /// Hundreds who wait in vain cost their nodes a few messages in many seconds.
-    @Test func whoWaitsCostsNextToNothing() throws {
+    /// Hundreds of idle long polls cost only a few messages over many seconds.
+    @Test func idleLongPollsSendFewMessages() throws {
         let started = try StartedCluster()
         let cluster = started.cluster
         var requests = 0
@@ -143,11 +143,11 @@ import Testing
             return false
         }
         let start = try started.timestamp()
-        var told: [Timestamp] = []
+        var reported: [Timestamp] = []
         for number in 0..<90 as Range<UInt64> {
             let loop = cluster.loop(number % 3 + 1)
             loop.changes(in: [KeySpace.everything], after: start, limit: 10, wait: .seconds(60)) { result in
-                if case .success(let changes) = result { told.append(contentsOf: changes.entries.map(\.timestamp)) }
+                if case .success(let changes) = result { reported.append(contentsOf: changes.entries.map(\.timestamp)) }
             }
         }
         cluster.run(milliseconds: 5_000)
@@ -157,22 +157,22 @@ import Testing
         #expect(requests <= 3 * 2 * cluster.loop(1).routing.descriptors.count)
         let version = try started.committed([.init(key: Self.c, .put([1]))])
         cluster.run(milliseconds: 200)
-        #expect(told == Array(repeating: version, count: 90))
+        #expect(reported == Array(repeating: version, count: 90))
         cluster.end()
     }
 
-    /// Who is ready to wait is told ten times a second, however much there is.
-    @Test func aHotRangeIsToldTenTimesASecond() throws {
+    /// A long poll returns ten times per second, whatever the write rate.
+    @Test func aHotRangeIsReportedTenTimesPerSecond() throws {
         let started = try StartedCluster()
         let cluster = started.cluster
         var cursor = try started.timestamp()
-        var answers = 0
+        var responses = 0
         var entries = 0
         func follow() {
             cluster.loop(2).changes(in: [KeySpace.everything], after: cursor, limit: 1_000, wait: .seconds(10)) {
                 result in
                 guard case .success(let changes) = result else { return }
-                answers += 1
+                responses += 1
                 entries += changes.entries.count
                 cursor = changes.next
                 follow()
@@ -187,16 +187,16 @@ import Testing
         }
         cluster.run(milliseconds: 300)
         #expect(entries == commits)
-        #expect((20...34).contains(answers))
+        #expect((20...34).contains(responses))
         cluster.end()
     }
 
-    @Test func whoGivesUpWaitingIsAnsweredAtOnce() throws {
+    @Test func aCancelledLongPollReturnsImmediately() throws {
         let started = try StartedCluster()
         let start = try started.timestamp()
         for delay in [0, 1_000] as [UInt64] {
             let ticket = ChangesTicket()
-            var answer: Result<Changes, TransactionError>?
+            var response: Result<Changes, TransactionError>?
             if delay == 0 { started.cluster.loop(1).stopWaiting(ticket) }
             started.cluster.loop(1).changes(
                 in: [KeySpace.everything],
@@ -204,16 +204,16 @@ import Testing
                 limit: 1,
                 wait: .seconds(30),
                 ticket: ticket
-            ) { answer = $0 }
+            ) { response = $0 }
             started.cluster.run(milliseconds: delay)
-            #expect((answer == nil) == (delay > 0))
+            #expect((response == nil) == (delay > 0))
             started.cluster.loop(1).stopWaiting(ticket)
-            #expect(try answer?.get().entries == [])
+            #expect(try response?.get().entries == [])
         }
         started.cluster.end()
     }
 
-    @Test func cursorsThatCannotBeAreRefused() throws {
+    @Test func invalidCursorsAreRejected() throws {
         let started = try StartedCluster()
         let now = try started.timestamp()
         let future = try changes(started, after: now.advanced(by: .seconds(60)))
@@ -232,8 +232,10 @@ import Testing
         let before = try started.timestamp()
         cluster.run(milliseconds: 5_000)
         for id in cluster.ids {
-            let told = cluster.loop(id.rawValue).view.clusterTime(at: MonotonicTime(nanoseconds: cluster.nanoseconds))
-            #expect((4_000...6_000).contains(told.milliseconds - before.milliseconds))
+            let reported = cluster.loop(id.rawValue).view.clusterTime(
+                at: MonotonicTime(nanoseconds: cluster.nanoseconds)
+            )
+            #expect((4_000...6_000).contains(reported.milliseconds - before.milliseconds))
         }
         cluster.end()
     }

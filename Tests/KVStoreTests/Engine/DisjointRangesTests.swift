@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Ranges without overlaps")
 struct DisjointRangesTests {
-    @Test("A key is found in the range that contains it, however long keys begin alike", arguments: 0...10)
+    @Test("A key is found in its range, however long the common prefix", arguments: 0...10)
     func model(commonBytes: Int) {
         var random = SplitMix(seed: UInt64(commonBytes))
         func key() -> [UInt8] {

@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Engines: checkpoints")
 struct EngineCheckpointTests {
-    @Test("A checkpoint holds what was written before it, and goes its own way", arguments: EngineKind.allCases)
+    @Test("A checkpoint holds earlier writes and is independent afterwards", arguments: EngineKind.allCases)
     func content(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("ab"))
@@ -22,7 +22,7 @@ struct EngineCheckpointTests {
         #expect(try fixture.open(beside: "copy").contents() == letters("abcz"))
     }
 
-    @Test("What a checkpoint holds is durable in the engine too", arguments: EngineKind.allCases)
+    @Test("A checkpoint's contents are also durable in the engine", arguments: EngineKind.allCases)
     func durability(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("a"))

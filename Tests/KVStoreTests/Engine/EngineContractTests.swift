@@ -2,7 +2,7 @@ import Glibc
 import KVStore
 import Testing
 
-/// How a process ends that is stopped by a precondition; an error that is thrown ends it in another way.
+/// The exit status of a failed precondition, which differs from that of a thrown error.
 #if arch(arm64)
 private let trap = SIGTRAP
 #else
@@ -16,8 +16,8 @@ struct EngineContractTests {
         await #expect(processExitsWith: .signal(trap)) { _ = KeyRange([2], [1]) }
     }
 
-    @Test("An iterator that is asked for an entry where there is none", arguments: EngineKind.allCases)
-    func nowhere(kind: EngineKind) async throws {
+    @Test("Reading an entry from an invalid iterator", arguments: EngineKind.allCases)
+    func invalidIterator(kind: EngineKind) async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .signal(trap)) { [kind = kind as EngineKind, root = root as String] in
             let engine = try EngineFixture(kind, root: root).engine

@@ -1,9 +1,9 @@
 import KVStore
 import Testing
 
-@Suite("Engines: what survives")
+@Suite("Engines: durability")
 struct EngineDurabilityTests {
-    @Test("A crash loses what was not flushed, and nothing else", arguments: EngineKind.allCases)
+    @Test("A crash loses only unflushed writes", arguments: EngineKind.allCases)
     func crash(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put("kept", "1")
@@ -72,7 +72,7 @@ struct EngineDurabilityTests {
         #expect(try engine.persistedText("b") == nil)
     }
 
-    @Test("An open engine's directory is taken; a closed engine refuses everything", arguments: EngineKind.allCases)
+    @Test("An open engine locks its directory; a closed engine rejects all calls", arguments: EngineKind.allCases)
     func directories(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         let error = try #require(throws: EngineError.self) { try fixture.openAgain() }

@@ -91,7 +91,7 @@ struct EngineIngestTests {
         #expect(try engine.contents() == [])
     }
 
-    @Test("What was built and not ingested is not there, before and after a crash", arguments: EngineKind.allCases)
+    @Test("A file that was not ingested is invisible, before and after a crash", arguments: EngineKind.allCases)
     func abandoned(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("a"))

@@ -27,8 +27,8 @@ struct EngineIteratorTests {
         #expect(try engine.contents(range("", "c")) == letters("b"))
     }
 
-    @Test("What was written is seen however often somebody looks", arguments: EngineKind.allCases)
-    func manyLooks(kind: EngineKind) throws {
+    @Test("Writes stay visible however often the engine is read", arguments: EngineKind.allCases)
+    func manyIterators(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
         for _ in 0..<20 { #expect(try engine.contents() == letters("bdfh")) }
         try engine.put(letters("c"))
@@ -36,7 +36,7 @@ struct EngineIteratorTests {
     }
 
     @Test(
-        "A seek finds the nearest key of the range, in the direction asked for",
+        "A seek finds the range's nearest key in the requested direction",
         arguments: EngineKind.allCases,
         [
             ("a", "d", nil), ("c", "d", nil), ("d", "d", "d"), ("e", "f", "d"), ("f", "f", "f"),
@@ -51,7 +51,7 @@ struct EngineIteratorTests {
         if let before = seek.before { #expect(iterator.value == bytes(before)) }
     }
 
-    @Test("It can turn round at every entry", arguments: EngineKind.allCases)
+    @Test("An iterator can reverse at every entry", arguments: EngineKind.allCases)
     func turning(kind: EngineKind) throws {
         let iterator = try makeEngine(kind).iterator()
         try #require(try iterator.seekToFirst())
@@ -68,7 +68,7 @@ struct EngineIteratorTests {
         #expect(iterator.key == bytes("f"))
     }
 
-    @Test("Writes while it lives do not change what it sees", arguments: EngineKind.allCases)
+    @Test("An iterator does not see later writes", arguments: EngineKind.allCases)
     func writesMeanwhile(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
         let iterator = try engine.iterator()
@@ -84,8 +84,8 @@ struct EngineIteratorTests {
         #expect(try engine.contents() == [Pair("b", "replaced"), Pair("c", "c"), Pair("d", "changed"), Pair("e", "e")])
     }
 
-    @Test("Over an engine without entries it stands nowhere", arguments: EngineKind.allCases)
-    func nothing(kind: EngineKind) throws {
+    @Test("An iterator over an empty engine is invalid", arguments: EngineKind.allCases)
+    func emptyEngine(kind: EngineKind) throws {
         let iterator = try EngineFixture(kind).engine.iterator()
         #expect(try !iterator.seekToFirst())
         #expect(try !iterator.seekToLast())

@@ -4,7 +4,7 @@ import Testing
 @Suite("Engines against a model, in random histories")
 struct EngineModelTests {
     /// Odd seeds give the real engine buffers so small that it flushes hundreds of times by itself, and compacts.
-    @Test("Whatever happens, an engine holds what the model holds", arguments: EngineKind.allCases, 1...8)
+    @Test("An engine matches the model under random operations", arguments: EngineKind.allCases, 1...8)
     func randomHistory(kind: EngineKind, seed: Int) throws {
         var run = try ModelRun(kind, seed: UInt64(seed), flushesByItself: seed % 2 == 1)
         for _ in 0..<1200 { try run.advance() }
@@ -12,7 +12,7 @@ struct EngineModelTests {
     }
 }
 
-/// One engine, its model, and what they have been through.
+/// One engine, its model, and their history.
 private struct ModelRun {
     private let fixture: EngineFixture
     private var history: RandomHistory
@@ -24,7 +24,7 @@ private struct ModelRun {
     private var lastNumber: Int { firstNumber + versions.count - 1 }
     private var current: EngineModel { versions[versions.count - 1] }
     private var snapshots: [(any EngineSnapshot, EngineModel)] = []
-    /// An iterator, its range, and what the engine had when it was made.
+    /// An iterator, its range, and the engine's contents at its creation.
     private var iterator: (any EngineIterator, KeyRange?, EngineModel)?
     private var checkpointCount = 0
 
@@ -52,7 +52,7 @@ private struct ModelRun {
         }
     }
 
-    /// The process ends here. What is left must be the state after one of the steps that nobody was promised to keep.
+    /// The recovered state must be that after some step, no earlier than the last durable one.
     mutating func crash() throws {
         snapshots = []
         iterator = nil
@@ -118,7 +118,7 @@ private struct ModelRun {
         #expect(try snapshot.value(of: key) == model.entries[key])
     }
 
-    /// Reads what an earlier iterator still has to see, and makes another one for later.
+    /// Checks the previous iterator's view and opens another for later.
     private mutating func takeIterator() throws {
         if let (iterator, range, model) = iterator {
             var seen: [Pair] = []
@@ -170,7 +170,7 @@ private struct ModelRun {
         #expect(try fixture.engine.withValue(of: key) { $0.count } == current.entries[key]?.count)
     }
 
-    /// From now on no crash may lead back behind this step.
+    /// Marks the step as durable: no crash may lose it.
     private mutating func promise(upTo number: Int) {
         guard number > firstNumber else { return }
         versions.removeFirst(number - firstNumber)

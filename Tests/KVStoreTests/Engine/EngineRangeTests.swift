@@ -3,8 +3,8 @@ import Testing
 
 @Suite("Engines: range deletion")
 struct EngineRangeTests {
-    @Test("The lower end goes, the upper end stays", arguments: EngineKind.allCases, [false, true])
-    func borders(kind: EngineKind, flushed: Bool) throws {
+    @Test("The lower bound is inclusive, the upper bound exclusive", arguments: EngineKind.allCases, [false, true])
+    func bounds(kind: EngineKind, flushed: Bool) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abcde"))
         if flushed { try engine.flush() }
@@ -15,7 +15,7 @@ struct EngineRangeTests {
         #expect(try engine.text("d") == "d")
     }
 
-    @Test("Ends need not be keys that are there", arguments: EngineKind.allCases)
+    @Test("Bounds need not be existing keys", arguments: EngineKind.allCases)
     func gaps(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put([Pair("a", "1"), Pair("ab", "2"), Pair("b", "3"), Pair("ba", "4")])

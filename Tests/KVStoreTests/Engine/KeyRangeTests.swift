@@ -16,8 +16,8 @@ struct KeyRangeTests {
         }
     }
 
-    @Test("A range holds its lower end and not its upper end")
-    func borders() {
+    @Test("A range includes its lower bound and excludes its upper bound")
+    func bounds() {
         let range = KeyRange([1], [2])
         #expect(range.contains([1]))
         #expect(range.contains([1, 255, 255]))

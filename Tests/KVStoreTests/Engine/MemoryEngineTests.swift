@@ -39,7 +39,7 @@ struct MemoryEngineTests {
         #expect(try next.contents() == [])
     }
 
-    @Test("An engine that is released without being closed gives its directory back")
+    @Test("An engine that is released without being closed unlocks its directory")
     func released() throws {
         let disk = MemoryDisk()
         var engine: MemoryEngine? = try MemoryEngine(disk, directory: "data")

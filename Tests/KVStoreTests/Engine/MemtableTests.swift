@@ -2,9 +2,9 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Writes that are collected")
+@Suite("Memtables")
 struct MemtableTests {
-    /// What a table knows of a key.
+    /// A key's state in a memtable.
     private enum Known: Equatable {
         case nothing
         case removed
@@ -21,7 +21,7 @@ struct MemtableTests {
 
     private static let alphabet: [UInt8] = [0, 1, 2, 3, 4, 5, 127, 128, 254, 255]
 
-    /// Keys with a long beginning in common, and some without it.
+    /// Keys with a long common prefix, and some without it.
     private static func keys(_ random: inout SplitMix) -> [[UInt8]] {
         let prefix = [UInt8](repeating: 7, count: Int.random(in: 0...24, using: &random))
         let short = [[]] + alphabet.map { [$0] }
@@ -30,7 +30,7 @@ struct MemtableTests {
         return Set(all).sorted { KeyOrder.compare($0, $1) < 0 }
     }
 
-    @Test("The latest operation on each key counts, by its hash and by its order", arguments: 1...12)
+    @Test("The latest operation on a key wins, in hash look-ups and in ordered reads", arguments: 1...12)
     func latestCounts(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
         let keys = Self.keys(&random)
@@ -71,7 +71,7 @@ struct MemtableTests {
         checkMerged(table.rows, keys, model)
     }
 
-    /// What goes into a file has each key once, in order, with its latest operation.
+    /// Flushed rows contain each key once, in order, with its latest operation.
     private func checkMerged(_ rows: MemtableSnapshot, _ keys: [[UInt8]], _ model: [Known]) {
         let pieces = Array(MergedRuns(rows))
         #expect(pieces.allSatisfy { $0.count <= rows.runs.count * MergedRuns.rowsOfRun })
@@ -95,7 +95,7 @@ struct MemtableTests {
         #expect(keys.map { key in key.withUnsafeBytes { Known(rows.find($0)) } } == model)
     }
 
-    @Test("A reader has few runs to look into, however often one comes", arguments: [20, 500, 10_000])
+    @Test("The number of runs stays small under frequent reads", arguments: [20, 500, 10_000])
     func fewRuns(writesPerReader: Int) {
         let table = Memtable(bytes: 4 << 20)
         var random = SplitMix(seed: 1)
@@ -133,7 +133,7 @@ struct MemtableTests {
     func longRuns() {
         let table = Memtable(bytes: 4 << 20)
         var random = SplitMix(seed: 2)
-        // Their first bytes alone do not tell them apart.
+        // The first bytes alone do not distinguish these keys.
         let keys = (0..<10_000).map { number in
             [UInt8](repeating: 7, count: 40) + withUnsafeBytes(of: UInt32(number).bigEndian) { Array($0) }
         }
@@ -151,7 +151,7 @@ struct MemtableTests {
         checkMerged(table.rows, keys, model)
     }
 
-    @Test("A table takes the memory of an earlier one that nobody reads, unless the system has got it back")
+    @Test("A memtable reuses the memory of an unreferenced one, unless it was returned to the system")
     func memory() throws {
         let pages = ArenaPool(tableBytes: 64 << 10)
         func table(_ value: UInt8) -> Memtable {

@@ -2,7 +2,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Rows over what an engine has")
+@Suite("Iterators over a memtable and an engine")
 struct OverlaidIteratorTests {
     private static func key(_ random: inout SplitMix) -> [UInt8] {
         (0..<Int.random(in: 0...2, using: &random)).map { _ in UInt8.random(in: 0...7, using: &random) }
@@ -10,7 +10,7 @@ struct OverlaidIteratorTests {
 
     private static func isOrdered(_ a: [UInt8], _ b: [UInt8]) -> Bool { KeyOrder.compare(a, b) < 0 }
 
-    /// Makes a table of writes, and does the same to the model.
+    /// Builds a memtable of random writes and applies them to the model.
     private static func table(_ random: inout SplitMix, _ model: inout [[UInt8]: [UInt8]]) -> MemtableSnapshot {
         let table = Memtable(bytes: 4 << 10)
         let value = UInt8.random(in: 2...255, using: &random)
@@ -35,7 +35,7 @@ struct OverlaidIteratorTests {
         return table.rows
     }
 
-    @Test("An iterator goes over both as over one, in any order of moves", arguments: 1...100)
+    @Test("An iterator merges both sources under any sequence of moves", arguments: 1...100)
     func moves(seed: Int) throws {
         var random = SplitMix(seed: UInt64(seed))
         let fixture = try EngineFixture(.memory)

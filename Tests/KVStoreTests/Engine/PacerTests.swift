@@ -27,7 +27,7 @@ struct PacerTests {
         #expect(count == 4)
     }
 
-    @Test("A file is written with pauses only if nobody waits for it and no other table is full")
+    @Test("A flush is paced only if no caller waits for it and no other memtable is full")
     func flushes() throws {
         let pauses = Atomic(0)
         let pacer = Pacer { pauses.add(1, ordering: .relaxed) }
@@ -37,7 +37,7 @@ struct PacerTests {
             gate.open()
             withExtendedLifetime(engine) {}
         }
-        /// Has the oldest table written, and returns all pauses so far.
+        /// Flushes the oldest memtable and returns the number of pauses so far.
         func finishTable(with key: String) throws -> Int {
             gate.awaitOne()
             gate.letOneThrough()

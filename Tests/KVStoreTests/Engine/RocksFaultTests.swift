@@ -26,7 +26,7 @@ struct RocksFaultTests {
         expectCorruption { _ = try engine.reversedContents() }
     }
 
-    @Test("After a failed flush the engine takes no more writes, and says why")
+    @Test("After a failed flush the engine rejects writes with the reason")
     func failedFlush() throws {
         let fixture = try EngineFixture(.rocks)
         try fixture.engine.put(letters("a"))
@@ -38,21 +38,21 @@ struct RocksFaultTests {
         #expect(try fixture.engine.persistedText("a") == nil)
     }
 
-    @Test("While writes are refused, readers see everything that was taken")
+    @Test("While writes are rejected, readers see all accepted writes")
     func refusedWrites() throws {
         let fixture = try EngineFixture(.rocks, writeBufferBytes: 64 << 10)
         try FileManager.default.removeItem(atPath: fixture.path("data"))
         var taken: [Pair] = []
         // More than all buffers hold: at the latest when they are full, a write waits for the flush that fails.
-        let most = 100_000
+        let maximum = 100_000
         expectInputOutputError {
-            while taken.count < most {
+            while taken.count < maximum {
                 let pair = Pair("k\(100_000 + taken.count)", String(repeating: "v", count: 1_000))
                 try fixture.engine.put([pair])
                 taken.append(pair)
             }
         }
-        #expect(taken.count < most)
+        #expect(taken.count < maximum)
         let snapshot = try fixture.engine.snapshot()
         for reader in [fixture.engine, snapshot] as [any EngineReader] {
             #expect(try reader.contents() == taken)
@@ -78,15 +78,15 @@ struct RocksFaultTests {
     }
 
     @Test(
-        "That there is no room is heard in whatever words RocksDB says it",
+        "Every RocksDB out-of-space message is recognized",
         arguments: [
             "IO error: No space left on device: While appending to file: data/000012.sst: No space left on device",
-            // Of writes that wait for a compaction which finds no room.
+            // From writes stalled on a compaction that runs out of space.
             "Result incomplete: IO error: No space left on device: While appending to file: data/000012.sst",
             "IO error: Max allowed space was reached",
         ]
     )
-    func noRoom(text: String) {
+    func outOfSpace(text: String) {
         #expect(EngineError(rocksDB: text) == .noSpace(text))
     }
 

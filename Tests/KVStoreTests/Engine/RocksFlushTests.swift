@@ -3,9 +3,9 @@ import Testing
 
 @testable import KVStore
 
-@Suite("The RocksDB engine while it makes files of what was written")
+@Suite("The RocksDB engine during flushes")
 struct RocksFlushTests {
-    /// An engine with buffers so small that it always makes a file of something.
+    /// An engine with buffers so small that it is always flushing.
     private static func engine(
         in root: String? = nil,
         _ watcher: @escaping FlushThread.Watcher
@@ -17,7 +17,7 @@ struct RocksFlushTests {
         return try RocksEngine(options, watcher: watcher)
     }
 
-    @Test("Readers see everything, whatever has been done for a table", arguments: FlushThread.Step.allCases, 1...2)
+    @Test("Readers see all writes at every stage of a flush", arguments: FlushThread.Step.allCases, 1...2)
     func heldAt(step: FlushThread.Step, seed: Int) throws {
         let gate = FlushGate(step)
         let engine = try Self.engine { gate.pass($0) }
@@ -38,7 +38,7 @@ struct RocksFlushTests {
             snapshots.append((try engine.snapshot(), model))
         }
         for _ in 0..<4 {
-            // Enough to fill a table, and by far not all that may wait while none goes.
+            // Enough to fill a memtable, but far below the limit of unflushed data.
             try advance(12)
             gate.awaitOne()
             try advance(4)
@@ -61,7 +61,7 @@ struct RocksFlushTests {
         for pair in contents { #expect(try reader.value(of: pair.key) == pair.value) }
     }
 
-    @Test("A disk that is full now and then loses nothing, and takes nothing twice", arguments: 1...6)
+    @Test("An intermittently full disk neither loses nor duplicates writes", arguments: 1...6)
     func failures(seed: Int) throws {
         let random = Mutex(SplitMix(seed: ~UInt64(seed)))
         let isFull = Atomic(true)
@@ -84,7 +84,7 @@ struct RocksFlushTests {
                 let snapshot = try engine.snapshot()
                 #expect(try snapshot.contents() == model.contents())
                 #expect(try engine.reversedContents() == model.contents().reversed())
-                // Otherwise it takes a second until it tries again.
+                // The automatic retry would take a second.
                 do { try engine.flush() } catch EngineError.noSpace {}
             }
         }
@@ -97,7 +97,7 @@ struct RocksFlushTests {
         #expect(try opened.contents() == model.contents())
     }
 
-    @Test("It tries again by itself")
+    @Test("A failed flush is retried automatically")
     func recovery() throws {
         let isFull = Atomic(true)
         let engine = try Self.engine { _ throws(EngineError) in

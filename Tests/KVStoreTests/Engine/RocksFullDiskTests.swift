@@ -5,7 +5,7 @@ import Testing
 @Suite("The RocksDB engine on a disk that is really full")
 struct RocksFullDiskTests {
     /// In a process of its own, because the disk is mounted for that one only.
-    @Test("Writers are refused, readers are not, and it goes on when there is room", .enabled(if: SmallDisk.canBeMade))
+    @Test("Writes are rejected, reads succeed, and writes resume once space is free", .enabled(if: SmallDisk.canBeMade))
     func full() async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .success) { [root = root as String] in
@@ -43,7 +43,7 @@ struct RocksFullDiskTests {
             let start = ContinuousClock.now
             while try isRefused() {
                 guard ContinuousClock.now - start < .seconds(60) else {
-                    fatalError("there is room, and nobody sees it")
+                    fatalError("the freed space was not detected")
                 }
                 usleep(100_000)
             }
@@ -58,12 +58,12 @@ struct RocksFullDiskTests {
 
 /// A file system in memory that only this process sees.
 private enum SmallDisk {
-    /// Whether the system lets us.
+    /// Whether the system permits the mount.
     static let canBeMade = run(["unshare", "-m", "mount", "-t", "tmpfs", "none", "/mnt"])
 
-    /// The thread that calls sees it, and all that it starts.
+    /// The mount is visible to the calling thread and the threads it starts.
     static func mount(at path: String, megabytes: Int) throws {
-        // Swift's own view of the C library lacks it.
+        // Swift's Glibc module does not export `unshare`.
         typealias Unshare = @convention(c) (Int32) -> Int32
         let unshare = unsafeBitCast(try #require(dlsym(nil, "unshare")), to: Unshare.self)
         let newMounts: Int32 = 0x20000

@@ -7,9 +7,9 @@ import Testing
 
 @Suite("The RocksDB engine in a process that is killed")
 struct RocksKillTests {
-    /// Each seed is killed after another step in making a file, at another time, or at the end.
+    /// Each seed is killed at a different flush stage, at a different time, or at the end.
     @Test(
-        "A prefix of the history survives, no shorter than what was promised",
+        "A prefix of the history survives that includes every durable step",
         arguments: 1...12 as ClosedRange<UInt64>
     )
     func kill(seed: UInt64) async throws {
@@ -30,7 +30,7 @@ struct RocksKillTests {
     }
 }
 
-/// Writes a history until it kills itself, and tells by the length of a file how much of it was promised to be kept.
+/// Writes a history until it kills itself. A file's length reports how much of the history is durable.
 private struct Victim {
     static let stepCount = 1500
 

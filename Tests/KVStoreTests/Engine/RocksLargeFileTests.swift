@@ -54,7 +54,7 @@ struct RocksLargeFileTests {
         #expect(try bytesRead(by: database) < 2 * Self.filterBytes)
     }
 
-    @Test("A filter of one block stays in a cache that has room for it")
+    @Test("A single-block filter stays in a cache that is large enough")
     func whole() throws {
         #expect(try bytesRead(by: database(cacheBytes: 8 << 20)) < 2 * Self.filterBytes)
     }

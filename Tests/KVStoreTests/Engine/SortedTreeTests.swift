@@ -73,7 +73,7 @@ struct SortedTreeTests {
 }
 
 extension SortedTree {
-    /// The invariant of the type: counts are right, and no side is too heavy.
+    /// The tree's invariant: counts are correct and subtrees are weight-balanced.
     fileprivate var isBalanced: Bool {
         func holds(_ node: Node?) -> Bool {
             guard let node else { return true }

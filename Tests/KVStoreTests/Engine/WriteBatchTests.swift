@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Write batches")
 struct WriteBatchTests {
-    @Test("Operations are read back as they were added, whatever their length")
+    @Test("Operations of any length round-trip")
     func roundTrip() {
         var batch = WriteBatch()
         var expected: [WriteBatch.Operation] = []
@@ -20,7 +20,7 @@ struct WriteBatchTests {
         #expect(batch.sizeBytes == batch.bytes.count)
     }
 
-    @Test("The encoding is the one drawn above the type")
+    @Test("The encoding matches the type's documentation")
     func encoding() {
         var batch = WriteBatch()
         batch.put([7], [8, 9])

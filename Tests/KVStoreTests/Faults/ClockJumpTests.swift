@@ -38,7 +38,7 @@ import Testing
         #expect(abs(try nodes.timeError - before) <= 1)
     }
 
-    @Test func aClusterThatWasOffOvernightNeedsNobody() throws {
+    @Test func aClusterThatWasOffOvernightNeedsNoOperator() throws {
         let nodes = try FaultCluster()
         try nodes.restart(after: .seconds(14 * 3_600))
         #expect(abs(try nodes.timeError) < 10)

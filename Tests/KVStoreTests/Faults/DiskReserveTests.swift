@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test(arguments: [[1, 2, 3], [2, 3]] as [[UInt64]])
-    func aFullClusterTakesDeletesAndWhatOperatorsNeed(full: [UInt64]) throws {
+    func aFullClusterAcceptsDeletesAndOperatorWrites(full: [UInt64]) throws {
         let nodes = try FaultCluster()
         #expect(try nodes.commit(puts) == nil)
         nodes.leave(900 << 10, on: full)

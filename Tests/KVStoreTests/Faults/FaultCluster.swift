@@ -65,7 +65,7 @@ final class FaultCluster {
         }
     }
 
-    /// Makes a request and runs the cluster until it is answered.
+    /// Makes a request and runs the cluster until it completes.
     func ask<Value>(_ request: (@escaping (Value) -> Void) -> Void) throws -> Value {
         var answer: Value?
         request { answer = $0 }

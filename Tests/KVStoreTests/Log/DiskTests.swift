@@ -2,7 +2,7 @@ import Glibc
 import KVStore
 import Testing
 
-/// The real disk and the simulated one keep the same promises while nothing breaks.
+/// Without faults, the real and the simulated disk meet the same contract.
 @Suite struct DiskTests {
     private func exercise(_ directory: any DiskDirectory) throws {
         #expect(throws: DiskError.notFound(name: "a")) { try directory.open("a") }
@@ -46,8 +46,8 @@ import Testing
         try withTemporaryDirectory { try exercise(try PosixDirectory(path: $0)) }
     }
 
-    /// A process that is being started has such copies until it runs its program.
-    @Test func aLockEndsThoughItsDescriptorWasCopied() throws {
+    /// A forked process holds such duplicates until it calls `exec`.
+    @Test func aLockIsReleasedEvenIfItsDescriptorWasDuplicated() throws {
         try withTemporaryDirectory { path in
             let directory = try PosixDirectory(path: path)
             var copies: [Int32] = []
@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    @Test func aLogOnTheRealDiskIsFoundAgain() throws {
+    @Test func aLogOnTheRealDiskIsRecovered() throws {
         try withTemporaryDirectory { path in
             let log = try WriteAheadLog.create(in: try PosixDirectory(path: path), identity: 5, options: .small)
             var records = RecordGenerator(seed: 2)
@@ -80,7 +80,7 @@ import Testing
         }
     }
 
-    @Test func aLossOfPowerTakesWhatWasNotSynchronized() throws {
+    @Test func powerLossDiscardsUnsyncedWrites() throws {
         let disk = SimulatedDisk(seed: 1)
         let file = try disk.directory("d").create("kept")
         try disk.directory("d").synchronize()
@@ -94,7 +94,7 @@ import Testing
         #expect(throws: DiskError.poweredOff) { try file.size() }
     }
 
-    @Test func aFailedSynchronizationIsNotMadeGoodByTheNext() throws {
+    @Test func aLaterSyncDoesNotRepairAFailedOne() throws {
         let disk = SimulatedDisk(seed: 1)
         let file = try disk.directory("d").create("file")
         try disk.directory("d").synchronize()

@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// Whatever was acknowledged is found again after any crash; of what was not, a prefix may be.
+/// Acknowledged records survive any crash. A prefix of the unacknowledged ones may survive too.
 @Suite struct LogCrashTests {
     /// Appends, synchronises, settles and reclaims at random, until the power fails if it does.
     private func work(_ harness: LogHarness, _ records: inout RecordGenerator, steps: Int) throws {
@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test(arguments: [SimulatedDisk.Survival.nothing, .everything, .some])
-    func everyOperationMayBeTheLast(survival: SimulatedDisk.Survival) throws {
+    func recoversFromACrashAtEveryOperation(survival: SimulatedDisk.Survival) throws {
         let dryRun = LogHarness(seed: 1)
         var dryRecords = RecordGenerator(seed: 5)
         try dryRun.start()
@@ -57,7 +57,7 @@ import Testing
             #expect(error == .disk(.poweredOff))
             harness.losePower(survival)
             try harness.start()
-            // What recovery told must stay true, even if nothing else becomes durable any more.
+            // The recovered state must persist even if no later write becomes durable.
             harness.losePower(.nothing)
             try harness.start()
             try work(harness, &records, steps: 5)
@@ -66,7 +66,7 @@ import Testing
         }
     }
 
-    @Test func aProcessMayDieAnywhereAndThePowerFailAfterItsRestart() throws {
+    @Test func recoversFromAKillFollowedByPowerLoss() throws {
         let dryRun = LogHarness(seed: 1)
         var dryRecords = RecordGenerator(seed: 5)
         try dryRun.start()
@@ -81,7 +81,7 @@ import Testing
                 try harness.start()
                 try work(harness, &records, steps: 200)
             }
-            // The page cache outlives the process; then what it had not written goes.
+            // The page cache outlives the process. The power loss then discards its dirty pages.
             harness.kill()
             try harness.start()
             harness.losePower(.nothing)
@@ -89,7 +89,7 @@ import Testing
         }
     }
 
-    @Test func theHarnessNoticesASynchronizationThatLies() throws {
+    @Test func theHarnessDetectsASyncThatFalselySucceeds() throws {
         var losses = 0
         for seed in 0..<20 as Range<UInt64> {
             let harness = LogHarness(seed: seed)
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test(arguments: 0..<40)
-    func aFailedSynchronizationStopsTheLogForGood(seed: UInt64) throws {
+    func aFailedSyncStopsTheLogPermanently(seed: UInt64) throws {
         let harness = LogHarness(seed: seed)
         var records = RecordGenerator(seed: seed)
         try harness.start()
@@ -129,7 +129,7 @@ import Testing
         #expect(throws: failure) { try harness.log?.sync() }
         #expect(throws: failure) { try harness.log?.read(PartitionID(1), from: LogIndex(1), maxBytes: 1) }
 
-        // The page cache shows what the failed synchronisation did not save. A restart must not believe it blindly.
+        // The page cache still shows data that the failed sync did not persist. Recovery must not trust it.
         harness.kill()
         try harness.start()
         harness.losePower(.nothing)

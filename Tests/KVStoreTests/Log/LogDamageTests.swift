@@ -3,10 +3,10 @@ import Testing
 
 @testable import KVStore
 
-/// One fault of the medium, anywhere: nothing that was acknowledged disappears without a word.
+/// No single media fault silently loses an acknowledged record.
 @Suite struct LogDamageTests {
     /// A small log of two segments, with replaced and compacted entries, and its true contents.
-    private struct Patient {
+    private struct SampleLog {
         let disk: SimulatedDisk
         let truth: LogModel
         let names: [String]
@@ -31,7 +31,7 @@ import Testing
 
         func size(_ name: String) -> Int { disk.contents(LogHarness.path, name)?.count ?? 0 }
 
-        /// The first byte behind the last batch.
+        /// The offset just after the last batch.
         var end: Int { ((disk.contents(LogHarness.path, newest)?.lastIndex { $0 != 0 } ?? 0) / 512 + 1) * 512 }
 
         var newest: String { names.filter { $0.hasSuffix(".segment") }.last ?? "" }
@@ -39,17 +39,17 @@ import Testing
 
     private enum Verdict: Equatable {
         case unharmed
-        /// Damage was told and every group is whole.
-        case toldHarmless
-        /// Damage was told, and each group that lost something knows where it ended.
-        case toldExactly
-        /// Damage was told, and some group must be replaced.
-        case toldUnknown
+        /// Damage was reported and every group is intact.
+        case reportedHarmless
+        /// Damage was reported, and each affected group knows where its log ended.
+        case reportedExactly
+        /// Damage was reported, and some group must be replaced.
+        case reportedUnknown
         case refused
         case silentLoss(String)
     }
 
-    /// Opens what is left and holds it against the truth.
+    /// Opens the damaged log and compares it with the model.
     private func examine(_ disk: SimulatedDisk, _ truth: LogModel) throws -> Verdict {
         let opened: (log: WriteAheadLog, recovery: LogRecovery)
         do {
@@ -58,12 +58,12 @@ import Testing
             return .refused
         }
         let (log, recovery) = opened
-        var verdict = recovery.damage.isEmpty ? Verdict.unharmed : .toldHarmless
+        var verdict = recovery.damage.isEmpty ? Verdict.unharmed : .reportedHarmless
         for id in truth.groups.keys.sorted() {
             guard let truly = truth.groups[id] else { continue }
             guard let found = recovery.groups.first(where: { $0.group == id }) else {
                 if !recovery.mayMissGroups { return .silentLoss("group \(id) is missing") }
-                verdict = .toldUnknown
+                verdict = .reportedUnknown
                 continue
             }
             var group = try LogModel.Group(found, log)
@@ -73,15 +73,15 @@ import Testing
                 if group != truly { return .silentLoss("group \(id) differs and has no floor") }
                 continue
             }
-            if recovery.damage.isEmpty { return .silentLoss("group \(id) has a floor and nothing is told") }
+            if recovery.damage.isEmpty { return .silentLoss("group \(id) has a floor and no damage is reported") }
             if found.floor == .unknown {
-                verdict = .toldUnknown
+                verdict = .reportedUnknown
                 continue
             }
             guard found.floor == .position(truly.last), group.hardState == truly.hardState else {
                 return .silentLoss("group \(id) has the wrong end or hard state")
             }
-            if verdict != .toldUnknown { verdict = .toldExactly }
+            if verdict != .reportedUnknown { verdict = .reportedExactly }
         }
         return verdict
     }
@@ -89,192 +89,198 @@ import Testing
     private func count(_ verdicts: [Verdict], _ verdict: Verdict) -> Int { verdicts.count { $0 == verdict } }
 
     private func silent(_ verdicts: [Verdict]) -> [String] {
-        verdicts.compactMap { if case .silentLoss(let what) = $0 { what } else { nil } }
+        verdicts.compactMap { if case .silentLoss(let detail) = $0 { detail } else { nil } }
     }
 
     @Test(arguments: [UInt8(0x01), 0x80, 0xFF], [false, true])
-    func aFlippedByteAnywhereIsToldWithTheTrueEnd(mask: UInt8, closed: Bool) throws {
-        let patient = try Patient(closed: closed)
+    func anyFlippedByteIsReportedWithTheTrueLogEnd(mask: UInt8, closed: Bool) throws {
+        let sample = try SampleLog(closed: closed)
         // One mask for every byte; the others for some. The reserved zeros of the newest segment are all alike.
         let step = mask == 0x80 && !closed ? 1 : 29
         var verdicts: [Verdict] = []
-        for name in patient.names {
-            for offset in stride(from: 0, to: patient.size(name), by: step) {
-                guard name != patient.newest || offset < patient.end + 600 || offset % 97 == 0 else { continue }
-                let disk = patient.disk.copy(seed: 1)
+        for name in sample.names {
+            for offset in stride(from: 0, to: sample.size(name), by: step) {
+                guard name != sample.newest || offset < sample.end + 600 || offset % 97 == 0 else { continue }
+                let disk = sample.disk.copy(seed: 1)
                 disk.corrupt(LogHarness.path, name, at: offset, mask: mask)
-                let verdict = try examine(disk, patient.truth)
-                if verdict == .toldUnknown {
-                    // The one place where a whole batch of one sector may have stood, unless the log was closed there.
-                    #expect(!closed && name == patient.newest && offset / 512 == patient.end / 512)
+                let verdict = try examine(disk, sample.truth)
+                if verdict == .reportedUnknown {
+                    // The only offset that may have held a whole one-sector batch, unless the log was closed there.
+                    #expect(!closed && name == sample.newest && offset / 512 == sample.end / 512)
                 }
                 verdicts.append(verdict)
             }
         }
         #expect(silent(verdicts) == [])
         #expect(count(verdicts, .refused) == 0)
-        #expect(count(verdicts, .toldExactly) > verdicts.count / 10)
+        #expect(count(verdicts, .reportedExactly) > verdicts.count / 10)
     }
 
-    @Test func aFlippedByteOfTheLastBatchIsNoTornTail() throws {
+    @Test func aFlippedByteInTheLastBatchIsNotATornTail() throws {
         for wiped in [false, true] {
-            let patient = try Patient()
-            // Without its lines the ledger proves nothing: as after a power cut that came before it was durable.
+            let sample = try SampleLog()
+            // An empty manifest proves nothing, as after a power loss before it became durable.
             if wiped {
-                patient.disk.shorten(LogHarness.path, patient.names.last { $0.hasSuffix("ledger") } ?? "", to: 512)
+                sample.disk.shorten(LogHarness.path, sample.names.last { $0.hasSuffix("ledger") } ?? "", to: 512)
             }
-            let contents = try #require(patient.disk.contents(LogHarness.path, patient.newest))
+            let contents = try #require(sample.disk.contents(LogHarness.path, sample.newest))
             let lastUsed = try #require(contents.lastIndex { $0 != 0 })
             let last = lastUsed / 512 * 512
             for offset in last..<last + 512 {
-                let disk = patient.disk.copy(seed: 1)
-                disk.corrupt(LogHarness.path, patient.newest, at: offset, mask: 0x10)
-                let verdict = try examine(disk, patient.truth)
-                #expect(verdict == (wiped ? .toldUnknown : .toldExactly))
+                let disk = sample.disk.copy(seed: 1)
+                disk.corrupt(LogHarness.path, sample.newest, at: offset, mask: 0x10)
+                let verdict = try examine(disk, sample.truth)
+                #expect(verdict == (wiped ? .reportedUnknown : .reportedExactly))
             }
         }
     }
 
-    @Test func theBatchThatFollowsAttestsWithoutTheLedger() throws {
-        let patient = try Patient()
-        let name = try #require(patient.names.last { $0.hasSuffix(".ledger") })
-        let ledger = try #require(patient.disk.contents(LogHarness.path, name))
+    @Test func theNextBatchAttestsWithoutTheManifest() throws {
+        let sample = try SampleLog()
+        let name = try #require(sample.names.last { $0.hasSuffix(".ledger") })
+        let ledger = try #require(sample.disk.contents(LogHarness.path, name))
         let rosterEnd = ledger.withUnsafeBytes { raw in
             var reader = ByteReader(UnsafeRawBufferPointer(rebasing: raw[512...]))
             _ = ManifestRecord.next(&reader, seed: ManifestRecord.seed(identity: 77, segment: 2))
             return 512 + reader.offset
         }
-        patient.disk.shorten(LogHarness.path, name, to: rosterEnd)
+        sample.disk.shorten(LogHarness.path, name, to: rosterEnd)
         var exact = 0
         // All but the last batch, which may take up to three sectors.
-        for offset in stride(from: 512, to: patient.end - 3 * 512, by: 17) {
-            let disk = patient.disk.copy(seed: 1)
-            disk.corrupt(LogHarness.path, patient.newest, at: offset, mask: 0x10)
-            let verdict = try examine(disk, patient.truth)
-            #expect(verdict == .toldExactly || verdict == .toldHarmless)
-            if verdict == .toldExactly { exact += 1 }
+        for offset in stride(from: 512, to: sample.end - 3 * 512, by: 17) {
+            let disk = sample.disk.copy(seed: 1)
+            disk.corrupt(LogHarness.path, sample.newest, at: offset, mask: 0x10)
+            let verdict = try examine(disk, sample.truth)
+            #expect(verdict == .reportedExactly || verdict == .reportedHarmless)
+            if verdict == .reportedExactly { exact += 1 }
         }
         #expect(exact > 10)
     }
 
-    @Test func aLostLastBatchIsKnownFromTheLedger() throws {
-        let patient = try Patient()
-        let contents = try #require(patient.disk.contents(LogHarness.path, patient.newest))
+    @Test func theManifestRevealsALostLastBatch() throws {
+        let sample = try SampleLog()
+        let contents = try #require(sample.disk.contents(LogHarness.path, sample.newest))
         let last = try #require(contents.lastIndex { $0 != 0 }) / 512 * 512
-        patient.disk.overwrite(LogHarness.path, patient.newest, at: last, with: [UInt8](repeating: 0, count: 512))
-        #expect(try examine(patient.disk, patient.truth) == .toldExactly)
+        sample.disk.overwrite(LogHarness.path, sample.newest, at: last, with: [UInt8](repeating: 0, count: 512))
+        #expect(try examine(sample.disk, sample.truth) == .reportedExactly)
     }
 
-    @Test func aSegmentThatIsLostAsAWholeIsToldOnceAPlace() throws {
-        let patient = try Patient()
-        for name in patient.names where name.hasPrefix("00000000000000000001.") {
-            let zeros = [UInt8](repeating: 0, count: patient.size(name))
-            patient.disk.overwrite(LogHarness.path, name, at: 0, with: zeros)
+    @Test func aLostSegmentIsReportedOncePerLocation() throws {
+        let sample = try SampleLog()
+        for name in sample.names where name.hasPrefix("00000000000000000001.") {
+            let zeros = [UInt8](repeating: 0, count: sample.size(name))
+            sample.disk.overwrite(LogHarness.path, name, at: 0, with: zeros)
         }
-        let opened = try WriteAheadLog.open(in: patient.disk.directory(LogHarness.path), options: .tiny)
+        let opened = try WriteAheadLog.open(in: sample.disk.directory(LogHarness.path), options: .tiny)
         let damage = opened.recovery.damage
         #expect(!damage.isEmpty)
         #expect(Set(damage).count == damage.count, "\(damage.map(\.description))")
     }
 
-    @Test func aFileCutAnywhereIsTold() throws {
+    @Test func truncationAtAnyOffsetIsReported() throws {
         for closed in [false, true] {
-            let patient = try Patient(closed: closed)
+            let sample = try SampleLog(closed: closed)
             var verdicts: [Verdict] = []
-            for name in patient.names {
-                for size in stride(from: 0, to: patient.size(name), by: 61) {
-                    let disk = patient.disk.copy(seed: 1)
+            for name in sample.names {
+                for size in stride(from: 0, to: sample.size(name), by: 61) {
+                    let disk = sample.disk.copy(seed: 1)
                     disk.shorten(LogHarness.path, name, to: size)
-                    verdicts.append(try examine(disk, patient.truth))
+                    verdicts.append(try examine(disk, sample.truth))
                 }
             }
             #expect(silent(verdicts) == [])
             #expect(count(verdicts, .refused) == 0)
-            if closed { #expect(count(verdicts, .toldUnknown) == 0) }
+            if closed { #expect(count(verdicts, .reportedUnknown) == 0) }
         }
     }
 
     @Test func aLostBlockOfTheCatalogLeavesTheOther() throws {
-        let patient = try Patient()
+        let sample = try SampleLog()
         for block in [0, 4096] {
-            let disk = patient.disk.copy(seed: 1)
+            let disk = sample.disk.copy(seed: 1)
             for offset in stride(from: block, to: block + 4096, by: 512) {
                 disk.corrupt(LogHarness.path, "catalog", at: offset + 20, mask: 1)
             }
             let found = Catalog.find(in: try #require(disk.contents(LogHarness.path, "catalog")))
             #expect(found.identity == 77 && !found.isIntact)
-            #expect(try examine(disk, patient.truth) == .toldHarmless)
+            #expect(try examine(disk, sample.truth) == .reportedHarmless)
         }
     }
 
-    @Test func aDeletedFileIsTold() throws {
+    @Test func aDeletedFileIsReported() throws {
         for closed in [false, true] {
-            let patient = try Patient(closed: closed)
-            for name in patient.names {
-                let disk = patient.disk.copy(seed: 1)
+            let sample = try SampleLog(closed: closed)
+            for name in sample.names {
+                let disk = sample.disk.copy(seed: 1)
                 disk.delete(LogHarness.path, name)
-                let verdict = try examine(disk, patient.truth)
+                let verdict = try examine(disk, sample.truth)
                 #expect(verdict != .unharmed && verdict != .refused)
-                if !name.hasSuffix(".segment") { #expect(verdict == .toldHarmless) }
-                if name == patient.newest { #expect(verdict == (closed ? .toldExactly : .toldUnknown)) }
-                if case .silentLoss(let what) = verdict { Issue.record("\(name): \(what)") }
-                if closed { #expect(verdict != .toldUnknown) }
+                if !name.hasSuffix(".segment") { #expect(verdict == .reportedHarmless) }
+                if name == sample.newest { #expect(verdict == (closed ? .reportedExactly : .reportedUnknown)) }
+                if case .silentLoss(let detail) = verdict { Issue.record("\(name): \(detail)") }
+                if closed { #expect(verdict != .reportedUnknown) }
             }
-            for name in patient.names { patient.disk.delete(LogHarness.path, name) }
+            for name in sample.names { sample.disk.delete(LogHarness.path, name) }
             #expect(throws: LogError.missing) {
-                try WriteAheadLog.open(in: patient.disk.directory(LogHarness.path), options: .tiny)
+                try WriteAheadLog.open(in: sample.disk.directory(LogHarness.path), options: .tiny)
             }
         }
     }
 
-    @Test func filesThatChangedPlacesAreTold() throws {
-        let patient = try Patient()
-        for (place, first) in patient.names.enumerated() {
-            for second in patient.names[(place + 1)...] {
-                let disk = patient.disk.copy(seed: 1)
+    @Test func swappedFilesAreReported() throws {
+        let sample = try SampleLog()
+        for (place, first) in sample.names.enumerated() {
+            for second in sample.names[(place + 1)...] {
+                let disk = sample.disk.copy(seed: 1)
                 disk.swap(LogHarness.path, first, second)
-                let verdict = try examine(disk, patient.truth)
-                if case .silentLoss(let what) = verdict { Issue.record("\(first) and \(second): \(what)") }
+                let verdict = try examine(disk, sample.truth)
+                if case .silentLoss(let detail) = verdict { Issue.record("\(first) and \(second): \(detail)") }
                 #expect(verdict != .unharmed)
             }
         }
     }
 
-    @Test func bytesOfAnotherSegmentOrAnotherPlaceNeverPassForRecords() throws {
-        let patient = try Patient(settled: true)
-        let segments = patient.names.filter { $0.hasSuffix(".segment") }
-        let old = try #require(patient.disk.contents(LogHarness.path, segments[0]))
-        let new = try #require(patient.disk.contents(LogHarness.path, segments[1]))
+    @Test func bytesFromAnotherSegmentOrOffsetAreNeverReadAsRecords() throws {
+        let sample = try SampleLog(settled: true)
+        let segments = sample.names.filter { $0.hasSuffix(".segment") }
+        let old = try #require(sample.disk.contents(LogHarness.path, segments[0]))
+        let new = try #require(sample.disk.contents(LogHarness.path, segments[1]))
         let free = try #require(new.lastIndex { $0 != 0 }) / 512 + 1
-        // The whole of an old segment behind the tail; then the tail's own first batches once more.
+        // After the tail: first a whole old segment, then a copy of the tail's own first batches.
         for stale in [Array(old.dropFirst(512)), Array(new[512..<512 * 4])] {
-            let disk = patient.disk.copy(seed: 1)
-            let room = new.count - free * 512
-            disk.overwrite(LogHarness.path, segments[1], at: free * 512, with: Array(stale.prefix(room)))
-            let verdict = try examine(disk, patient.truth)
-            // Foreign bytes where the next batch would begin may have replaced one: they are never believed, yet told.
-            #expect(verdict == .toldUnknown)
-            let behind = patient.disk.copy(seed: 1)
-            behind.overwrite(LogHarness.path, segments[1], at: (free + 1) * 512, with: Array(stale.prefix(room - 512)))
-            #expect(try examine(behind, patient.truth) == .toldHarmless)
+            let disk = sample.disk.copy(seed: 1)
+            let freeBytes = new.count - free * 512
+            disk.overwrite(LogHarness.path, segments[1], at: free * 512, with: Array(stale.prefix(freeBytes)))
+            let verdict = try examine(disk, sample.truth)
+            // Foreign bytes at the next batch's offset may have overwritten one, so they are reported but never
+            // trusted.
+            #expect(verdict == .reportedUnknown)
+            let behind = sample.disk.copy(seed: 1)
+            behind.overwrite(
+                LogHarness.path,
+                segments[1],
+                at: (free + 1) * 512,
+                with: Array(stale.prefix(freeBytes - 512))
+            )
+            #expect(try examine(behind, sample.truth) == .reportedHarmless)
         }
     }
 
-    @Test func aSectorThatCannotBeReadIsDamageLikeAnyOther() throws {
-        let patient = try Patient()
-        for name in patient.names {
-            for offset in stride(from: 0, to: patient.size(name), by: 512) {
-                let disk = patient.disk.copy(seed: 1)
+    @Test func anUnreadableSectorIsTreatedAsDamage() throws {
+        let sample = try SampleLog()
+        for name in sample.names {
+            for offset in stride(from: 0, to: sample.size(name), by: 512) {
+                let disk = sample.disk.copy(seed: 1)
                 disk.makeUnreadable(LogHarness.path, name, at: offset)
-                let verdict = try examine(disk, patient.truth)
-                if case .silentLoss(let what) = verdict { Issue.record("\(name) at \(offset): \(what)") }
+                let verdict = try examine(disk, sample.truth)
+                if case .silentLoss(let detail) = verdict { Issue.record("\(name) at \(offset): \(detail)") }
                 #expect(verdict != .refused)
             }
         }
     }
 
     @Test(arguments: 0..<40)
-    func writesThatGoAstrayOrLoseSectorsAreTold(seed: UInt64) throws {
+    func misdirectedAndPartialWritesAreReported(seed: UInt64) throws {
         let harness = LogHarness(seed: seed)
         var records = RecordGenerator(seed: seed)
         try harness.start()
@@ -288,20 +294,20 @@ import Testing
         }
         harness.kill()
         let verdict = try examine(harness.disk, harness.model)
-        if case .silentLoss(let what) = verdict { Issue.record("\(what)") }
+        if case .silentLoss(let detail) = verdict { Issue.record("\(detail)") }
     }
 
     @Test(arguments: 0..<30)
     func aFloorLastsUntilTheReplicaIsRepaired(seed: UInt64) throws {
-        let patient = try Patient()
-        let disk = patient.disk.copy(seed: seed)
+        let sample = try SampleLog()
+        let disk = sample.disk.copy(seed: seed)
         var random = SeededGenerator(seed: seed)
         let offset = 512 * Int.random(in: 1..<12, using: &random)
-        disk.corrupt(LogHarness.path, patient.names.first { $0.hasSuffix(".segment") } ?? "", at: offset, mask: 4)
+        disk.corrupt(LogHarness.path, sample.names.first { $0.hasSuffix(".segment") } ?? "", at: offset, mask: 4)
         let path = LogHarness.path
         let (log, recovery) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
         let hurt = recovery.groups.filter { $0.floor != nil }
-        // The log goes on: what is left is durable together with the floors.
+        // The log stays usable. The surviving entries are durable together with the floors.
         let other = PartitionID(50)
         try log.append(.create(other))
         for group in hurt {
@@ -325,7 +331,7 @@ import Testing
         #expect(third.groups.allSatisfy { $0.floor == nil })
     }
 
-    @Test func recordsThatContinueALostReplacementAreNotJoinedToWhatItReplaced() throws {
+    @Test func recordsAfterALostReplacementAreNotJoinedToTheReplacedEntries() throws {
         let harness = LogHarness(seed: 1)
         harness.options = .tiny
         let group = PartitionID(1)
@@ -335,7 +341,7 @@ import Testing
         try harness.start()
         try harness.append(.create(group))
         try harness.append(.hardState(group, HardState(term: Term(1), vote: nil, commit: LogIndex(4))))
-        // One sector each: entries, their replacement, something else, what continues the replacement.
+        // One sector each: entries, their replacement, an unrelated record, the replacement's continuation.
         let other = LogRecord.create(PartitionID(2))
         for record in [entries(1...10, 1), entries(5...10, 2), other, entries(11...12, 2)] {
             try harness.append(record)
@@ -346,7 +352,7 @@ import Testing
             try harness.sync()
         }
         harness.kill()
-        // The replacement and the batch that attests it are lost, and so is the ledger.
+        // The replacement, the batch that attests it and the manifest are lost.
         let names = harness.disk.fileNames(LogHarness.path)
         for sector in [3, 4] {
             harness.disk.corrupt(LogHarness.path, names[1], at: sector * 512 + 100, mask: 1)
@@ -355,12 +361,12 @@ import Testing
         let (log, recovery) = try WriteAheadLog.open(in: harness.disk.directory(LogHarness.path), options: .tiny)
         let found = try #require(recovery.groups.first)
         #expect(found.floor == .position(LogPosition(term: Term(2), index: LogIndex(12))))
-        // Of the rest nobody can say whether it was replaced.
+        // It is unknown whether the remaining entries were replaced.
         #expect(found.last == LogPosition(term: Term(1), index: LogIndex(4)))
         #expect(try log.read(group, from: LogIndex(1), maxBytes: 1000).allSatisfy { $0.term == Term(1) })
     }
 
-    @Test func aRecordThatRotsUnderARunningLogStopsIt() throws {
+    @Test func aRecordCorruptedAtRunTimeStopsTheLog() throws {
         let harness = LogHarness(seed: 1)
         let group = PartitionID(1)
         try harness.start()

@@ -4,7 +4,7 @@ import Testing
 
 @testable import KVStore
 
-/// Decoders meet arbitrary bytes: they return or throw, and reserve no memory that the bytes do not warrant.
+/// On arbitrary input, decoders return or throw, and allocate no more than the input justifies.
 @Suite struct LogDecoderTests {
     private func decodeEverything(_ bytes: [UInt8]) {
         bytes.withUnsafeBytes { raw in
@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func summariesComeBackAsTheyWent() throws {
+    @Test func summariesRoundTrip() throws {
         var summary = GroupSummary(group: PartitionID(.max))
         summary.hardState = HardState(term: .max, vote: NodeID(.max), commit: .max)
         summary.base = LogPosition(term: Term(4), index: LogIndex(400))
@@ -102,7 +102,7 @@ import Testing
         }
     }
 
-    @Test func numbersThatCannotBeCountedOnAreRefused() {
+    @Test func outOfRangeNumbersAreRejected() {
         for sequence in [UInt64(1) << 62, .max] {
             let batch = BatchHeader.batch(.commit, sequence: sequence, attestations: [0], records: [])
             #expect(throws: FormatError.self) {
@@ -126,14 +126,14 @@ import Testing
         }
     }
 
-    @Test func aClaimOfManyBytesIsRefusedBeforeMemoryIsReserved() {
+    @Test func anOversizedLengthIsRejectedBeforeAllocation() {
         let bytes: [UInt8] = [1, 2, 3]
         #expect(throws: FormatError.self) {
             try bytes.withUnsafeBytes { try Compression.decompress($0, to: 1 << 40) }
         }
     }
 
-    @Test func theChecksumIsCastagnolisBothWays() {
+    @Test func bothChecksumImplementationsAreCRC32C() {
         let digits = Array("123456789".utf8)
         #expect(digits.withUnsafeBytes { Checksum.of($0) } == 0xE306_9283)
         var random = SeededGenerator(seed: 1)

@@ -1,15 +1,14 @@
 import KVStore
 import Raft
 
-/// A log on a simulated disk, and what it should hold.
+/// A log on a simulated disk, with a model of its contents.
 final class LogHarness {
     static let path = "log"
 
     let disk: SimulatedDisk
     var options = LogOptions.small
-    /// What was acknowledged.
     private(set) var acknowledged = LogModel()
-    /// What holds after each record that was appended later.
+    /// The state after each unacknowledged record.
     private(set) var unacknowledged: [LogModel] = []
     private(set) var log: WriteAheadLog?
     private var wasCreated = false
@@ -20,12 +19,12 @@ final class LogHarness {
 
     var model: LogModel { unacknowledged.last ?? acknowledged }
 
-    /// The acknowledged history was not found again.
+    /// The acknowledged history was not recovered.
     struct Loss: Error, CustomStringConvertible {
         let description: String
     }
 
-    /// Opens the log, makes it where there cannot be one, and compares it with the history.
+    /// Opens the log, or creates it if none can exist yet, and compares it with the history.
     func start() throws {
         do {
             let (log, recovery) = try WriteAheadLog.open(in: disk.directory(Self.path), options: options)
@@ -77,7 +76,7 @@ final class LogHarness {
         }
         let found = try LogModel(recovery, log)
         guard ([acknowledged] + unacknowledged).contains(found) else {
-            throw Loss(description: "found neither what was acknowledged nor more")
+            throw Loss(description: "recovered neither the acknowledged state nor a later one")
         }
         acknowledged = found
         unacknowledged = []

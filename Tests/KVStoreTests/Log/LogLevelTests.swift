@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// A log's level: what keeps programs away that do not know what may be in it.
+/// A log's feature level locks out programs that may not understand its contents.
 struct LogLevelTests {
     /// A log as the first release leaves it, with an entry in it.
     private func oldLog(seed: UInt64 = 1) throws -> LogHarness {
@@ -26,7 +26,7 @@ struct LogLevelTests {
         return try WriteAheadLog.open(in: harness.disk.directory(LogHarness.path), options: options).log
     }
 
-    /// Whether a program may open the log, and leaves it again.
+    /// Whether a program can open the log. Closes it again.
     private func opens(_ harness: LogHarness, knowing newest: FeatureLevel) throws -> Bool {
         do throws(LogError) {
             var options = harness.options
@@ -48,7 +48,7 @@ struct LogLevelTests {
         #expect(try open(harness, knowing: .newest).level == .newest)
     }
 
-    @Test func aNewerProgramKeepsTheLevelSoThatTheOldOneCanComeBack() throws {
+    @Test func aNewerProgramKeepsTheLevelToAllowRollback() throws {
         let harness = try oldLog()
         harness.kill()
         harness.options.newestLevel = .newest
@@ -65,7 +65,7 @@ struct LogLevelTests {
         #expect(harness.log?.level == .first)
     }
 
-    @Test func aRaisedLogIsClosedToOlderProgramsAndKeepsWhatItHas() throws {
+    @Test func anUpgradedLogRejectsOlderProgramsAndKeepsItsEntries() throws {
         let harness = try oldLog()
         harness.kill()
         harness.options.newestLevel = .newest
@@ -81,7 +81,7 @@ struct LogLevelTests {
         #expect(harness.log?.level == .newest)
     }
 
-    @Test func theLevelIsKnownThoughTheCatalogIsLost() throws {
+    @Test func theLevelSurvivesLossOfTheCatalog() throws {
         let harness = try oldLog()
         harness.kill()
         harness.options.newestLevel = .newest
@@ -95,7 +95,7 @@ struct LogLevelTests {
     }
 
     /// The power fails at each operation of the disk in turn.
-    @Test func aCrashWhileItIsRaisedLeavesTheLogAtOneLevelOrTheOther() throws {
+    @Test func raisingTheLevelIsCrashAtomic() throws {
         var levels: Set<FeatureLevel> = []
         for operation in 1...60 {
             let harness = try oldLog(seed: UInt64(operation))
@@ -105,7 +105,7 @@ struct LogLevelTests {
             harness.disk.powerFails(atOperation: harness.disk.operations + operation)
             let isRaised = (try? harness.log?.raise(to: .newest)) != nil
             harness.losePower()
-            // Whoever was told that it is raised can rely on it; else the older program opens it, or is turned away.
+            // An acknowledged upgrade is durable. Otherwise the older program either opens the log or is rejected.
             let isOpenToOld = try opens(harness, knowing: .first)
             if isRaised { #expect(!isOpenToOld) }
             try harness.start()

@@ -1,7 +1,7 @@
 import KVStore
 import Raft
 
-/// What a log should hold, kept the simplest way.
+/// A log's expected contents.
 struct LogModel: Equatable {
     struct Group: Equatable {
         var lifecycle = ReplicaLifecycle.live
@@ -48,7 +48,7 @@ struct LogModel: Equatable {
         groups[record.group] = group
     }
 
-    /// What is in an open log, told by its recovery and read back from it.
+    /// Reads the contents of an open log, guided by its recovery result.
     init(_ recovery: LogRecovery, _ log: WriteAheadLog) throws {
         for found in recovery.groups { groups[found.group] = try Group(found, log) }
     }
@@ -81,7 +81,7 @@ extension LogModel.Group {
         }
     }
 
-    /// The recovery tells of a group what its entries do not say.
+    /// The recovery result of a group contradicts its entries.
     struct Contradiction: Error {
         let group: PartitionID
     }
@@ -102,13 +102,13 @@ extension LogModel.Group {
     }
 }
 
-/// Draws records that may follow what a model holds.
+/// Generates records that are valid after a model's state.
 struct RecordGenerator {
     var random: SeededGenerator
     var groupCount: UInt64 = 4
     var largestCommand = 120
-    /// Replaces and compacts only what Raft would: committed entries stay until they are compacted, and a group that is
-    /// destroyed never comes back with another history.
+    /// Follows Raft's rules: committed entries stay until they are compacted, and a destroyed group never returns with
+    /// another history.
     var keepsCommitted = false
 
     init(seed: UInt64) { random = SeededGenerator(seed: seed) }

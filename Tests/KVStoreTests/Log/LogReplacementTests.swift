@@ -26,7 +26,7 @@ import Testing
         return (disk.contents(path, name)?.lastIndex { $0 != 0 } ?? 0) / 512
     }
 
-    @Test func aRosterTellsWhatTheLostBatchBeforeItReplaced() throws {
+    @Test func aRosterRevealsReplacementsInThePrecedingLostBatch() throws {
         let harness = LogHarness(seed: 3)
         harness.options = .tiny
         try harness.start()
@@ -36,7 +36,7 @@ import Testing
             for record in records { try harness.append(record) }
             try harness.sync()
         }
-        // The lines of the ledger go; the batches stay.
+        // The manifest's records are lost; the batches survive.
         harness.losePower(.nothing)
         try harness.start()
         let replaced = lastSector(harness.disk, 1)
@@ -54,7 +54,7 @@ import Testing
         #expect(try log.read(group, from: LogIndex(1), maxBytes: 1000).count == 4)
     }
 
-    @Test func whatNobodyAttestsLeavesOnlyWhatWasCommittedBefore() throws {
+    @Test func unattestedDamageKeepsOnlyPreviouslyCommittedEntries() throws {
         let harness = LogHarness(seed: 3)
         harness.options = .tiny
         try harness.start()
@@ -80,7 +80,7 @@ import Testing
         #expect(found.last == LogPosition(term: Term(1), index: LogIndex(4)))
     }
 
-    /// A log that lost its power a few times, and what it held in the end.
+    /// A log after several power losses, with its final contents.
     private func history(_ seed: UInt64) throws -> LogHarness {
         let harness = LogHarness(seed: seed)
         harness.options = .tiny
@@ -103,7 +103,7 @@ import Testing
         return harness
     }
 
-    /// Holds every group that has a floor against the truth, and counts those groups.
+    /// Compares every group that has a floor with the model, and counts those groups.
     private func examine(_ disk: SimulatedDisk, _ truth: LogModel, _ fault: String) throws -> Int {
         let (log, recovery) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
         var hurt = 0
@@ -115,7 +115,7 @@ import Testing
                 continue
             }
             hurt += 1
-            // Where the floor is unknown, entries behind the commit index are of the same moment as the hard state.
+            // If the floor is unknown, entries after the commit index are as old as the hard state.
             let end = floor == .unknown ? group.hardState.commit : group.last.index
             let strange = group.entries.first { entry in
                 guard entry.index > truly.base.index, entry.index <= end else { return false }
@@ -129,7 +129,7 @@ import Testing
     }
 
     @Test(arguments: 0..<40, [512, 4096])
-    func noDamagedPlaceBringsBackWhatWasReplaced(seed: UInt64, width: Int) throws {
+    func damageNeverResurrectsReplacedEntries(seed: UInt64, width: Int) throws {
         let harness = try history(seed)
         var hurt = 0
         for name in harness.disk.fileNames(path) where name.hasSuffix(".segment") {

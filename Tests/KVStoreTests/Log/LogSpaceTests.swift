@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// The log gives back what no group needs.
+/// The log reclaims space that no group needs.
 @Suite struct LogSpaceTests {
     private func command(_ index: UInt64, _ random: inout SeededGenerator) -> Entry {
         let bytes = (0..<400).map { _ in UInt8.random(in: 0...255, using: &random) }
@@ -35,7 +35,7 @@ import Testing
         try harness.start()
     }
 
-    /// A log whose first segment has entries of ten idle groups, and in which all else is cut.
+    /// A log whose first segment has entries of ten idle groups. All other entries are compacted.
     private func mostlyDead() throws -> LogHarness {
         let harness = LogHarness(seed: 1)
         var random = SeededGenerator(seed: 1)
@@ -63,7 +63,7 @@ import Testing
         #expect(busy.copiedBytes > 0 && busy.hasMore)
     }
 
-    @Test func oneCallCopiesNoMoreThanItMay() throws {
+    @Test func oneCallStaysWithinItsCopyBudget() throws {
         let harness = try mostlyDead()
         var calls = 0
         var hasMore = true
@@ -78,8 +78,8 @@ import Testing
         try harness.start()
     }
 
-    /// A log on a disk that is full but for its last `room` bytes; all its segments but the last are dead if `dead`.
-    private func full(room: Int, dead: Bool) throws -> (harness: LogHarness, refusal: LogError?) {
+    /// A log on a disk with `freeBytes` left. If `dead`, all segments but the last are dead.
+    private func full(freeBytes: Int, dead: Bool) throws -> (harness: LogHarness, refusal: LogError?) {
         let harness = LogHarness(seed: 3)
         harness.options = .tiny
         var random = SeededGenerator(seed: 1)
@@ -97,7 +97,7 @@ import Testing
             try harness.append(.compact(group, through: LogIndex(index - 1)))
             try harness.sync()
         }
-        harness.disk.capacityBytes = harness.disk.usedBytes + room
+        harness.disk.capacityBytes = harness.disk.usedBytes + freeBytes
         do {
             for _ in 0..<100 { try appendOne() }
         } catch let error as LogError {
@@ -106,8 +106,8 @@ import Testing
         return (harness, nil)
     }
 
-    @Test func aFullDiskIsFreedByWhatIsDead() throws {
-        let (harness, refusal) = try full(room: 100, dead: true)
+    @Test func reclaimingDeadSegmentsFreesAFullDisk() throws {
+        let (harness, refusal) = try full(freeBytes: 100, dead: true)
         #expect(refusal == .noSpace)
         let progress = try harness.log?.reclaim(maxBytes: 4096)
         #expect(progress?.segments ?? 0 >= 4)
@@ -116,8 +116,8 @@ import Testing
         try harness.start()
     }
 
-    @Test func whatIsDeadIsGivenUpWithoutACopy() throws {
-        let (harness, refusal) = try full(room: 100, dead: true)
+    @Test func deadSegmentsAreReclaimedWithoutCopying() throws {
+        let (harness, refusal) = try full(freeBytes: 100, dead: true)
         #expect(refusal == .noSpace)
         #expect(try #require(harness.log).giveUpDead() >= 4)
         try harness.sync()
@@ -125,10 +125,10 @@ import Testing
         try harness.start()
     }
 
-    @Test func theLastRoomIsUsedBySmallerSegments() throws {
-        let (harness, refusal) = try full(room: 7 << 10, dead: false)
+    @Test func smallerSegmentsUseTheLastFreeSpace() throws {
+        let (harness, refusal) = try full(freeBytes: 7 << 10, dead: false)
         #expect(refusal == .noSpace)
-        // There was no room for a usual segment, yet for two with a commit each.
+        // A full-size segment did not fit, but two with one commit each did.
         #expect(harness.log?.segmentCount ?? 0 >= 7)
         harness.disk.capacityBytes = nil
         try harness.sync()
@@ -136,7 +136,7 @@ import Testing
         try harness.start()
     }
 
-    @Test func aLedgerThatFoundNoRoomIsNotCalledSettled() throws {
+    @Test func aManifestThatRanOutOfSpaceIsNotSettled() throws {
         let harness = LogHarness(seed: 3)
         try harness.start()
         try harness.append(.create(PartitionID(1)))
@@ -152,7 +152,7 @@ import Testing
         try harness.start()
     }
 
-    @Test func copiesNeverBringBackWhatAPendingRecordReplaces() throws {
+    @Test func copiesNeverResurrectEntriesThatAPendingRecordReplaces() throws {
         let harness = LogHarness(seed: 1)
         var random = SeededGenerator(seed: 1)
         let group = PartitionID(1)

@@ -18,7 +18,7 @@ import Testing
         return harness
     }
 
-    @Test func aLogBeginsOnceAndOnlyWhereThereIsNone() throws {
+    @Test func aLogIsCreatedOnlyIfNoneExists() throws {
         let disk = SimulatedDisk(seed: 1)
         let directory = disk.directory("log")
         #expect(throws: LogError.missing) { try WriteAheadLog.open(in: directory) }
@@ -28,7 +28,7 @@ import Testing
         #expect(throws: LogError.self) { try log.append(.create(PartitionID(1))) }
     }
 
-    @Test func aLogIsOpenOnceAtATime() throws {
+    @Test func aLogCannotBeOpenedTwice() throws {
         let disk = SimulatedDisk(seed: 1)
         let log = try WriteAheadLog.create(in: disk.directory("log"), identity: 1, options: .small)
         let names = disk.fileNames("log")
@@ -58,7 +58,7 @@ import Testing
         let before = harness.disk.operations
         for id in 100..<116 as Range<UInt64> { try harness.append(.entries(PartitionID(id), [entry(1, 1)])) }
         try harness.sync()
-        // Zeros ahead, the batch, the synchronisation, the ledger.
+        // Preallocation, the batch, the sync and the manifest.
         #expect(harness.disk.operations - before <= 4)
     }
 
@@ -76,7 +76,7 @@ import Testing
         try harness.start()
     }
 
-    @Test func aReadStaysWithinItsBytesYetReturnsOneEntry() throws {
+    @Test func aReadRespectsItsByteLimitButReturnsAtLeastOneEntry() throws {
         let harness = try started()
         let large = [UInt8](repeating: 5, count: 1000)
         let size = EntryPayload.command(large).sizeBytes
@@ -88,7 +88,7 @@ import Testing
         #expect(try harness.log?.read(group, from: LogIndex(2), maxBytes: 9000).count == 2)
     }
 
-    @Test func entriesThatGainFromItAreCompressed() throws {
+    @Test func compressibleEntriesAreCompressed() throws {
         let dull = try started()
         let random = try started()
         var generator = SeededGenerator(seed: 3)
@@ -105,7 +105,7 @@ import Testing
         #expect(dullBytes + 4000 < randomBytes)
     }
 
-    @Test func anEntryThatIsCompactedMeanwhileIsNoLongerThere() throws {
+    @Test func anEntryCompactedBeforeItsReadIsNotReturned() throws {
         let harness = try started()
         try harness.append(.entries(group, [entry(1, 1), entry(2, 1), entry(3, 1)]))
         try harness.append(.compact(group, through: LogIndex(2)))
@@ -151,7 +151,7 @@ import Testing
         #expect(harness.model.groups[group]?.installed == nil)
     }
 
-    @Test func whatDoesNotFitIntoABatchIsRefusedAndWhatDoesIsSplit() throws {
+    @Test func oversizedRecordsAreRejectedAndLargeAppendsAreSplit() throws {
         let harness = try started()
         let tooLarge = entry(1, 1, [UInt8](repeating: 1, count: 9000))
         #expect(throws: LogError.tooLarge(bytes: 9032, limit: 8192 - 256)) {
@@ -168,7 +168,7 @@ import Testing
         try harness.start()
     }
 
-    @Test func whatNoReaderAcceptsIsNotWritten() throws {
+    @Test func undecodableRecordsAreNotWritten() throws {
         let harness = try started()
         try harness.sync()
         let beyond = LogIndex(LogIndex.max.rawValue + 1)
@@ -257,7 +257,7 @@ import Testing
         #expect(pending.term(at: LogIndex(6), durable: nil) == Term(2))
     }
 
-    @Test func termsOfCompactedEntriesAreForgotten() {
+    @Test func termsOfCompactedEntriesAreDiscarded() {
         var pending = PendingGroup(nil, id: group)
         pending.append([entry(1, 1), entry(2, 1), entry(3, 2), entry(4, 3)])
         pending.compact(through: LogPosition(term: Term(1), index: LogIndex(2)))
@@ -266,7 +266,7 @@ import Testing
         #expect(terms == [nil, Term(1), Term(2), Term(3), nil])
     }
 
-    @Test func aFullDiskIsToldAndLeftWithoutLoss() throws {
+    @Test func aFullDiskIsReportedAndLosesNoData() throws {
         let harness = try started()
         var records = RecordGenerator(seed: 8)
         harness.disk.capacityBytes = 80 << 10
@@ -281,7 +281,7 @@ import Testing
                     break
                 }
             }
-            // Reads go on, and so does everything once there is room.
+            // Reads continue, and writes resume once space is free.
             _ = try harness.log?.read(PartitionID(1), from: LogIndex(1 << 40), maxBytes: 1)
             harness.disk.capacityBytes = (harness.disk.capacityBytes ?? 0) + (64 << 10)
             try harness.sync()
@@ -291,7 +291,7 @@ import Testing
         try harness.start()
     }
 
-    @Test func filesOfALaterLevelAreRefusedNotTakenForDamage() throws {
+    @Test func filesOfANewerLevelAreRejectedNotTreatedAsDamage() throws {
         let harness = try started()
         try harness.sync()
         harness.kill()

@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// What one call appends is found again together, or in parts that could have been.
+/// The records of one append are recovered together, or as a prefix that is a valid state.
 @Suite struct LogUnitTests {
     private let group = PartitionID(1)
     private let busy = PartitionID(2)
@@ -41,8 +41,7 @@ import Testing
             + [.entries(group, entries(first...last, 3, bytes))]
     }
 
-    /// Every state that recovery may find between nothing and all of the request, and that it is one a replica can
-    /// start from.
+    /// Returns every state that recovery can find after a partial write, and checks that a replica can start from it.
     private func cutEverywhere(_ request: [LogRecord]) throws -> Set<LogPosition> {
         let dry = SimulatedDisk(seed: 1)
         let dryLog = try started(dry)
@@ -78,7 +77,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func aRequestLargerThanABatchIsCutWherePartsAreStates(installs: Bool) throws {
+    func aRequestLargerThanABatchIsSplitAtValidStates(installs: Bool) throws {
         let ends = try cutEverywhere(request(12, 900, installs: installs))
         #expect(ends.count == 4)
     }

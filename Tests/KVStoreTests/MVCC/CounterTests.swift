@@ -8,7 +8,7 @@ struct CounterTests {
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
 
-    @Test("Additions may come in any order: every version is the sum of what committed at or below it")
+    @Test("Additions commute: every version is the sum of the commits at or below it")
     func outOfOrder() throws {
         for (timestamp, delta) in [(30, 5), (10, 1), (40, 2), (20, 4)] as [(UInt64, Int64)] {
             #expect(try machine.step(once(at: timestamp, draft(.add("n", delta)))) == committed(timestamp))
@@ -18,7 +18,7 @@ struct CounterTests {
         #expect(try machine.at(25, "n") == "5@20")
         #expect(try machine.at(30, "n") == "10@30")
         #expect(try machine.last("n") == "12@40")
-        // And after something else has taken its place, and again something.
+        // The same after the counter has been replaced twice.
         try machine.step(once(at: 50, draft(.delete("n"))))
         try machine.step(once(at: 60, draft(.put("n", "x"))))
         try machine.step(once(at: 70, draft(.delete("n"))))
@@ -37,14 +37,14 @@ struct CounterTests {
         }
     }
 
-    @Test("An addition keeps its bound at its own moment and in every later version (history 11)")
+    @Test("An addition keeps its bound at its own timestamp and in every later version (history 11)")
     func everyLaterVersion() throws {
         try machine.step(once(at: 8, draft(.add("c", 0))))
         try machine.step(prepare(1, primary: "c", floor: 8, draft(.add("c", 5))))
         try machine.step(commit(1, primary: "c", at: 10))
         #expect(try machine.step(once(at: 9, draft(.add("c", -5, floor: 0)))) == needsNewer("c"))
         #expect(try machine.step(once(at: 11, draft(.add("c", -5, floor: 0)))) == committed(11))
-        // And in a version that lies between.
+        // The same in an intermediate version.
         try machine.step(once(at: 20, draft(.add("c", 5))))
         try machine.step(once(at: 30, draft(.add("c", -4))))
         try machine.step(once(at: 40, draft(.add("c", 9))))
@@ -53,7 +53,7 @@ struct CounterTests {
         #expect(try machine.at(30, "c") == "0@30")
     }
 
-    @Test("An addition does not break the bounds of those that have committed behind it")
+    @Test("An addition does not break the bounds of additions with later timestamps")
     func othersBounds() throws {
         try machine.step(once(at: 10, draft(.add("c", 99))))
         try machine.step(once(at: 30, draft(.add("c", 1, ceiling: 100))))
@@ -62,7 +62,7 @@ struct CounterTests {
         #expect(try machine.step(once(at: 50, draft(.add("c", 1)))) == committed(50))
     }
 
-    @Test("A bound is refused by what has committed, and only by that")
+    @Test("Only committed changes cause a bound to reject")
     func refusal() throws {
         try machine.step(once(at: 10, draft(.add("c", 5))))
         #expect(try machine.step(once(at: 20, draft(.add("c", -6, floor: 0)))) == refused(.boundReached, "c"))
@@ -74,7 +74,7 @@ struct CounterTests {
         #expect(try machine.step(once(at: 40, draft(.add("c", 1)))) == refused(.boundReached, "c"))
     }
 
-    @Test("A bound is not refused while something that may have committed elsewhere would make room")
+    @Test("A bound does not reject while a change that may have committed elsewhere would satisfy it")
     func remedies() throws {
         try machine.step(once(at: 5, draft(.add("c", 5))))
         try machine.step(prepare(1, primary: "a", floor: 5, draft(.add("c", 5))))
@@ -92,12 +92,12 @@ struct CounterTests {
     func escrow() throws {
         try machine.step(once(at: 5, draft(.add("c", 5))))
         try machine.step(prepare(1, primary: "c", floor: 5, draft(.add("c", -5, floor: 0))))
-        // Its own bound is none, but the pending one would come to −1.
+        // This addition has no bound, but the pending one would reach −1.
         #expect(try machine.step(once(at: 10, draft(.add("c", -1))))?.blocker == "c by 1")
         #expect(try machine.step(prepare(2, primary: "c", floor: 5, draft(.add("c", -1))))?.blocker == "c by 1")
-        // Its own bound stands in its way only if the pending one commits: it is not refused.
+        // Its own bound fails only if the pending addition commits, so it is not rejected.
         #expect(try machine.step(once(at: 10, draft(.add("c", -1, floor: 0))))?.blocker == "c by 1")
-        // What may come in does not help.
+        // A pending increment does not count.
         try machine.step(prepare(3, primary: "c", floor: 5, draft(.add("c", 9, ceiling: 14))))
         #expect(try machine.step(once(at: 10, draft(.add("c", -1))))?.blocker == "c by 1")
         #expect(try machine.step(once(at: 10, draft(.add("c", 1))))?.blocker == "c by 3")
@@ -107,7 +107,7 @@ struct CounterTests {
         #expect(try machine.last("c") == "13@12")
     }
 
-    @Test("An addition below others leaves room for what is pending there")
+    @Test("An addition below other versions leaves capacity for pending ones")
     func escrowInEarlierVersions() throws {
         try machine.step(once(at: 5, draft(.add("c", 5))))
         try machine.step(prepare(1, primary: "c", floor: 5, draft(.add("c", -5, floor: 0))))
@@ -119,7 +119,7 @@ struct CounterTests {
         #expect(try machine.last("c") == "7@35")
     }
 
-    @Test("Pending additions are never too much for 64 bits together")
+    @Test("The sum of pending additions never overflows 64 bits")
     func overflow() throws {
         try machine.step(prepare(1, primary: "c", draft(.add("c", .max))))
         #expect(try machine.step(prepare(2, primary: "c", draft(.add("c", 1))))?.blocker == "c by 1")

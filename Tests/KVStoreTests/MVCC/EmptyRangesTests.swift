@@ -9,13 +9,13 @@ struct EmptyRangesTests {
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
 
-    /// What a leader's scan from b to d finds.
+    /// The result of a leader's scan from b to d.
     private func scan(at timestamp: UInt64) throws -> [String] {
         let range = KeyRange(bytes("b"), bytes("d"))
         return try machine.entries(in: range, at: Timestamp(timestamp), limit: ScanLimit()).entries.map(\.entry.text)
     }
 
-    @Test("A scan finds what was written after an empty scan, in one round or in two phases")
+    @Test("A scan finds keys written after an empty scan, in one round or in two phases")
     func written() throws {
         #expect(try scan(at: 5) == [])
         try machine.step(once(at: 10, draft(.insert("b", "1"))))
@@ -29,14 +29,14 @@ struct EmptyRangesTests {
         #expect(try scan(at: 35) == ["2@30"])
     }
 
-    @Test("A range that is empty at one timestamp keeps what it has at others")
+    @Test("A range that is empty at one timestamp keeps its keys at others")
     func otherTimestamps() throws {
         try machine.step(once(at: 10, draft(.put("c", "1"))))
         try machine.step(once(at: 20, draft(.delete("c"))))
         #expect(try [5, 25, 15].map { try scan(at: $0) } == [[], [], ["1@10"]])
     }
 
-    @Test("A scan finds what a snapshot has brought")
+    @Test("A scan finds keys installed by a snapshot")
     func installed() throws {
         #expect(try scan(at: 5) == [])
         let other = try open(EngineFixture(.memory).engine)
@@ -68,7 +68,7 @@ struct EmptyRangesTests {
         }
     }
 
-    @Test("Their number is limited")
+    @Test("The number of cached ranges is limited")
     func limit() {
         var known = EmptyRanges()
         let ranges = (0...EmptyRanges.limit).map { KeyRange(bytes("\($0)a"), bytes("\($0)b")) }

@@ -20,9 +20,9 @@ struct IntentTests {
         ("range", draft(start: 1, ranges: [("a", "b")])), ("add", draft(.add("a", 1))),
     ]
 
-    @Test("Shared goes with shared, additive with additive, nothing else", arguments: 0..<7, 0..<7)
+    @Test("Only two shared or two additive intents are compatible", arguments: 0..<7, 0..<7)
     func compatibility(first: Int, second: Int) throws {
-        // Where there is nothing, every use is possible.
+        // An absent key allows every kind of use.
         let machine = try open(EngineFixture(.memory).engine)
         let (mode, held) = Self.uses[first]
         let (other, wanted) = Self.uses[second]
@@ -41,7 +41,7 @@ struct IntentTests {
         }
     }
 
-    @Test("Reading a counter and adding to it do not go together (history 2)")
+    @Test("Reading a counter conflicts with adding to it (history 2)")
     func readersAndAdders() throws {
         try machine.step(prepare(1, primary: "x", draft(start: 1, reads: ["n"], .put("x", "1"))))
         #expect(
@@ -52,7 +52,7 @@ struct IntentTests {
         try machine.step(commit(1, primary: "x", at: 10))
         try machine.step(prepare(3, primary: "n", draft(.add("n", 1))))
         #expect(try machine.step(once(at: 20, draft(start: 15, reads: ["n"], .put("z", "1"))))?.blocker == "n by 3")
-        // Who does both is alone.
+        // A transaction that does both needs exclusive access.
         try machine.step(decide(3, primary: "n", mustEnd: true))
         try machine.step(prepare(4, primary: "n", draft(start: 15, reads: ["n"], .add("n", 1))))
         #expect(try machine.step(once(at: 30, draft(.add("n", 1))))?.blocker == "n by 4")
@@ -66,7 +66,7 @@ struct IntentTests {
         #expect(try machine.step(prepare(2, primary: "c", draft(.put("c", "1"))))?.blocker == "c by 1")
         #expect(try machine.step(once(at: 8, draft(.put("d", "1")))) == committed(8))
         #expect(try machine.step(once(at: 9, draft(checks: [.isAbsent("c")], .put("e", "1")))) == committed(9))
-        // And the other way round: who changes something in it keeps it from being read so.
+        // Conversely, a pending change inside a range blocks locking that range.
         try machine.step(prepare(3, primary: "g", draft(.put("g", "1"))))
         let reader = draft(start: 9, ranges: [("f", "h")], .put("y", "1"))
         #expect(try machine.step(prepare(4, primary: "y", reader))?.blocker == "g by 3")
@@ -75,7 +75,7 @@ struct IntentTests {
         #expect(try machine.step(once(at: 21, draft(.insert("c", "1")))) == committed(21))
     }
 
-    @Test("What holds nothing any more is in nobody's way, and its changes take place at the commit's timestamp")
+    @Test("A resolved transaction blocks no other, and its changes apply at the commit timestamp")
     func commits() throws {
         #expect(try machine.step(prepare(1, primary: "a", floor: 5, draft(.put("a", "1"), .add("n", 1)))) == .prepared)
         #expect(try machine.last("a") == "0@1")
@@ -89,7 +89,7 @@ struct IntentTests {
         #expect(rows.isEmpty)
     }
 
-    @Test("A commit needs the record that the primary's part has left, and none comes later")
+    @Test("A commit needs the record of the primary's prepare, which cannot be created later")
     func commitNeedsRecord() throws {
         #expect(try machine.step(commit(1, primary: "a", at: 10)) == .rolledBack)
         #expect(try machine.step(prepare(1, primary: "a", draft(.put("a", "1")))) == .rolledBack)
@@ -97,7 +97,7 @@ struct IntentTests {
         #expect(try machine.last("a") == "0@1")
     }
 
-    @Test("A commit behind the deadline is a rollback")
+    @Test("A commit after the deadline is a rollback")
     func commitTooLate() throws {
         try machine.step(prepare(1, primary: "a", deadline: 20, draft(.put("a", "1"))))
         #expect(try machine.step(commit(1, primary: "a", at: 21)) == .rolledBack)
@@ -105,7 +105,7 @@ struct IntentTests {
         #expect(machine.intents.isEmpty)
         #expect(try machine.step(prepare(2, primary: "a", floor: 21, deadline: 20, draft(.put("a", "1")))) == .tooLate)
         #expect(try machine.step(once(at: 30, draft(.put("a", "2")))) == committed(30))
-        // It would have to commit above what is there.
+        // It would have to commit above the existing version.
         #expect(try machine.step(prepare(3, primary: "a", deadline: 20, draft(.put("a", "1")))) == .tooLate)
     }
 
@@ -119,13 +119,13 @@ struct IntentTests {
         #expect(try machine.step(decide(2, primary: "a", now: 101)) == .rolledBack)
         #expect(try machine.step(commit(2, primary: "a", at: 60)) == .rolledBack)
         #expect(try machine.last("a") == "1@50")
-        // What nobody knows is ended, and does not begin later.
+        // An unknown transaction is rolled back and cannot start later.
         #expect(try machine.step(decide(3, primary: "a", now: 0)) == .rolledBack)
         #expect(try machine.step(prepare(3, primary: "a", draft(.put("a", "3")))) == .rolledBack)
         #expect(machine.intents.isEmpty)
     }
 
-    @Test("Who doubts a transaction of one round is told what became of it, or bars it")
+    @Test("Querying an in-doubt one-round transaction returns its outcome or bars it")
     func doubts() throws {
         let wanted = draft(start: 1, reads: ["a"], .put("b", "1"), .put("c", "1"))
         #expect(try machine.step(once(at: 10, wanted), id: 5, mintedAt: 0) == committed(10))
@@ -135,7 +135,7 @@ struct IntentTests {
         #expect(try machine.last("b") == "1@10")
     }
 
-    @Test("A step that comes late finds that it is over, at every participant (tombstones)")
+    @Test("A late step finds its transaction finished, at every participant (tombstones)")
     func lateSteps() throws {
         try machine.step(describe("a", "m", epoch: 1))
         let late = prepare(1, primary: "z", epoch: 1, draft(.put("b", "1")))
@@ -143,7 +143,7 @@ struct IntentTests {
         #expect(try machine.step(resolve(1, anchor: "b", committed: nil)) == .done)
         #expect(try machine.step(late) == .rolledBack)
         #expect(machine.intents.isEmpty)
-        // Rolled back, committed: the same step once more changes nothing.
+        // After a rollback or a commit, repeating the step changes nothing.
         let second = prepare(2, primary: "z", epoch: 1, draft(.put("b", "2")))
         #expect(try machine.step(second) == .prepared)
         #expect(try machine.step(second) == .prepared)
@@ -158,27 +158,27 @@ struct IntentTests {
         #expect(machine.intents.isEmpty)
     }
 
-    @Test("Later steps of an attempt add to what it holds, and one that fails leaves the others")
+    @Test("Later steps of an attempt add intents, and a failed step keeps the earlier ones")
     func steps() throws {
         try machine.step(prepare(9, primary: "q", draft(.put("q", "1"))))
         try machine.step(prepare(1, primary: "a", floor: 3, expires: 50, draft(start: .max, reads: ["a"])))
         #expect(try machine.step(prepare(1, step: 1, primary: "a", draft(.put("q", "2"))))?.blocker == "q by 9")
         #expect(machine.intents.parts(of: TransactionID(1)).count == 1)
-        // Nobody shares the key: it may be changed.
+        // No other transaction shares the key, so it may be changed.
         #expect(try machine.step(prepare(1, step: 2, primary: "a", expires: 80, draft(.put("a", "1")))) == .prepared)
         #expect(try machine.step(once(at: 9, draft(checks: [.exists("a")])))?.blocker == "a by 1")
         #expect(try machine.step(decide(1, primary: "a", now: 60)) == .pending(expires: Timestamp(80)))
         #expect(try machine.step(prepare(1, step: 3, primary: "a", draft(.delete("a")))) == refused(.wrongType, "a"))
         #expect(try machine.step(commit(1, primary: "a", at: 10)) == committed(10))
         #expect(try machine.last("a") == "1@10")
-        // Somebody does.
+        // Now another transaction shares it.
         try machine.step(prepare(2, primary: "a", draft(start: .max, reads: ["a"])))
         try machine.step(prepare(3, primary: "a", draft(start: .max, reads: ["a"])))
         #expect(try machine.step(prepare(2, step: 1, primary: "a", draft(.put("a", "2"))))?.blocker == "a by 3")
     }
 
-    @Test("The leader sees who is in the way, in the same order on every replica")
-    func questions() throws {
+    @Test("The leader sees blocking transactions in the same order on every replica")
+    func blockers() throws {
         try machine.step(prepare(5, primary: "b", floor: 7, expires: 30, draft(.add("n", 1), .put("b", "1"))))
         try machine.step(prepare(4, primary: "n", floor: 8, expires: 20, draft(.add("n", -1))))
         try machine.step(
@@ -207,7 +207,7 @@ struct IntentTests {
         }
     }
 
-    @Test("Everything is there again after a restart, and after a snapshot")
+    @Test("Intents survive a restart and a snapshot")
     func restart() throws {
         try machine.step(prepare(1, primary: "b", floor: 7, draft(start: 1, ranges: [("d", "f")], .put("b", "1"))))
         let source = machine

@@ -8,7 +8,7 @@ struct OneRoundTests {
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
 
-    @Test("Changes become visible at their timestamp, and what was there before stays readable")
+    @Test("Changes become visible at their timestamp, and earlier versions stay readable")
     func versions() throws {
         #expect(try machine.step(once(at: 10, draft(.put("a", "1"), .add("n", 5)))) == committed(10))
         #expect(try machine.step(once(at: 20, draft(.put("a", "2"), .add("n", -2)))) == committed(20))
@@ -26,7 +26,7 @@ struct OneRoundTests {
         #expect(try machine.range("a", "z", at: 30) == [])
     }
 
-    @Test("An insert at a new key leaves what any insert does, also before others in its batch")
+    @Test("An insert at a new key stores the same rows as any insert, also before others in its batch")
     func newKeys() throws {
         let other = try open(EngineFixture(.memory).engine)
         for (machine, isNew) in [(machine, true), (other, false)] {
@@ -44,14 +44,14 @@ struct OneRoundTests {
         #expect(try machine.checksum() == other.checksum())
     }
 
-    @Test("It is validated: what was read must not have changed since")
+    @Test("Validation fails if a key has changed since it was read")
     func reads() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("c", "1"))))
         #expect(try machine.step(once(at: 20, draft(start: 10, reads: ["a"], .put("b", "1")))) == committed(20))
         #expect(try machine.step(once(at: 30, draft(start: 9, reads: ["a"], .put("b", "2")))) == outdated("a"))
         #expect(try machine.step(once(at: 30, draft(start: 15, ranges: [("a", "b")], .put("b", "2")))) == committed(30))
         #expect(try machine.step(once(at: 40, draft(start: 29, ranges: [("a", "c")], .put("d", "2")))) == outdated("b"))
-        // Also what was deleted, and what was there and is not, both in a batch and over batches.
+        // Deletions conflict too, both within a batch and across batches.
         let both = try machine.steps(
             once(at: 50, draft(.delete("c"))),
             once(at: 60, draft(start: 45, ranges: [("c", "d")], .put("d", "3"))),
@@ -61,7 +61,7 @@ struct OneRoundTests {
         #expect(both == [committed(50), outdated("c"), outdated("c"), committed(80)])
     }
 
-    @Test("Checks look at the moment of commit")
+    @Test("Checks are evaluated at the commit timestamp")
     func checks() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"))))
         func check(_ check: TransactionDraft.Check, at timestamp: UInt64) throws -> TransactionOutcome? {
@@ -73,7 +73,7 @@ struct OneRoundTests {
         #expect(try check(.version("a", 9), at: 40) == refused(.checkFailed, "a"))
         #expect(try check(.exists("c"), at: 40) == refused(.checkFailed, "c"))
         #expect(try check(.version("c", 0), at: 40) == refused(.checkFailed, "c"))
-        // What it asks of a moment that has passed, a newer timestamp may ask again.
+        // A check at an outdated timestamp may be retried with a newer one.
         #expect(try check(.exists("a"), at: 10) == needsNewer("a"))
         #expect(try machine.step(once(at: 50, draft(.insert("a", "2")))) == refused(.checkFailed, "a"))
         try machine.step(once(at: 60, draft(.delete("a"))))
@@ -94,7 +94,7 @@ struct OneRoundTests {
         #expect(try machine.range("a", "z", at: 10) == ["a=1@10", "n=1@10"])
     }
 
-    @Test("A write lies above what it replaces")
+    @Test("A write has a later timestamp than the version it replaces")
     func order() throws {
         try machine.step(once(at: 20, draft(.put("a", "1"))))
         #expect(try machine.step(once(at: 20, draft(.put("a", "2")))) == needsNewer("a"))
@@ -102,7 +102,7 @@ struct OneRoundTests {
         try machine.step(once(at: 30, draft(.delete("a"))))
         #expect(try machine.step(once(at: 25, draft(.add("a", 1)))) == needsNewer("a"))
         #expect(try machine.step(once(at: 40, draft(.add("a", 1)))) == committed(40))
-        // Not even below all additions to a counter may one lie before what the counter follows.
+        // An addition may precede other additions, but not the version before the counter.
         #expect(try machine.step(once(at: 28, draft(.add("a", 1)))) == needsNewer("a"))
         #expect(try machine.step(once(at: 35, draft(.add("a", 1)))) == committed(35))
         #expect(try machine.at(34, "a") == nil)
@@ -110,15 +110,15 @@ struct OneRoundTests {
         #expect(try machine.at(29, "a") == "1@20")
     }
 
-    @Test("A timestamp counts in the term in which it was fetched only (history 4)")
+    @Test("A timestamp is valid only in the term in which it was fetched (history 4)")
     func term() throws {
         #expect(try machine.step(once(at: 10, term: 1, draft(.put("a", "1"))), id: 5, term: 2) == .wrongTerm)
         #expect(try machine.last("a") == nil)
-        // The same transaction, proposed anew.
+        // The same transaction, proposed again.
         #expect(try machine.step(once(at: 30, term: 2, draft(.put("a", "1"))), id: 5, term: 2) == committed(30))
     }
 
-    @Test("It takes place once, however often it comes, and the first outcome is what counts")
+    @Test("A duplicate is applied once and returns the first outcome")
     func duplicates() throws {
         let add = draft(.add("n", 1))
         #expect(try machine.step(once(at: 10, add), id: 5, mintedAt: 0) == committed(10))
@@ -130,7 +130,7 @@ struct OneRoundTests {
         #expect(try machine.last("n") == "2@30")
     }
 
-    @Test("A refusal is final, though its reason may go")
+    @Test("A rejection is final, even if its reason no longer holds")
     func refusalIsFinal() throws {
         let wanted = draft(checks: [.exists("a")], .put("b", "1"))
         #expect(try machine.step(once(at: 10, wanted), id: 5, mintedAt: 0) == refused(.checkFailed, "a"))
@@ -139,7 +139,7 @@ struct OneRoundTests {
         #expect(try machine.last("b") == nil)
     }
 
-    @Test("What was not decided may be tried again under the same id")
+    @Test("An undecided transaction may be retried under the same id")
     func undecided() throws {
         try machine.step(prepare(1, primary: "a", draft(.put("a", "1"))))
         let wanted = draft(.put("a", "2"))
@@ -149,20 +149,20 @@ struct OneRoundTests {
         #expect(try machine.step(once(at: 30, wanted), id: 5, mintedAt: 0) == committed(30))
     }
 
-    @Test("Nothing takes place behind its deadline, or reads below the safe point (history 8)")
+    @Test("No transaction commits after its deadline or reads below the safe point (history 8)")
     func limits() throws {
         #expect(try machine.step(once(at: 11, deadline: 10, draft(.put("a", "1")))) == .tooLate)
         #expect(try machine.step(once(at: 20, draft(.put("x", "1")))) == committed(20))
         #expect(try machine.step(once(at: 40, draft(.delete("x")))) == committed(40))
         #expect(try machine.step(collect(50)) == .done)
-        // Nothing is left that would tell of the deletion.
+        // No trace of the deletion remains.
         #expect(try machine.last("x") == nil)
         #expect(try machine.step(once(at: 60, draft(start: 20, reads: ["x"], .put("y", "1")))) == .tooOld)
         #expect(try machine.step(prepare(1, primary: "y", draft(start: 20, reads: ["x"], .put("y", "1")))) == .tooOld)
         #expect(try machine.step(once(at: 45, draft(.put("x", "2")))) == needsNewer("x"))
     }
 
-    @Test("It is refused where its keys are not the partition's, or its epoch is another")
+    @Test("A transaction is rejected for keys outside the partition or a different epoch")
     func partitions() throws {
         #expect(try machine.step(once(at: 5, epoch: 1, draft(.put("a", "1")))) == .wrongPartition(epoch: 0))
         #expect(try machine.step(describe("b", "m", epoch: 3)) == .done)
@@ -187,7 +187,7 @@ struct OneRoundTests {
         #expect(machine.facts.descriptor?.range == KeyRange(bytes("b"), bytes("f")))
     }
 
-    @Test("A partition that has not reached an epoch yet does not take place later what it has turned down")
+    @Test("A rejection for a future epoch stays final once the partition reaches that epoch")
     func wrongPartitionIsFinal() throws {
         try machine.step(describe("a", "m", epoch: 1))
         let wanted = once(at: 10, epoch: 2, draft(.put("b", "1")))

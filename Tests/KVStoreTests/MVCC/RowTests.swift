@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Transactions: what lies in the engine")
+@Suite("Transactions: stored rows")
 struct RowTests {
     private static let holder = IntentHolder(
         id: TransactionID(0x0102),
@@ -25,7 +25,7 @@ struct RowTests {
         return bytes
     }
 
-    /// What a batch has of an entry of a user's key's history.
+    /// The row that a batch stores for a history entry of a user key.
     private func row(_ entry: HistoryEntry, of user: [UInt8]) throws -> (key: [UInt8], value: [UInt8]) {
         var batch = WriteBatch()
         batch.put(entry, bytes { entry.appendValue(to: &$0) }[...], of: user[...], in: keys.partition)
@@ -85,7 +85,7 @@ struct RowTests {
         #expect(rows[0].lexicographicallyPrecedes(HistoryEntry.seekKey(lower, at: Timestamp(8))))
     }
 
-    @Test("Escaped keys keep their order, and ranges of them cut a space where ranges of keys cut them")
+    @Test("Escaping preserves key order and range boundaries")
     func escaping() throws {
         let alphabet: [UInt8] = [0, 1, 2, 0xFE, 0xFF]
         var users: [[UInt8]] = [[]]
@@ -149,8 +149,8 @@ struct RowTests {
         }
     }
 
-    @Test("What a partition knows of itself")
-    func facts() throws {
+    @Test("Partition metadata")
+    func metadata() throws {
         var facts = PartitionMetadata()
         #expect(try PartitionMetadata(encoded: try facts.encoded()[...]) == facts)
         facts.safePoint = Timestamp(1)

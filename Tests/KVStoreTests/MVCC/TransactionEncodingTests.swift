@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Steps of transactions: their bytes")
+@Suite("Transaction steps: encoding")
 struct TransactionEncodingTests {
     static let draft = TransactionDraft(
         start: Timestamp(0x0102),
@@ -95,7 +95,7 @@ struct TransactionEncodingTests {
         #expect(try Command(encoded: Self.head + bytes + [9, 1, 0]) == Self.command(step))
     }
 
-    @Test("No bytes end the process, and what is read is written as it was", arguments: 0..<10)
+    @Test("No input crashes the decoder, and decoded values re-encode identically", arguments: 0..<10)
     func mutations(number: Int) throws {
         let bytes = Self.head + Self.samples[number].bytes
         forEachMutation(of: bytes, seed: UInt64(number)) { bytes in
@@ -117,7 +117,7 @@ struct TransactionEncodingTests {
         #expect(try TransactionDraft(from: &reader) == draft)
     }
 
-    @Test("A draft goes into the log with the bytes that it was sent with, which are looked through when they come in")
+    @Test("A draft is validated on arrival and logged with its original bytes")
     func sentDrafts() throws {
         func sent(_ draft: TransactionDraft) throws -> OneRoundDraft? {
             let age = TransactionAge(milliseconds: 1, tieBreak: 2)
@@ -147,7 +147,7 @@ struct TransactionEncodingTests {
         #expect(field { try sent(TransactionDraft(changes: changes)) } == "transaction")
     }
 
-    @Test("Limits hold for who writes and who reads")
+    @Test("Limits apply to encoding and decoding")
     func limits() throws {
         func encode(_ step: TransactionCommand) throws { _ = try Self.command(step).encoded() }
         let long = [UInt8](repeating: 1, count: TransactionLimits.keyBytes + 1)
@@ -187,7 +187,7 @@ struct TransactionEncodingTests {
         (.done, [12]), (.needsNewerTimestamp(key: [7]), [13, 1, 7]),
     ]
 
-    @Test("Outcomes: the format has not changed, and no bytes end the process", arguments: 0..<15)
+    @Test("Outcomes: the format has not changed, and no input crashes the decoder", arguments: 0..<15)
     func outcome(number: Int) throws {
         let (outcome, bytes) = Self.outcomes[number]
         var written: [UInt8] = []

@@ -5,7 +5,7 @@ import Testing
 @Suite("Transactions: any interleaving")
 struct TransactionPropertyTests {
     @Test(
-        "Every version is what committed at or below it, and all could have run one after the other",
+        "Every version reflects the commits at or below it, and the history is serializable",
         arguments: 0..<60
     )
     func model(seed: UInt64) throws {
@@ -17,7 +17,7 @@ struct TransactionPropertyTests {
         try replay(&world)
     }
 
-    /// Replicas that get the same log in other batches, with other accidents and on other engines, have the same data.
+    /// Replicas of one log have the same data despite different batches, crashes and engines.
     private func replay(_ world: inout TransactionWorld) throws {
         for side in world.sides {
             let expected = try side.machine.checksum()

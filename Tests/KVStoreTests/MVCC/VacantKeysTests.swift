@@ -12,13 +12,13 @@ struct VacantKeysTests {
     private func insert(_ key: String, _ value: String, at timestamp: UInt64, vacantAt: LogIndex?) -> TransactionCommand
     {
         guard case .commitOnce(var commit) = once(at: timestamp, draft(.insert(key, value))) else {
-            preconditionFailure("a commit in one round was asked for")
+            preconditionFailure("expected a one-round commit")
         }
         commit.vacantAt = vacantAt
         return .commitOnce(commit)
     }
 
-    @Test("A replica looks at those that were written since, also in the same batch and after a restart of its memory")
+    @Test("A replica checks keys written since, also in the same batch and after losing its in-memory state")
     func written() throws {
         let start = machine.vacancy(of: draft(.insert("a", "1")))
         #expect(start == machine.state.position.index)
@@ -34,7 +34,7 @@ struct VacantKeysTests {
         #expect(try machine.range("a", "z", at: 60) == ["a=1@10", "b=1@30"])
     }
 
-    @Test("A key is not vacant where anything was, even if it is gone, or where it cannot be known to be new")
+    @Test("A key is not vacant if it ever had a value or cannot be proven new")
     func vacancy() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("b", "1"))))
         try machine.step(once(at: 20, draft(.delete("b"))))
@@ -42,12 +42,12 @@ struct VacantKeysTests {
         #expect(machine.vacancy(of: draft(.insert("b", "2"))) == nil)
         #expect(machine.vacancy(of: draft(.put("c", "1"), .add("n", 1))) == nil)
         #expect(machine.vacancy(of: draft(.insert("c", "1"))) == machine.state.position.index)
-        // A key that is said to be new and is looked at all the same has to be vacant too.
+        // A key declared new that is also checked must be vacant too.
         let isNew = TransactionDraft.Change(key: bytes("a"), .insert(bytes("2")), isNew: true)
         #expect(machine.vacancy(of: draft(checks: [.isAbsent("a")], isNew, .insert("c", "1"))) == nil)
     }
 
-    @Test("It is a later field, which older programs pass over")
+    @Test("Vacancy is an extension field that older programs skip")
     func encoding() throws {
         let step = insert("a", "1", at: 10, vacantAt: LogIndex(300))
         let command = Command(id: CommandID(1), mintedAt: LogIndex(2), transaction: step)

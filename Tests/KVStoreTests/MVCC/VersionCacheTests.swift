@@ -3,22 +3,22 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Versions that are remembered")
+@Suite("Version cache")
 struct VersionCacheTests {
     private static let partition = PartitionID(3)
 
-    /// Bytes whose row is so long.
+    /// A version whose row has the given size.
     private func row(_ timestamp: UInt64, bytes: Int = 20) -> LatestVersion {
         let value = [UInt8](repeating: 7, count: bytes - CurrentVersion.headerBytes)
         return LatestVersion(value[...], Timestamp(timestamp))
     }
 
-    /// Which version of a key is known.
+    /// The cached version of a key.
     private func found(_ cache: VersionCache, _ key: UInt8, in partition: PartitionID = partition) -> UInt64? {
         cache.latest(of: [key], in: partition)?.version.timestamp.rawValue
     }
 
-    @Test("What was noted last is known, of each partition by itself")
+    @Test("The latest recorded version is cached per partition")
     func notes() {
         let cache = VersionCache()
         #expect(found(cache, 1) == nil)
@@ -36,7 +36,7 @@ struct VersionCacheTests {
         #expect(found(cache, 1) == nil)
     }
 
-    @Test("Each of many keys has its own, also those that begin alike")
+    @Test("Each of many keys has its own entry, even with a common prefix")
     func manyKeys() {
         let cache = VersionCache()
         let keys = (0..<2_000).map { [UInt8](repeating: UInt8($0 & 1), count: $0 / 2 + 1) }
@@ -46,7 +46,7 @@ struct VersionCacheTests {
         }
     }
 
-    @Test("What was looked for in the engine and is not there is looked for again")
+    @Test("Absent keys are not cached")
     func absence() throws {
         let fixture = try EngineFixture(.memory)
         let cache = VersionCache()
@@ -59,7 +59,7 @@ struct VersionCacheTests {
         #expect(cache.latest(of: [1], in: Self.partition) == row(5))
     }
 
-    @Test("Of a long row that nobody needs as a whole only the version is read, and nothing is kept")
+    @Test("If a long row's value is not needed, only its version is read and nothing is cached")
     func longRowsInTheEngine() throws {
         let fixture = try EngineFixture(.memory)
         let cache = VersionCache()
@@ -74,8 +74,8 @@ struct VersionCacheTests {
         #expect(found(cache, 1) == nil)
     }
 
-    @Test("What is asked for stays, the rest goes; and nothing old ever returns")
-    func forgets() {
+    @Test("Entries in use stay, others are evicted, and stale ones never return")
+    func eviction() {
         let cache = VersionCache(limitBytes: 20_000)
         cache.set(row(1), of: [1], in: Self.partition)
         cache.set(row(2), of: [2], in: Self.partition)
@@ -86,7 +86,7 @@ struct VersionCacheTests {
         #expect(found(cache, 2) == nil)
     }
 
-    @Test("A large cache has the keys that came last in all its tables, and keeps its limit")
+    @Test("A large cache keeps the most recent keys in all its tables, within its limit")
     func manyTables() {
         let cache = VersionCache(limitBytes: 4 << 20)
         let keys = (0..<20_000).map { number in withUnsafeBytes(of: number) { Array($0)[...] } }
@@ -98,7 +98,7 @@ struct VersionCacheTests {
         #expect(known().isEmpty)
     }
 
-    @Test("What is known of a key is what was noted last, in whichever half it is", arguments: 1...8)
+    @Test("A look-up returns the latest recorded version, from either half", arguments: 1...8)
     func neverStale(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
         let cache = VersionCache(limitBytes: 1 << Int.random(in: 15...17, using: &random))
@@ -106,7 +106,7 @@ struct VersionCacheTests {
         var knownCount = 0
         for moment in 1...20_000 as ClosedRange<UInt64> {
             let key = UInt8.random(in: 0...255, using: &random)
-            // It changes no result, whatever the tables have.
+            // This changes no result, whatever is cached.
             let uses = [key, key &+ 1].map { Footprint.Use([$0], .delete, isNew: false) }
             cache.prefetch(uses[...], in: Self.partition)
             switch Int.random(in: 0..<4, using: &random) {
@@ -126,7 +126,7 @@ struct VersionCacheTests {
         #expect(knownCount > 500)
     }
 
-    @Test("Rows that take the place of others count as much as others")
+    @Test("Replacement rows count against the limit like other rows")
     func replacedRows() {
         let cache = VersionCache(limitBytes: 40_000)
         for key in 0..<100 as Range<UInt8> {
@@ -136,7 +136,7 @@ struct VersionCacheTests {
         #expect((0..<100 as Range<UInt8>).count { found(cache, $0) != nil } <= 12)
     }
 
-    @Test("Long rows are not kept, and what was there before them is forgotten")
+    @Test("A long row is not cached, and evicts its previous version")
     func longRows() {
         let cache = VersionCache()
         cache.set(row(1), of: [1], in: Self.partition)

@@ -52,15 +52,18 @@ import Testing
     @Test func aNodeTakesPartInFewMovesAtATime() throws {
         var cluster = PlannedCluster(sizes: Self.sizes(40, mean: Self.gibibyte))
         try cluster.join(1)
-        var most = 0
+        var maximum = 0
         for _ in 0..<200 {
             cluster.step()
-            most = max(most, cluster.dataGroups.count { $0.member(on: NodeID(4)).map { $0.role != .voter } ?? false })
+            maximum = max(
+                maximum,
+                cluster.dataGroups.count { $0.member(on: NodeID(4)).map { $0.role != .voter } ?? false }
+            )
         }
-        #expect(most == 2 && cluster.imbalance < 5)
+        #expect(maximum == 2 && cluster.imbalance < 5)
     }
 
-    @Test func aSmallDiskGetsOnlyWhatItHasRoomFor() throws {
+    @Test func aSmallDiskGetsOnlyReplicasThatFit() throws {
         var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 40))
         try cluster.join(1)
         cluster.capacity[NodeID(4)] = 11 * Self.gibibyte
@@ -68,7 +71,7 @@ import Testing
         #expect(cluster.loads[NodeID(4)] == 8 * Self.gibibyte)
     }
 
-    @Test func noMoveToANodeWithoutRoomBegins() throws {
+    @Test func noMoveToAFullNodeBegins() throws {
         var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 8))
         try cluster.join(1)
         cluster.capacity[NodeID(4)] = Self.gibibyte
@@ -79,7 +82,7 @@ import Testing
         #expect(cluster.copiedBytes > 0)
     }
 
-    @Test func theReplicasOfADeadNodeDoNotGoToANodeWithoutRoom() throws {
+    @Test func theReplicasOfADeadNodeDoNotGoToAFullNode() throws {
         var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 8))
         try cluster.join(2)
         cluster.capacity[NodeID(4)] = Self.gibibyte

@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// What a store does while its log is synchronised.
+/// A store's progress while its log is being synced.
 @Suite struct AdvanceTests {
     private let trio: StoreTrio
     private let leader: Store
@@ -36,7 +36,7 @@ import Testing
         for reply in try trio.replies(to: messages, of: leader) { leader.receive(reply) }
     }
 
-    @Test("A command that is committed and durable is answered before the next write is")
+    @Test("A committed, durable command completes before the next write does")
     func committed() throws {
         let first = try beginWrite(1, at: leader)
         try endWrite(at: leader)
@@ -59,7 +59,7 @@ import Testing
         #expect(try leader.takeTurn().answers.map(\.token) == [RequestToken(2)])
     }
 
-    @Test("A read is confirmed and answered within one write")
+    @Test("A read is confirmed and served within one write")
     func reads() throws {
         try beginWrite(1, at: leader)
         try leader.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))

@@ -4,13 +4,13 @@ import Testing
 
 @Suite("Alarms")
 struct AlarmQueueTests {
-    @Test("They go off in their order, in whatever order they were set", arguments: 0..<20)
+    @Test("Alarms fire in deadline order, whatever the insertion order", arguments: 0..<20)
     func order(seed: UInt64) {
         var random = SplitMix(seed: seed)
         var alarms = AlarmQueue<Int>()
         var expected: [Int] = []
         for now in 0..<2_000 {
-            // Most wait equally long.
+            // Most alarms have the same delay.
             for _ in 0..<Int.random(in: 0...2, using: &random) {
                 let alarm = now + (Int.random(in: 0..<5, using: &random) > 0 ? 40 : .random(in: 1...90, using: &random))
                 alarms.insert(alarm)

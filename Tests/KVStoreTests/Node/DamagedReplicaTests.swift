@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// A replica of which a part of the log is damaged: it runs if it has applied everything that was there, and only then.
+/// A replica with a damaged log runs only if it has applied all damaged entries.
 @Suite struct DamagedReplicaTests {
     private let node = SimulatedNode(NodeID(1), options: StoreOptions(), seed: 1)
 
@@ -32,7 +32,7 @@ import Testing
         try node.store?.reader(of: partition)?.value(of: bytes(key)[...])
     }
 
-    /// Ends the process, damages what is on the disk where a value was written, and starts it again.
+    /// Stops the process, corrupts a written value on disk, and restarts.
     private func restart(damaging number: Int?) throws {
         node.crash(power: nil)
         if let number {
@@ -50,7 +50,7 @@ import Testing
         try node.start()
     }
 
-    @Test("What is applied and flushed is not missed", arguments: 1...5)
+    @Test("Damage to applied and flushed entries is tolerated", arguments: 1...5)
     func appliedDamage(number: Int) throws {
         try write(1...5)
         let last = try #require(node.store?.status(of: partition)).last
@@ -61,7 +61,7 @@ import Testing
         try lead()
         #expect(try value("key \(number)") == bytes("needle \(number)"))
         try write(6...7)
-        // It was recorded, so nothing has to be made good again.
+        // The repair was persisted and is not repeated.
         try restart(damaging: nil)
         let disk = node.disk.copy(seed: 1)
         disk.kill()
@@ -72,7 +72,7 @@ import Testing
         #expect(try value("key 7") == bytes("needle 7"))
     }
 
-    @Test("Where something follows that is not flushed, a replica does not run and says why", arguments: [1, 3, 5])
+    @Test("If unflushed entries follow the damage, the replica does not run and reports why", arguments: [1, 3, 5])
     func unappliedDamage(number: Int) throws {
         try write(1...2)
         try node.engine?.flush()
@@ -88,7 +88,7 @@ import Testing
             .raft(Envelope(partition: partition, from: NodeID(2), to: NodeID(1), term: Term(9), message: heartbeat))
         )
         #expect(node.store?.drops.notRunning == 1)
-        // It stays so, though what follows the damage may be gone by now.
+        // The state persists, although the entries after the damage may be gone by now.
         try restart(damaging: nil)
         #expect(node.store?.recovery.failures.map(\.reason) == [.logDamaged(.position(last))])
     }

@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// Followers collect committed entries for a moment.
+/// Followers briefly batch committed entries before applying them.
 @Suite struct FollowerApplyTests {
     private let trio: StoreTrio
     private let leader: Store
@@ -22,7 +22,7 @@ import Testing
         try commit(1)
     }
 
-    /// By how many entries the follower has applied less than the leader.
+    /// The number of applied entries by which the follower trails the leader.
     private var lag: Int? {
         guard let own = follower.appliedPosition(of: partition)?.index else { return nil }
         return leader.appliedPosition(of: partition)?.index.distance(from: own)
@@ -45,7 +45,7 @@ import Testing
         return answers
     }
 
-    @Test("The first entry is applied at once, the next ones together when the time is over")
+    @Test("The first entry is applied immediately, later ones in a batch after the delay")
     func together() throws {
         #expect(lag == 0)
         for number in UInt64(2)...4 { try commit(number) }
@@ -57,7 +57,7 @@ import Testing
         #expect(lag == 0)
     }
 
-    @Test("A read at the follower does not wait for that time")
+    @Test("A follower read does not wait for the delay")
     func reads() throws {
         try commit(2)
         #expect(lag == 1)
@@ -66,7 +66,7 @@ import Testing
         #expect(lag == 0)
     }
 
-    @Test("Nor does a follower that becomes the leader")
+    @Test("A follower that becomes leader does not wait for the delay")
     func leading() throws {
         try commit(2)
         try leader.transferLeadership(of: partition, to: follower.node)

@@ -51,37 +51,37 @@ import Testing
         _ value: [UInt8],
         in cluster: LoopCluster
     ) -> Result<Timestamp, TransactionError>? {
-        var answer: Result<Timestamp, TransactionError>?
+        var response: Result<Timestamp, TransactionError>?
         let loop = cluster.loop(3)
         let draft = TransactionDraft(changes: [.init(key: key, .put(value))])
-        loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { answer = $0 }
-        cluster.run(milliseconds: 20_000) { answer != nil }
-        return answer
+        loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { response = $0 }
+        cluster.run(milliseconds: 20_000) { response != nil }
+        return response
     }
 
     private func latest(_ key: [UInt8], at node: UInt64, in cluster: LoopCluster) throws -> StoredEntry? {
-        var answer: Result<StoredEntry?, TransactionError>?
-        cluster.loop(node).latest(of: key, patience: .seconds(5)) { answer = $0 }
-        cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()
+        var response: Result<StoredEntry?, TransactionError>?
+        cluster.loop(node).latest(of: key, patience: .seconds(5)) { response = $0 }
+        cluster.run(milliseconds: 20_000) { response != nil }
+        return try #require(response).get()
     }
 
     private func timestamp(at node: UInt64, in cluster: LoopCluster) throws -> Timestamp {
-        var answer: Result<Timestamp, TransactionError>?
-        cluster.loop(node).timestamp(patience: .seconds(5)) { answer = $0 }
-        cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()
+        var response: Result<Timestamp, TransactionError>?
+        cluster.loop(node).timestamp(patience: .seconds(5)) { response = $0 }
+        cluster.run(milliseconds: 20_000) { response != nil }
+        return try #require(response).get()
     }
 
     private func scan(at timestamp: Timestamp, in cluster: LoopCluster) throws -> [[UInt8]] {
-        var answer: Result<EntryPage, TransactionError>?
+        var response: Result<EntryPage, TransactionError>?
         let range = KeyRange(Self.keys[0], Self.keys[0] + [0])
-        cluster.loop(1).scan(range, at: timestamp, limit: ScanLimit(), patience: .seconds(5)) { answer = $0 }
-        cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get().entries.map(\.key)
+        cluster.loop(1).scan(range, at: timestamp, limit: ScanLimit(), patience: .seconds(5)) { response = $0 }
+        cluster.run(milliseconds: 20_000) { response != nil }
+        return try #require(response).get().entries.map(\.key)
     }
 
-    /// Leaves little room on a node's disk.
+    /// Nearly fills a node's disk.
     private func fill(_ node: UInt64, of cluster: LoopCluster) {
         let disk = cluster.node(node).disk
         disk.capacityBytes = disk.usedBytes + (512 << 10)
@@ -111,9 +111,9 @@ import Testing
         for key in Self.keys { _ = try #require(write(key, [2], in: cluster)).get() }
     }
 
-    // MARK: Little room
+    // MARK: Low free space
 
-    @Test func whoHasLittleRoomLeadsNothingWhereOthersHaveEnough() throws {
+    @Test func aNodeLowOnSpaceLeadsNothingIfOthersHaveSpace() throws {
         let cluster = try started()
         defer { cluster.end() }
         fill(1, of: cluster)
@@ -126,7 +126,7 @@ import Testing
         for key in Self.keys { _ = try #require(write(key, [2], in: cluster)).get() }
     }
 
-    @Test func whereMostHaveLittleRoomEverythingIsReadUnderNewLeaders() throws {
+    @Test func readsSucceedUnderNewLeadersWhenMostDisksAreNearlyFull() throws {
         let cluster = try started()
         defer { cluster.end() }
         fill(1, of: cluster)
@@ -144,7 +144,7 @@ import Testing
         try expectWritableOnceThereIsRoom(cluster)
     }
 
-    @Test func whereAllHaveLittleRoomEverythingIsRead() throws {
+    @Test func readsSucceedWhenAllDisksAreNearlyFull() throws {
         let cluster = try started()
         defer { cluster.end() }
         for node in cluster.ids { fill(node.rawValue, of: cluster) }
@@ -163,17 +163,17 @@ import Testing
     }
 
     private func execute(_ number: UInt64, at node: UInt64, in cluster: LoopCluster) -> ExecutionResult? {
-        var answer: ExecutionResult?
+        var response: ExecutionResult?
         cluster.loop(node).execute(on: partition, patience: .seconds(1)) {
-            answer = $0
+            response = $0
         } operations: { _ in
             [.put(key: [1], value: value(number)[...])]
         }
-        cluster.run(milliseconds: 5_000) { answer != nil }
-        return answer
+        cluster.run(milliseconds: 5_000) { response != nil }
+        return response
     }
 
-    @Test func aDiskThatTheLogHasFilledIsFreedByItself() throws {
+    @Test func aDiskFilledByTheLogIsFreedAutomatically() throws {
         let cluster = LoopCluster(1)
         defer { cluster.end() }
         var options = Self.options
@@ -196,9 +196,9 @@ import Testing
         #expect(execute(number + 1, at: 1, in: cluster) == .decided(.applied))
     }
 
-    // MARK: No room at all
+    // MARK: No free space
 
-    /// Three nodes, one follower of which waits for room in the midst of a turn.
+    /// Three nodes, with one follower blocked on disk space in the middle of a turn.
     private func stuck() throws -> (cluster: LoopCluster, leader: UInt64, follower: UInt64, options: StoreLoopOptions) {
         let cluster = LoopCluster(3)
         var options = Self.options
@@ -230,7 +230,7 @@ import Testing
         cluster.loop(node).store.appliedPosition(of: partition)
     }
 
-    @Test func whoWaitsForRoomGathersNothingAndGoesOn() throws {
+    @Test func aNodeWaitingForSpaceBuffersNothingAndResumes() throws {
         let (cluster, leader, follower, _) = try stuck()
         defer { cluster.end() }
         cluster.run(milliseconds: 30_000)
@@ -242,7 +242,7 @@ import Testing
         #expect(!cluster.loop(follower).store.awaitsSpace)
     }
 
-    @Test func whoWaitsForRoomEndsWhenItIsTold() throws {
+    @Test func aNodeWaitingForSpaceCanBeStopped() throws {
         let (cluster, leader, follower, options) = try stuck()
         defer { cluster.end() }
         var hasEnded = false

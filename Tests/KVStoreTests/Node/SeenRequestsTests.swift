@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// Behind a reference, so that expectations may change it.
+/// A reference wrapper, so that expectations can mutate the value.
 private final class Seen {
     private var requests = SeenRequests()
 
@@ -32,15 +32,15 @@ private final class Seen {
         #expect(seen.note(2, from: NodeID(1), incarnation: 1))
     }
 
-    @Test func whatIsTooOldToTellCountsAsSeen() {
+    @Test func requestsOlderThanTheWindowCountAsSeen() {
         let seen = Seen()
         #expect(seen.note(SeenRequests.window + 10, from: NodeID(1), incarnation: 1))
         #expect(!seen.note(10, from: NodeID(1), incarnation: 1))
         #expect(seen.note(11, from: NodeID(1), incarnation: 1))
     }
 
-    /// A node may say any number.
-    @Test func theGreatestNumbersAreTakenAsAnyOthers() {
+    /// A peer may send any number.
+    @Test func theLargestNumbersAreHandledNormally() {
         let seen = Seen()
         #expect(seen.note(7, from: NodeID(1), incarnation: 1))
         let first = UInt64.max - SeenRequests.window + 1
@@ -51,8 +51,8 @@ private final class Seen {
         for number in [first - 1, 8, 7, 0] { #expect(!seen.note(number, from: NodeID(1), incarnation: 1)) }
     }
 
-    /// The ring's places are used again and again: an old mark must not pass for a new one.
-    @Test func everyNumberIsNewOnceWhateverTheOrder() {
+    /// The ring's slots are reused, so a stale mark must not count as a new one.
+    @Test func everyNumberIsNewOnceInAnyOrder() {
         let seen = Seen()
         var model = Set<UInt64>()
         var random = SplitMix(seed: 17)
@@ -65,7 +65,7 @@ private final class Seen {
         }
     }
 
-    @Test func aJumpForgetsWhatLiesBetween() {
+    @Test func aJumpClearsTheSkippedSlots() {
         let seen = Seen()
         for number in 1...200 as ClosedRange<UInt64> { _ = seen.note(number, from: NodeID(1), incarnation: 1) }
         let far = SeenRequests.window * 5 + 100

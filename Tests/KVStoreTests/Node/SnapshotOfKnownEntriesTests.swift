@@ -12,13 +12,13 @@ import Testing
         trio = try StoreTrio(options)
     }
 
-    @Test("A follower that needs nothing of a snapshot says so, and learns what is committed")
+    @Test("A follower that does not need a snapshot declines it and learns the commit index")
     func nothingNeeded() throws {
         try trio.live(300)
         let leader = try #require(trio.leader)
         let follower = try #require(trio.nodes.first { $0 !== leader })
         try trio.live(1)
-        // Entries reach the follower, and not a word comes back.
+        // Entries reach the follower, but its responses are lost.
         let isFromFollower: (StoreMessage) -> Bool = { $0.from == follower.id }
         for id: UInt128 in 1...5 {
             try leader.store?.submit(command(id, put("a", "\(id)")), to: partition, token: RequestToken(UInt64(id)))
@@ -29,7 +29,7 @@ import Testing
         try leader.engine?.flush()
         _ = try leader.store?.maintain()
         #expect(leader.store?.status(of: partition)?.base == status.last)
-        // The follower forgets what was committed, which it never has to remember, and the leader what it was told.
+        // The follower loses its commit index, which need not be durable, and the leader loses the follower's progress.
         follower.crash(power: .nothing)
         try follower.start()
         leader.store?.nodeReturned(follower.id)

@@ -3,11 +3,11 @@ import Testing
 
 @testable import KVStore
 
-/// Snapshots between stores, where one of the two begins anew.
+/// Snapshot transfers in which one side restarts.
 @Suite struct SnapshotTransferTests {
     private static let other = PartitionID(partition.rawValue + 1)
 
-    /// A leader that has cut its log, and a follower that lacks what was in it.
+    /// A leader that has compacted its log, and a follower that lacks those entries.
     private final class Lagging {
         let trio: StoreTrio
         let leader: SimulatedNode
@@ -25,8 +25,8 @@ import Testing
                 let change = put("key \(number)", String(repeating: "x", count: 150))
                 try store.submit(command(number, change), to: partition, token: RequestToken(1))
             }
-            let answers = try trio.live(30) { $0.to == follower.id || $0.from == follower.id }
-            #expect(answers.count == 60)
+            let responses = try trio.live(30) { $0.to == follower.id || $0.from == follower.id }
+            #expect(responses.count == 60)
             try leader.engine?.flush()
             _ = try store.maintain()
             store.nodeReturned(follower.id)
@@ -46,7 +46,7 @@ import Testing
             }
         }
 
-        /// Lets time pass until so many chunks were sent.
+        /// Advances time until `count` chunks have been sent.
         func live(untilChunks count: Int) throws {
             for _ in 0..<2_000 where chunks.count < count { try live(1) }
             #expect(chunks.count >= count)
@@ -62,7 +62,7 @@ import Testing
         return options
     }
 
-    @Test("A sender that begins anew at the same state goes on where the receiver is")
+    @Test("A sender that restarts at the same state resumes at the receiver's position")
     func secondWriter() throws {
         let pair = try Lagging(options)
         try pair.live(untilChunks: 30)
@@ -70,7 +70,7 @@ import Testing
         let before = pair.chunks.count
         let base = try #require(store.status(of: partition)).base
         store.outgoing.add(SnapshotRequest(follower: pair.follower.id, minimumIndex: base.index), of: partition)
-        // Either side would give it up after 500 ticks, and begin with the first chunk.
+        // Either side would time out after 500 ticks and restart from the first chunk.
         try pair.live(300)
         #expect(pair.isWhole)
         let after = pair.chunks[before...]
@@ -78,8 +78,8 @@ import Testing
         #expect(after.dropFirst().allSatisfy { $0 >= 28 })
     }
 
-    @Test("A receiver that wants what the snapshot does not have begins anew at once")
-    func chunkBehindTheEnd() throws {
+    @Test("A receiver that requests a chunk past the end restarts immediately")
+    func chunkPastTheEnd() throws {
         let pair = try Lagging(options)
         try pair.live(untilChunks: 20)
         let store = try #require(pair.leader.store)
@@ -96,7 +96,7 @@ import Testing
             )
         )
         let before = pair.chunks.count
-        // Nor does the receiver say meanwhile what it really wants.
+        // Meanwhile the receiver's real requests are lost too.
         try pair.live(5) { message in
             if case .snapshot(let snapshot) = message, case .want = snapshot.content { true } else { false }
         }
@@ -106,12 +106,12 @@ import Testing
         #expect(pair.isWhole)
     }
 
-    @Test("That a snapshot is lost is heard while another partition's waits for the same follower")
+    @Test("A lost snapshot is detected while another partition's is queued for the same follower")
     func lossWhileAnotherWaits() throws {
         var options = options
         options.maxOutgoingSnapshots = 1
         let pair = try Lagging(options, [partition, Self.other])
-        // All of it arrives, and the order to install it does not.
+        // All chunks arrive, but the order to install is lost.
         var ordered = false
         let isOrder: (StoreMessage) -> Bool = { message in
             guard case .raft(let envelope) = message, case .installSnapshot = envelope.message else { return false }
@@ -122,7 +122,7 @@ import Testing
         #expect(ordered)
         pair.follower.crash(power: .nothing)
         try pair.follower.start()
-        // The other partition's has the only place, and one for this follower is next.
+        // The other partition's transfer has the only permit, and one for this follower is next.
         let store = try #require(pair.leader.store)
         let third = try #require(pair.trio.nodes.first { $0 !== pair.leader && $0 !== pair.follower })
         for node in [third, pair.follower] {
@@ -137,7 +137,7 @@ import Testing
         #expect(pair.isWhole)
     }
 
-    @Test func transfersThatWaitForOthersToEndGiveATurnNothingToDo() {
+    @Test func queuedTransfersGiveATurnNoWork() {
         var outgoing = OutgoingSnapshots()
         #expect(!outgoing.hasWork(limit: 1, now: 0))
         outgoing.add(SnapshotRequest(follower: NodeID(2), minimumIndex: LogIndex(5)), of: partition)
@@ -145,7 +145,7 @@ import Testing
         #expect(!outgoing.hasWork(limit: 0, now: 0))
     }
 
-    @Test func aFollowerThatHasTurnedASnapshotDownIsOfferedItLaterAndOthersAtOnce() {
+    @Test func aDeclinedSnapshotIsRetriedLaterWithoutDelayingOthers() {
         var outgoing = OutgoingSnapshots()
         outgoing.pause(partition, to: NodeID(2), until: 20, now: 0)
         outgoing.add(SnapshotRequest(follower: NodeID(2), minimumIndex: LogIndex(5)), of: partition)

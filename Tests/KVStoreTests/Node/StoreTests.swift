@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// One node with replicas of groups of one.
+/// One node with single-replica groups.
 @Suite struct StoreTests {
     private let alone = Configuration(voters: [NodeID(1)])
 
@@ -62,8 +62,8 @@ import Testing
         }
     }
 
-    @Test("A command is applied, answered, read, and found again after the power failed")
-    func wholeLife() throws {
+    @Test("A command is applied, acknowledged, read, and recovered after power loss")
+    func lifecycle() throws {
         let node = try node()
         try store(node).create(partition, initial: alone)
         try lead(node)
@@ -99,12 +99,12 @@ import Testing
         #expect(turn.needsSync)
         #expect(node.disk.operations == before)
         try store(node).sync()
-        // The batch, its synchronisation, the ledger's line, and perhaps zeros ahead or a new segment.
+        // The batch, its sync, the manifest record, and possibly preallocation or a new segment.
         #expect(node.disk.operations - before <= 12)
         #expect(try store(node).complete().answers.count == 20)
     }
 
-    @Test("A destroyed replica stays away, whatever comes")
+    @Test("A destroyed replica is never revived")
     func destruction() throws {
         let node = try node()
         try store(node).create(partition, initial: alone)
@@ -134,7 +134,7 @@ import Testing
         }
     }
 
-    @Test("Past its limits a store refuses, and takes more once it has answered")
+    @Test("A store rejects requests above its limits, and accepts more once it has responded")
     func limits() throws {
         var options = StoreOptions()
         options.maxPendingCommands = 2

@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// What a turn answers of what came while it waited for the disk.
+/// A turn also completes requests that became ready while it waited for the disk.
 @Suite struct TurnTests {
     private let trio: StoreTrio
 
@@ -11,7 +11,7 @@ import Testing
         try trio.live(300)
     }
 
-    @Test("A command that is acknowledged while a turn writes is answered with that turn")
+    @Test("A command acknowledged during a turn's write completes in that turn")
     func commands() throws {
         let leader = try #require(trio.leader?.store)
         try leader.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
@@ -19,13 +19,13 @@ import Testing
         try leader.submit(command(2, put("a", "2")), to: partition, token: RequestToken(2))
         let answers = try leader.takeTurn(hearing: replies).answers
         guard case .command(RequestToken(1), .decided(.applied, _, _))? = answers.first else {
-            Issue.record("no answer to the first command, but \(answers)")
+            Issue.record("no result for the first command, but \(answers)")
             return
         }
         #expect(answers.count == 1)
     }
 
-    @Test("A read that is confirmed while a turn writes is answered with that turn")
+    @Test("A read confirmed during a turn's write completes in that turn")
     func reads() throws {
         let leader = try #require(trio.leader?.store)
         try leader.read(partition, .value(of: bytes("a")[...]), token: RequestToken(1))
@@ -33,7 +33,7 @@ import Testing
         try leader.submit(command(1, put("a", "1")), to: partition, token: RequestToken(2))
         let answers = try leader.takeTurn(hearing: replies).answers
         guard case .read(RequestToken(1), _)? = answers.first else {
-            Issue.record("no answer to the read, but \(answers)")
+            Issue.record("no result for the read, but \(answers)")
             return
         }
         #expect(answers.count == 1)

@@ -2,10 +2,10 @@ import KVStore
 import Raft
 import Testing
 
-/// Three stores, whatever befalls them: what was answered holds, and they end up equal.
+/// Under any faults, three stores keep acknowledged results and converge.
 @Suite struct StoreWorldTests {
-    @Test("Answers hold through losses, cuts, deaths and power failures", arguments: 0..<10)
-    func lives(block: UInt64) throws {
+    @Test("Responses stay valid under message loss, partitions, crashes and power loss", arguments: 0..<10)
+    func randomRuns(block: UInt64) throws {
         for seed in block * 25..<(block + 1) * 25 {
             let world = try World(seed: seed)
             do {
@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    @Test("The lives are eventful")
+    @Test("The runs cover the expected events")
     func coverage() throws {
         var totals = World.Totals()
         for seed: UInt64 in 0..<40 {

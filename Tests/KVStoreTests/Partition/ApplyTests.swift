@@ -4,7 +4,7 @@ import Testing
 
 @Suite("State machine: applying")
 struct ApplyTests {
-    @Test("Operations do what they say", arguments: EngineKind.allCases)
+    @Test("Each operation has its documented effect", arguments: EngineKind.allCases)
     func operations(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         #expect(
@@ -23,7 +23,7 @@ struct ApplyTests {
     }
 
     @Test(
-        "A condition looks at the value before it, in the engine and in the same batch",
+        "A condition sees the preceding value, in the engine or in the same batch",
         arguments: EngineKind.allCases
     )
     func conditions(kind: EngineKind) throws {
@@ -56,7 +56,7 @@ struct ApplyTests {
         #expect(try machine.contents() == [Pair("a", "5")])
     }
 
-    @Test("It does as a simple model does, in any batches", arguments: EngineKind.allCases, 0..<12)
+    @Test("The state machine matches a simple model under any batching", arguments: EngineKind.allCases, 0..<12)
     func model(kind: EngineKind, seed: UInt64) throws {
         let machine = try open(EngineFixture(kind).engine)
         var model = PartitionModel()
@@ -102,7 +102,7 @@ struct ApplyTests {
         )
     }
 
-    @Test("What was applied is skipped", arguments: EngineKind.allCases)
+    @Test("Entries that were already applied are skipped", arguments: EngineKind.allCases)
     func replay(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         let machine = try open(engine)
@@ -122,7 +122,7 @@ struct ApplyTests {
         #expect(try machine.text("a") == "6")
     }
 
-    @Test("What cannot follow is refused, and changes nothing", arguments: EngineKind.allCases)
+    @Test("Out-of-sequence entries are rejected and change nothing", arguments: EngineKind.allCases)
     func refusals(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         _ = try machine.apply([Entry(1, term: 3), Entry(2, term: 3)])
@@ -184,7 +184,11 @@ struct ApplyTests {
         #expect(throws: StateMachineError.self) { try machine.checksum() }
     }
 
-    @Test("Missing or strange remembered commands are an error, not a trap", arguments: EngineKind.allCases, [0, 1, 2])
+    @Test(
+        "Missing or malformed deduplication records are an error, not a trap",
+        arguments: EngineKind.allCases,
+        [0, 1, 2]
+    )
     func damagedMemory(kind: EngineKind, change: Int) throws {
         let engine = try EngineFixture(kind).engine
         try open(engine).run(put("a", "1"), put("b", "1"))

@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-@Suite("Commands: their bytes")
+@Suite("Commands: encoding")
 struct CommandEncodingTests {
     static let sample = command(
         0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10,
@@ -25,7 +25,7 @@ struct CommandEncodingTests {
         #expect(try Command(encoded: expected) == Self.sample)
     }
 
-    @Test("What is written is read back", arguments: 0..<20)
+    @Test("Commands round-trip", arguments: 0..<20)
     func roundTrip(seed: UInt64) throws {
         var history = CommandHistory(seed: seed)
         for _ in 0..<100 {
@@ -34,7 +34,7 @@ struct CommandEncodingTests {
         }
     }
 
-    @Test("Later fields are passed over, other trailing bytes are not")
+    @Test("Extension fields are skipped; other trailing bytes are rejected")
     func laterFields() throws {
         let bytes = try Self.sample.encoded()
         #expect(try Command(encoded: bytes + [1, 2, 0xFF, 0xFF, 5, 0]) == Self.sample)
@@ -53,7 +53,7 @@ struct CommandEncodingTests {
         #expect(field { try Command(encoded: bytes) } == "command version")
     }
 
-    @Test("Limits hold for who writes")
+    @Test("Limits apply to encoding")
     func limitsOfWriting() throws {
         let key = [UInt8](repeating: 1, count: CommandLimits.keyBytes)[...]
         let value = [UInt8](repeating: 1, count: CommandLimits.valueBytes)[...]
@@ -77,7 +77,7 @@ struct CommandEncodingTests {
         #expect(field { try late.encoded() } == "minted at")
     }
 
-    @Test("Limits hold for who reads, before anything is reserved")
+    @Test("Limits apply to decoding, before any allocation")
     func limitsOfReading() {
         let head: [UInt8] = [1] + [UInt8](repeating: 0, count: 16) + [0]
         let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1]
@@ -97,7 +97,7 @@ struct CommandEncodingTests {
         )
     }
 
-    @Test("No bytes end the process, and what is read can be written")
+    @Test("No input crashes the decoder, and decoded values can be encoded")
     func mutations() throws {
         var accepted = 0
         let sample = try Self.sample.encoded()

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("State machine: crashes")
 struct CrashTests {
-    @Test("Whatever a crash leaves, replaying the log leads to the same state", arguments: 0..<8)
+    @Test("Replaying the log after any crash leads to the same state", arguments: 0..<8)
     func everyPoint(seed: UInt64) throws {
         var history = CommandHistory(seed: seed)
         try history.append(80)

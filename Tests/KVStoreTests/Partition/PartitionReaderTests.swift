@@ -58,7 +58,7 @@ struct PartitionReaderTests {
         }
     }
 
-    @Test("The checksum sees every difference, and only what replicas have in common", arguments: EngineKind.allCases)
+    @Test("The checksum detects every difference, and covers only replicated state", arguments: EngineKind.allCases)
     func checksum(kind: EngineKind) throws {
         func make(
             _ initial: Configuration,

@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Commands that are remembered")
+@Suite("Command deduplication window")
 struct RecentCommandsTests {
     private static let capacity = UInt64(CommandLimits.rememberedCommands)
 
@@ -12,18 +12,18 @@ struct RecentCommandsTests {
         .transaction(.refused(.checkFailed, key: [1])),
     ]
 
-    /// Another one than the one whose place it takes has.
+    /// Differs from the command that it evicts.
     private func command(_ number: UInt64, _ id: (UInt64) -> UInt128) -> RememberedCommand {
         let outcome = Self.outcomes[Int(number % UInt64(Self.outcomes.count))]
         return RememberedCommand(id: CommandID(id(number)), index: LogIndex(number + 1), outcome: outcome)
     }
 
-    /// As nodes count them, far apart, and so that many are alike.
+    /// Sequential ids, widely spaced ids, and ids that often collide.
     private static let ids: [@Sendable (UInt64) -> UInt128] = [
         { 0xABCD_0000_0000_0001 << 64 | 1 << 63 | UInt128($0) }, { UInt128($0) << 64 }, { UInt128($0) << 100 },
     ]
 
-    @Test("The last ones are found, and no others, whatever their ids", arguments: 0..<3)
+    @Test("Exactly the most recent commands are found, for any ids", arguments: 0..<3)
     func ring(kind: Int) {
         var recent = RecentCommands()
         let id = Self.ids[kind]

@@ -6,7 +6,7 @@ import Testing
 struct ReproposalTests {
     private let counter = command(99, mintedAt: 0, compare("n", nil, set: "1"), put("log", "first"))
 
-    @Test("It applies once, and has the outcome of the first time", arguments: EngineKind.allCases, [false, true])
+    @Test("A duplicate is applied once and returns the first outcome", arguments: EngineKind.allCases, [false, true])
     func once(kind: EngineKind, inOneBatch: Bool) throws {
         let machine = try open(EngineFixture(kind).engine)
         let entries = [
@@ -32,7 +32,7 @@ struct ReproposalTests {
         #expect(try machine.contents() == [])
     }
 
-    @Test("Also after a restart", arguments: EngineKind.allCases, [false, true])
+    @Test("Deduplication survives a restart", arguments: EngineKind.allCases, [false, true])
     func restart(kind: EngineKind, flushed: Bool) throws {
         let fixture = try EngineFixture(kind)
         let entries = [try Entry(1, counter), try Entry(2, command(1, put("log", "later")))]
@@ -47,7 +47,7 @@ struct ReproposalTests {
         #expect(try machine.text("log") == "later")
     }
 
-    @Test("Also on a replica that got a snapshot", arguments: EngineKind.allCases, EngineKind.allCases)
+    @Test("Deduplication survives a snapshot", arguments: EngineKind.allCases, EngineKind.allCases)
     func snapshot(from: EngineKind, to: EngineKind) throws {
         let source = try open(EngineFixture(from).engine)
         _ = try source.apply([try Entry(1, counter), try Entry(2, command(1, put("log", "later")))])
@@ -60,7 +60,7 @@ struct ReproposalTests {
         #expect(try machine.checksum() == source.checksum())
     }
 
-    @Test("Memory that was given back is read again", arguments: EngineKind.allCases)
+    @Test("Released deduplication state is reloaded", arguments: EngineKind.allCases)
     func releasedMemory(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         _ = try machine.apply([try Entry(1, counter)])
@@ -71,7 +71,10 @@ struct ReproposalTests {
         )
     }
 
-    @Test("The memory is bounded; behind it a command is refused, never applied again", arguments: EngineKind.allCases)
+    @Test(
+        "The deduplication window is bounded; an older command is rejected, never reapplied",
+        arguments: EngineKind.allCases
+    )
     func bound(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         let machine = try open(fixture.engine)
@@ -87,17 +90,17 @@ struct ReproposalTests {
         let late = command(1_234_567, mintedAt: 0, put("late", "1"))
         _ = try machine.apply([try Entry(1, counter)])
         try fill(2...capacity)
-        // All of the memory is taken, nothing has been forgotten.
+        // The window is full and nothing has been evicted.
         #expect(try machine.apply([try Entry(capacity + 1, counter)]).first?.commandOutcome == .applied)
         try fill(capacity + 2...capacity + 2)
-        // The first command has been forgotten: it must not be applied, nor anything else that was minted before it.
+        // The first command has been evicted. Neither it nor any command minted before it may be applied.
         let outcomes = try machine.apply([try Entry(capacity + 3, counter), try Entry(capacity + 4, late)])
         #expect(outcomes.map(\.commandOutcome) == [.expired, .expired])
         #expect(try machine.text("late") == nil)
-        // One that was minted behind it may be new.
+        // A command minted after it may be new.
         let fresh = command(7_654_321, mintedAt: 1, put("fresh", "1"))
         #expect(try machine.apply([try Entry(capacity + 5, fresh)]).first?.commandOutcome == .applied)
-        // The data says the same when it is opened again.
+        // The result is the same after reopening.
         try fixture.engine.flush()
         try fixture.crash()
         let reopened = try open(fixture.engine)
@@ -107,7 +110,7 @@ struct ReproposalTests {
             try Entry(capacity + 8, command(2, mintedAt: 1, put("x", "1"))),
         ]
         #expect(try reopened.apply(repeated).map(\.commandOutcome) == [.expired, .applied, .expired])
-        // Besides what is remembered: the applied state and four keys of users.
+        // The deduplication records, the applied state and four user keys.
         #expect(try fixture.engine.contents().count == CommandLimits.rememberedCommands + 5)
         #expect(try reopened.text("n") == "1")
     }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Snapshots: trouble on the way")
+@Suite("Snapshots: transfer faults")
 struct SnapshotDamageTests {
     private func refuses(_ receiver: SnapshotReceiver, _ chunk: [UInt8]) -> SnapshotError? {
         do {
@@ -15,7 +15,10 @@ struct SnapshotDamageTests {
         }
     }
 
-    @Test("Every damage to every chunk is found, and the right chunk is still taken", arguments: EngineKind.allCases)
+    @Test(
+        "Any corruption of a chunk is detected, and the intact chunk is still accepted",
+        arguments: EngineKind.allCases
+    )
     func damage(kind: EngineKind) throws {
         let source = try SnapshotTests.source(kind, entries: 4)
         let all = try chunks(of: source, chunkBytes: 300)
@@ -32,7 +35,7 @@ struct SnapshotDamageTests {
         #expect(try machine.checksum() == source.checksum())
     }
 
-    @Test("Chunks twice, too early, or of something else are refused by name", arguments: EngineKind.allCases)
+    @Test("Duplicate, early and foreign chunks are rejected with specific errors", arguments: EngineKind.allCases)
     func order(kind: EngineKind) throws {
         let source = try SnapshotTests.source(kind)
         let all = try chunks(of: source, chunkBytes: 1_000)
@@ -70,13 +73,13 @@ struct SnapshotDamageTests {
         }
         let all = try machines.map { try chunks(of: $0, chunkBytes: 20) }
         let receiver = machines[0].receiveSnapshot()
-        // The head, the remembered command, the entry: two replicas have drifted apart in the third.
+        // The chunks are the header, the deduplication record and the entry. The replicas differ in the third.
         for number in 0..<2 { try receiver.receive(all[0][number]) }
         try receiver.receive(all[1][2])
         #expect(refuses(receiver, all[0][3]) == .otherContent)
     }
 
-    @Test("A first chunk tells what the snapshot contains, before it is taken in")
+    @Test("The first chunk provides the snapshot's metadata before it is accepted")
     func metadata() throws {
         let source = try SnapshotTests.source(.memory)
         let all = try chunks(of: source, chunkBytes: 1_000)
@@ -108,9 +111,9 @@ struct SnapshotDamageTests {
         )
     }
 
-    /// Bodies that nobody should send, in chunks whose checksums hold: what a broken or hostile sender could do.
-    @Test("A sealed chunk with a strange body is refused and changes nothing", arguments: EngineKind.allCases)
-    func strangeBodies(kind: EngineKind) throws {
+    /// Malformed bodies with valid checksums, as a broken or hostile sender could produce.
+    @Test("A sealed chunk with a malformed body is rejected and changes nothing", arguments: EngineKind.allCases)
+    func malformedBodies(kind: EngineKind) throws {
         let source = try open(EngineFixture(.memory).engine)
         try source.run(put("a", "1"), put("b", "2"))
         let state = source.state
@@ -139,7 +142,7 @@ struct SnapshotDamageTests {
                 #expect(refuses(receiver, sealed(UInt64(number), other, body, total)) != nil)
             }
             try forEachMutation(of: body, seed: UInt64(number)) { bytes in
-                // A fresh receiver for what may well be acceptable: other values, later fields.
+                // Uses a fresh receiver, because some mutations are valid: other values, extension fields.
                 let fresh = machine.receiveSnapshot()
                 for earlier in all[..<number] { try fresh.receive(earlier) }
                 switch refuses(fresh, sealed(UInt64(number), packed.kind, bytes, total)) {
@@ -156,8 +159,8 @@ struct SnapshotDamageTests {
         #expect(try machine.checksum() == source.checksum())
     }
 
-    @Test("Entries that do not belong are refused, each by its field")
-    func strangeEntries() throws {
+    @Test("Invalid entries are rejected with the field's name")
+    func invalidEntries() throws {
         let source = try open(EngineFixture(.memory).engine)
         try source.run(put("a", "1"), put("b", "2"))
         let all = try chunks(of: source, chunkBytes: 10_000)
@@ -245,7 +248,7 @@ struct SnapshotDamageTests {
         try fixture.engine.close()
     }
 
-    @Test("A claim to unfold to much reserves little")
+    @Test("A large claimed uncompressed size allocates little")
     func claims() throws {
         let machine = try open(EngineFixture(.memory).engine)
         _ = try machine.apply([Entry(1)])

@@ -45,8 +45,8 @@ struct SnapshotTests {
         #expect(try machine.checksum() == source.checksum())
     }
 
-    @Test("It holds the moment when it was made, whatever is written meanwhile", arguments: EngineKind.allCases)
-    func moment(kind: EngineKind) throws {
+    @Test("A snapshot is unaffected by later writes", arguments: EngineKind.allCases)
+    func isolation(kind: EngineKind) throws {
         let source = try Self.source(kind)
         let checksum = try source.checksum()
         let writer = try source.makeSnapshot(chunkBytes: 1_000)
@@ -91,7 +91,7 @@ struct SnapshotTests {
         #expect(try machine.checksum() == source.checksum())
     }
 
-    @Test("After a break it goes on with the chunk that is wanted, from any place", arguments: EngineKind.allCases)
+    @Test("An interrupted transfer resumes at any requested chunk", arguments: EngineKind.allCases)
     func resuming(kind: EngineKind) throws {
         let source = try Self.source(kind, entries: 120)
         let all = try chunks(of: source, chunkBytes: 200)
@@ -121,7 +121,7 @@ struct SnapshotTests {
         #expect(try machine.checksum() == source.checksum())
     }
 
-    @Test("A second writer goes on where the first one was, a few chunks at a time", arguments: EngineKind.allCases)
+    @Test("A second writer resumes at the first one's position, a few chunks at a time", arguments: EngineKind.allCases)
     func secondWriter(kind: EngineKind) throws {
         let source = try Self.source(kind, entries: 120)
         let all = try chunks(of: source, chunkBytes: 200)
@@ -139,7 +139,7 @@ struct SnapshotTests {
         #expect(try writer.nextChunk() == all[0])
     }
 
-    @Test("Another replica at the same position can go on with it")
+    @Test("Another replica at the same position can resume the transfer")
     func otherSender() throws {
         let all = [try Self.source(.memory), try Self.source(.rocks)].map { try? chunks(of: $0, chunkBytes: 500) }
         let machine = try open(EngineFixture(.rocks).engine)
@@ -149,7 +149,7 @@ struct SnapshotTests {
         #expect(try machine.checksum() == Self.source(.memory).checksum())
     }
 
-    @Test("What is installed must be complete, and is installed once", arguments: EngineKind.allCases)
+    @Test("Only a complete snapshot is installed, and only once", arguments: EngineKind.allCases)
     func installingOnce(kind: EngineKind) throws {
         let source = try Self.source(kind)
         let machine = try open(EngineFixture(kind).engine)
@@ -173,7 +173,7 @@ struct SnapshotTests {
         }
     }
 
-    @Test("An engine that refuses ends the receiver, not the data")
+    @Test("An engine error ends the receiver and keeps the data")
     func refusingEngine() throws {
         let source = try Self.source(.memory)
         let engine = FailingEngine(try EngineFixture(.memory).engine)

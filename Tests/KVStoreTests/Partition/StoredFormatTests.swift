@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Partitions: what stands in the engine")
+@Suite("Partitions: stored format")
 struct StoredFormatTests {
     static let state = AppliedState(
         position: LogPosition(term: Term(300), index: LogIndex(1_000)),
@@ -44,7 +44,7 @@ struct StoredFormatTests {
         #expect(try RememberedCommand(encoded: (bytes + [5])[...]) == failed)
     }
 
-    @Test("Keys lie where the drawing says")
+    @Test("Keys match the documented layout")
     func goldenKeys() {
         let keys = PartitionKeys(PartitionID(0x0102_0304_0506_0708))
         let prefix: [UInt8] = [2, 1, 2, 3, 4, 5, 6, 7, 8]
@@ -61,7 +61,7 @@ struct StoredFormatTests {
         #expect(keys.userRange(from: [5], upTo: [4]).isEmpty)
     }
 
-    @Test("A partition's keys lie together, and no others among them", arguments: [0, 1, 0xFF, 0xFFFF, .max - 1, .max])
+    @Test("A partition's keys are contiguous", arguments: [0, 1, 0xFF, 0xFFFF, .max - 1, .max])
     func ranges(number: UInt64) {
         let keys = PartitionKeys(PartitionID(number))
         let last = keys.user([UInt8](repeating: 0xFF, count: CommandLimits.keyBytes)[...])
@@ -77,7 +77,7 @@ struct StoredFormatTests {
         #expect(!keys.remembered.contains(keys.user([])))
     }
 
-    @Test("No bytes end the process")
+    @Test("No input crashes the decoder")
     func mutations() throws {
         forEachMutation(of: Self.state.encoded, seed: 2) { bytes in
             guard let state = try? AppliedState(encoded: bytes[...]) else { return }

@@ -3,9 +3,9 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Partitions: what a batch has written so far")
+@Suite("Partitions: a batch's write overlay")
 struct WriteOverlayTests {
-    @Test("It answers as a map with deleted ranges would", arguments: 0..<40)
+    @Test("The overlay matches a map with range deletions", arguments: 0..<40)
     func model(seed: UInt64) {
         let keys = PartitionKeys(partition)
         var random = SplitMix(seed: seed)

@@ -9,7 +9,7 @@ struct WrittenKeysTests {
 
     private func key(_ number: UInt64) -> ArraySlice<UInt8> { withUnsafeBytes(of: number) { Array($0)[...] } }
 
-    @Test("A key that was written looks so, whatever was written besides; nearly no other does")
+    @Test("There are no false negatives and few false positives")
     func keys() {
         var written = WrittenKeys(after: Self.start)
         #expect(!written.mayHave(key(1), after: Self.start))
@@ -32,7 +32,7 @@ struct WrittenKeysTests {
         #expect(mistaken < 200, "one place of ten has one of 200 keys, and one of two hundred has two")
     }
 
-    @Test("It goes on where entries are further apart than it counts")
+    @Test("Tracking continues across index gaps too large for its counters")
     func farApart() {
         var written = WrittenKeys(after: Self.start)
         written.note(key(1), at: Self.start.next)

@@ -7,7 +7,7 @@ import Testing
 struct LeaderBalanceTests {
     private typealias View = LeaderBalance.View
 
-    /// What a node sees: who leads each partition, and who may lead. Everybody has caught up but `lagging`.
+    /// A node's view of each partition's leader and the eligible nodes. All but `lagging` have caught up.
     private func view(
         _ node: UInt64,
         _ leaders: [UInt64?],
@@ -31,7 +31,7 @@ struct LeaderBalanceTests {
         )
     }
 
-    /// What is decided when nothing changes for a while.
+    /// The transfers chosen once the view has been stable for a while.
     private func settled(_ view: View) -> [LeaderBalance.Transfer] {
         var balance = LeaderBalance(calmTicks: 10)
         for tick in 1..<10 {
@@ -45,7 +45,7 @@ struct LeaderBalanceTests {
         counts.enumerated().flatMap { place, count in [UInt64?](repeating: UInt64(place + 1), count: count) }
     }
 
-    @Test func whoLeadsMostGivesHalfOfTheDifferenceToWhoLeadsLeast() {
+    @Test func theBusiestNodeTransfersHalfTheDifferenceToTheLeastBusy() {
         let transfers = settled(view(1, leads(6, 4, 1), up: [1, 2, 3]))
         #expect(transfers.map(\.target) == [NodeID(3), NodeID(3)])
         #expect(transfers.map(\.partition) == [PartitionID(6), PartitionID(5)], "the meta partition moves last")
@@ -62,24 +62,24 @@ struct LeaderBalanceTests {
         #expect(second == [LeaderBalance.Transfer(partition: PartitionID(2), target: NodeID(1))])
     }
 
-    @Test func aDifferenceOfOneIsRest() {
+    @Test func aDifferenceOfOneIsBalanced() {
         #expect(settled(view(1, leads(6, 6, 5), up: [1, 2, 3])).isEmpty)
         #expect(settled(view(1, leads(2, 1, 1), up: [1, 2, 3])).isEmpty)
     }
 
-    @Test func nothingIsGivenToNodesThatMayNotLeadOrLackSomething() {
+    @Test func ineligibleOrLaggingNodesGetNoLeadership() {
         #expect(settled(view(1, leads(6, 6, 0), up: [1, 2])).isEmpty)
         #expect(settled(view(1, leads(8, 4, 0), up: [1, 2])).map(\.target) == [NodeID(2), NodeID(2)])
         let transfers = settled(view(1, leads(8, 4, 0), up: [1, 2, 3], lagging: [3]))
         #expect(transfers.map(\.target) == [NodeID(2), NodeID(2)])
     }
 
-    @Test func nothingIsDoneWhileSomethingIsUnderWay() {
+    @Test func noTransferStartsWhileAChangeIsInProgress() {
         #expect(settled(view(1, leads(8, 0, 0) + [nil], up: [1, 2, 3])).isEmpty)
         #expect(settled(view(1, leads(8, 0, 1), up: [1, 2])).isEmpty, "node 3 is about to hand over")
     }
 
-    @Test func whatDoesNotComeAboutIsTriedMoreSeldomAndWithOthers() {
+    @Test func failedTransfersBackOffAndTryOtherCandidates() {
         var balance = LeaderBalance(calmTicks: 10)
         let view = view(1, leads(4, 2), up: [1, 2], of: 2)
         var tries: [(tick: Int, partition: PartitionID)] = []
@@ -90,14 +90,14 @@ struct LeaderBalanceTests {
         #expect(tries.prefix(4).map(\.partition.rawValue) == [4, 3, 2, 1])
     }
 
-    /// A cluster in which nodes see changes late, leaderships move slowly or not at all, and nodes go and come.
+    /// A cluster with stale views, slow or failing transfers, and nodes that leave and return.
     private struct Cluster {
         var random: SplitMix
         let nodes: Int
         var leaders: [UInt64?]
         var up: [UInt64]
         var balances: [LeaderBalance]
-        /// What nodes may still see: the newest last.
+        /// Stale views that nodes may still see, newest last.
         var past: [([UInt64?], [UInt64])] = []
         var moves: [(tick: Int, partition: Int, target: UInt64)] = []
         var transfers = 0
@@ -125,7 +125,7 @@ struct LeaderBalanceTests {
             past.append((leaders, up))
             if past.count > 10 { past.removeFirst() }
             for node in up {
-                // Of its own leaderships a node knows at once.
+                // A node sees its own leaderships immediately.
                 let (seen, seenUp) = past[Int.random(in: 0..<past.count, using: &random)]
                 var known = seen
                 for place in leaders.indices where leaders[place] == node || seen[place] == node {
@@ -150,7 +150,7 @@ struct LeaderBalanceTests {
         }
     }
 
-    @Test("Any cluster comes to rest with at most one between any two nodes, and stays so", arguments: 0..<40)
+    @Test("Any cluster converges to a stable difference of at most one between nodes", arguments: 0..<40)
     func convergence(seed: UInt64) {
         var cluster = Cluster(seed: seed)
         let nodes = cluster.nodes

@@ -12,7 +12,7 @@ struct LeadershipTests {
         return options
     }
 
-    /// How many partitions each node leads, as all of them see it; nil while they do not agree, or somebody leads nothing.
+    /// The number of partitions that each node leads; nil while nodes disagree or a leader is missing.
     private func leaderships(_ cluster: LoopCluster) -> [UInt64: Int]? {
         let loops = cluster.ids.compactMap { cluster.nodes[$0]?.loop }
         var counts: [UInt64: Int] = [:]
@@ -33,7 +33,7 @@ struct LeadershipTests {
         return cluster
     }
 
-    @Test func theyAreSpreadAndStayWhereTheyAre() throws {
+    @Test func leadershipsAreBalancedAndStable() throws {
         let cluster = try started()
         defer { cluster.end() }
         let terms = (1...9).map { cluster.loop(1).store.status(of: PartitionID($0))?.term }
@@ -42,7 +42,7 @@ struct LeadershipTests {
         #expect((1...9).map { cluster.loop(1).store.status(of: PartitionID($0))?.term } == terms)
     }
 
-    @Test func theyFlowBackToANodeThatHasDiedAndReturned() throws {
+    @Test func leadershipsReturnToARestartedNode() throws {
         let cluster = try started()
         defer { cluster.end() }
         cluster.node(2).kill()
@@ -54,7 +54,7 @@ struct LeadershipTests {
         #expect(cluster.run(milliseconds: 10_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
     }
 
-    @Test func aDrainingNodeLeadsNothingWhoeverWasAskedToDrainIt() throws {
+    @Test func aNodeCanBeDrainedThroughAnyNode() throws {
         let cluster = try started()
         defer { cluster.end() }
         var outcome: AdminOutcome?
@@ -87,15 +87,15 @@ struct LeadershipTests {
         #expect(leaderships(cluster) == [3: 9])
     }
 
-    @Test func anyNodeHasALeadershipHandedOver() throws {
+    @Test func anyNodeCanRequestALeadershipTransfer() throws {
         let cluster = try started()
         defer { cluster.end() }
         let partition = PartitionID(5)
         let leader = try #require(cluster.loop(1).store.leader(of: partition)).rawValue
         let others = (1...3).filter { $0 != leader }
-        func order(_ asked: UInt64, _ partition: UInt64, to target: UInt64?) -> AdminOutcome? {
+        func order(_ requested: UInt64, _ partition: UInt64, to target: UInt64?) -> AdminOutcome? {
             var outcome: AdminOutcome?
-            cluster.loop(asked).orderTransfer(
+            cluster.loop(requested).orderTransfer(
                 of: PartitionID(partition),
                 to: target.map { NodeID($0) },
                 patienceTicks: 300
@@ -109,10 +109,10 @@ struct LeadershipTests {
         #expect(order(others[1], 5, to: nil) == .done)
         #expect(order(leader, 99, to: nil) == .notFound("there is no partition 99"))
         let now = try #require(cluster.loop(1).store.leader(of: partition)).rawValue
-        let asked = (1...3).first { $0 != now } ?? now
-        #expect(order(asked, 5, to: 9) == .refused("node 9 has no vote in partition 5"))
-        cluster.node(asked).kill()
-        #expect(cluster.run(milliseconds: 2_000) { cluster.loop(now).store.silentNodes == [NodeID(asked)] })
-        #expect(order(now, 5, to: asked) == .refused("node \(asked) is unreachable"))
+        let requested = (1...3).first { $0 != now } ?? now
+        #expect(order(requested, 5, to: 9) == .refused("node 9 has no vote in partition 5"))
+        cluster.node(requested).kill()
+        #expect(cluster.run(milliseconds: 2_000) { cluster.loop(now).store.silentNodes == [NodeID(requested)] })
+        #expect(order(now, 5, to: requested) == .refused("node \(requested) is unreachable"))
     }
 }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("What nodes ask each other themselves")
+@Suite("Node-level requests")
 struct NodeRequestTests {
     private static let requests: [(NodeRequest, [UInt8])] = [
         (.state, [1, 1]), (.handOver(PartitionID(300), to: nil), [1, 2, 0xAC, 2, 0]),
@@ -40,7 +40,7 @@ struct NodeRequestTests {
         #expect(throws: FieldError.self) { try NodeResponse(encoded: [1, 1, 0, 1, 3, 3, 2, 0]) }
     }
 
-    @Test func whatIsNoneIsRefused() {
+    @Test func malformedInputIsRejected() {
         for (_, bytes) in Self.requests {
             for count in bytes.indices {
                 #expect(throws: FieldError.self) { try NodeRequest(encoded: Array(bytes[..<count])) }
@@ -62,7 +62,7 @@ struct NodeRequestTests {
         #expect((try? NodeResponse(encoded: NodeResponse.outcome(.refused(longest)).encoded)) != nil)
     }
 
-    @Test func aNodeLeadsUnlessSomethingSpeaksAgainstIt() {
+    @Test func aNodeIsEligibleToLeadByDefault() {
         #expect(NodeState().mayLead)
         #expect(!NodeState(isDraining: true).mayLead)
         #expect(!NodeState(shedsWrites: true).mayLead)

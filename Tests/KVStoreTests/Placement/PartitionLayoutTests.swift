@@ -6,7 +6,7 @@ import Testing
 
 @Suite("The partitions of a new cluster")
 struct PartitionLayoutTests {
-    @Test("Every key lies in exactly one, however many there are", arguments: PartitionLayout.counts)
+    @Test("Every key belongs to exactly one partition, for any partition count", arguments: PartitionLayout.counts)
     func everyKey(count: Int) throws {
         let layout = PartitionLayout(partitions: count)
         #expect(layout.descriptors.map(\.id) == (2..<UInt64(count) + 2).map { PartitionID($0) })
@@ -32,7 +32,7 @@ struct PartitionLayoutTests {
         #expect(operators.last?.range.upper == [KeySpace.domain])
     }
 
-    @Test("The domain's keys are cut evenly, between homes as far as there are enough", arguments: 2...256)
+    @Test("The domain's keys are split evenly, at home boundaries if possible", arguments: 2...256)
     func homes(count: Int) {
         let descriptors = PartitionLayout(partitions: count).descriptors.drop {
             KeyOrder.compare($0.range.lower, [KeySpace.domain]) < 0

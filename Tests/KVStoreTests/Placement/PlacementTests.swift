@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("How a new cluster comes by its partitions")
+@Suite("Partition bootstrap")
 struct PlacementTests {
     private func options(_ partitions: Int) -> StoreLoopOptions {
         var options = StoreLoopOptions()
@@ -20,7 +20,7 @@ struct PlacementTests {
         }
     }
 
-    @Test("From the meta partition alone, every node comes to know and to hold all partitions", arguments: [1, 5, 16])
+    @Test("Every node discovers and hosts all partitions, starting from the meta partition", arguments: [1, 5, 16])
     func bootstrap(partitions: Int) throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
@@ -33,7 +33,7 @@ struct PlacementTests {
         }
     }
 
-    @Test func theFirstToWriteDecidesHowManyThereAre() throws {
+    @Test func theFirstWriterDecidesThePartitionCount() throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
         for (place, id) in cluster.ids.enumerated() { try cluster.node(id.rawValue).start(options([3, 4, 6][place])) }
@@ -45,7 +45,7 @@ struct PlacementTests {
         #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, counts[0]) })
     }
 
-    @Test("A node that dies in the midst of it goes on where it was", arguments: [20, 200, 600, 700, 1_000, 1_500])
+    @Test("A node that crashes during bootstrap resumes it", arguments: [20, 200, 600, 700, 1_000, 1_500])
     func crash(milliseconds: UInt64) throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
@@ -58,7 +58,7 @@ struct PlacementTests {
         #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, 16) })
     }
 
-    @Test func aNodeThatIsToldOfANewerEpochLooksUntilItKnowsIt() throws {
+    @Test func aNodeNotifiedOfANewerEpochPollsUntilItLearnsIt() throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
         try cluster.startAll(options(2))
@@ -76,29 +76,29 @@ struct PlacementTests {
         }
         #expect(cluster.run(milliseconds: 5_000) { isWritten })
         cluster.run(milliseconds: 1_000)
-        #expect(cluster.loop(2).routing.epoch(of: PartitionID(2)) == 1, "nobody has told it")
+        #expect(cluster.loop(2).routing.epoch(of: PartitionID(2)) == 1, "it has not been notified")
         cluster.loop(2).learnEpoch(9, of: PartitionID(2))
         #expect(cluster.run(milliseconds: 1_000) { cluster.loop(2).routing.epoch(of: PartitionID(2)) == 9 })
         #expect(cluster.loop(2).routing.isComplete)
     }
 
-    @Test func partitionsAreToldByTheirLeadersWhatTheyOwn() throws {
+    @Test func leadersAssignPartitionsTheirRanges() throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
         try cluster.startAll(options(4))
-        var told: [PartitionDescriptor] = []
+        var reported: [PartitionDescriptor] = []
         for id in cluster.ids {
             cluster.loop(id.rawValue).describing = PartitionDescribing { partition in
-                told.first { $0.id == partition }
+                reported.first { $0.id == partition }
             } describe: { descriptor, done in
                 #expect(cluster.loop(id.rawValue).store.status(of: descriptor.id)?.role == .leader)
-                told.append(descriptor)
+                reported.append(descriptor)
                 done()
             }
         }
         cluster.create(StoreLoop.metaPartition)
-        #expect(cluster.run(milliseconds: 20_000) { told.count == 4 })
+        #expect(cluster.run(milliseconds: 20_000) { reported.count == 4 })
         cluster.run(milliseconds: 2_000)
-        #expect(told.sorted { $0.id < $1.id } == PartitionLayout(partitions: 4).descriptors)
+        #expect(reported.sorted { $0.id < $1.id } == PartitionLayout(partitions: 4).descriptors)
     }
 }

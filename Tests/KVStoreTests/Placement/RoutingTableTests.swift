@@ -4,13 +4,13 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Where keys lie, as far as a node knows")
+@Suite("Routing table")
 struct RoutingTableTests {
     private func descriptor(_ id: UInt64, _ lower: UInt8, _ upper: UInt8, _ epoch: UInt64) -> PartitionDescriptor {
         PartitionDescriptor(id: PartitionID(id), range: KeyRange([lower], [upper]), epoch: epoch)
     }
 
-    @Test func nothingIsKnownAtFirst() {
+    @Test func aNewTableIsEmpty() {
         let table = RoutingTable()
         #expect(!table.isComplete)
         #expect(table.partition(of: [5]) == nil)
@@ -19,7 +19,7 @@ struct RoutingTableTests {
         #expect(table.epoch(of: PartitionID(2)) == nil)
     }
 
-    @Test func rangesAreCutAtTheEndsOfPartitions() throws {
+    @Test func rangesAreSplitAtPartitionBoundaries() throws {
         let table = RoutingTable([descriptor(3, 0x40, 0xFF, 7), descriptor(2, 1, 0x40, 1)])
         #expect(table.isComplete)
         #expect(table.partition(of: [1]) == PartitionID(2))
@@ -35,7 +35,7 @@ struct RoutingTableTests {
         #expect(table.descriptors(of: KeyRange([0], [0x41])) == nil)
     }
 
-    @Test func onlyGreaterEpochsAreNews() {
+    @Test func onlyGreaterEpochsUpdateTheTable() {
         var table = RoutingTable([descriptor(2, 1, 0xFF, 3)])
         let empty = PartitionDescriptor(id: PartitionID(4), range: KeyRange([9], [9]), epoch: 9)
         for old in [descriptor(2, 1, 9, 3), descriptor(2, 1, 9, 2), descriptor(3, 5, 9, 3), empty] {
@@ -48,7 +48,7 @@ struct RoutingTableTests {
         #expect(table.descriptors == [descriptor(3, 5, 9, 4)])
     }
 
-    @Test("Whatever was split and merged, and in whatever order it is learnt, the end is the same", arguments: 0..<50)
+    @Test("The table converges for any splits and merges, learned in any order", arguments: 0..<50)
     func anyOrder(seed: UInt64) {
         var random = SplitMix(seed: seed)
         var current = PartitionLayout(partitions: 1 + Int(seed % 5)).descriptors
@@ -86,7 +86,7 @@ struct RoutingTableTests {
     }
 }
 
-@Suite("What is written about partitions")
+@Suite("Partition records")
 struct PlacementRecordTests {
     private let record = PlacementRecord(
         PartitionDescriptor(id: PartitionID(0x0102), range: KeyRange([1], [1, 0x35]), epoch: 300),
@@ -100,14 +100,14 @@ struct PlacementRecordTests {
         #expect(try PlacementRecord(key: record.key, encoded: bytes) == record)
     }
 
-    @Test func whatALaterProgramHasAddedIsKept() throws {
+    @Test func fieldsOfNewerVersionsArePreserved() throws {
         let later = bytes + [1, 2, 8, 9, 7, 0]
         let read = try PlacementRecord(key: record.key, encoded: later)
         #expect(read.descriptor == record.descriptor)
         #expect(read.encoded() == later)
     }
 
-    @Test func whatIsNoRecordIsRefused() {
+    @Test func malformedRecordsAreRejected() {
         #expect(throws: FieldError.self) { try PlacementRecord(key: [1], encoded: bytes) }
         for count in bytes.indices {
             #expect(throws: FieldError.self) { try PlacementRecord(key: record.key, encoded: Array(bytes[..<count])) }
@@ -122,7 +122,7 @@ struct PlacementRecordTests {
         }
     }
 
-    @Test func partitionsAreToldWhatTheyOwnUntilTheyKnow() {
+    @Test func rangeAssignmentsRepeatUntilApplied() {
         let table = RoutingTable(PartitionLayout(partitions: 3).descriptors)
         func due(_ id: UInt64, knows epoch: UInt64?) -> [UInt64] {
             let range = KeyRange([1], [2])

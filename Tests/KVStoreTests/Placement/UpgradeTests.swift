@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite("How a cluster comes to a new feature level")
+@Suite("Feature-level upgrades")
 struct UpgradeTests {
     private func options(_ program: FeatureLevel = .newest) -> StoreLoopOptions {
         var options = StoreLoopOptions()
@@ -13,7 +13,7 @@ struct UpgradeTests {
         return options
     }
 
-    /// A cluster that programs of these levels have begun.
+    /// A cluster bootstrapped by programs of these levels.
     private func started(_ programs: [FeatureLevel]) throws -> LoopCluster {
         let cluster = LoopCluster(programs.count)
         for (id, program) in zip(cluster.ids, programs) { try cluster.node(id.rawValue).start(options(program)) }
@@ -46,7 +46,7 @@ struct UpgradeTests {
         return outcome
     }
 
-    /// Why it is refused; empty where it is not.
+    /// The reason for rejecting the upgrade; empty if it is accepted.
     private func refusal(_ cluster: LoopCluster, at node: UInt64) -> String {
         if case .refused(let why)? = finalize(cluster, at: node) { why } else { "" }
     }
@@ -63,7 +63,7 @@ struct UpgradeTests {
         #expect(cluster.run(milliseconds: 5_000) { cluster.loop(2).level == .newest })
     }
 
-    @Test func aClusterThatOldProgramsBeganWithBeginsAtTheirs() throws {
+    @Test func aClusterBootstrappedWithOldProgramsStartsAtTheirLevel() throws {
         let cluster = try started([.newest, .first, .newest])
         defer { cluster.end() }
         cluster.run(milliseconds: 2_000)
@@ -71,7 +71,7 @@ struct UpgradeTests {
         #expect(cluster.loop(1).possibleLevel == .newest)
     }
 
-    @Test func programsChangeForwardAndBackUntilItIsFinalized() throws {
+    @Test func nodesCanUpgradeAndRollBackUntilFinalization() throws {
         let cluster = try started([.first, .first, .first])
         defer { cluster.end() }
         try restart(cluster, 1, .newest)
@@ -105,27 +105,27 @@ struct UpgradeTests {
         }
     }
 
-    /// A node dies at some moment after the order, and comes back.
+    /// A node crashes at some point after the order, and restarts.
     @Test(arguments: [(0, 2), (60, 1), (150, 3), (250, 1), (400, 2), (600, 1)] as [(UInt64, UInt64)])
-    func aCrashIsGoneOnFrom(milliseconds: UInt64, victim: UInt64) throws {
+    func anUpgradeResumesAfterACrash(milliseconds: UInt64, victim: UInt64) throws {
         let cluster = try started([.first, .first, .first])
         defer { cluster.end() }
         for node: UInt64 in [1, 2, 3] { try restart(cluster, node, .newest) }
         cluster.loop(1).orderUpgrade(patienceTicks: 1_000) { _ in }
         cluster.run(milliseconds: milliseconds)
         try restart(cluster, victim, .newest)
-        // Before anything was written down, the order is refused or dies with its node: it can be repeated.
+        // If nothing was persisted yet, the order is rejected or lost with its node, and can be repeated.
         if cluster.loop(2).possibleLevel != nil, cluster.loop(2).nextLevel == nil {
             #expect(finalize(cluster, at: 2) == .done)
         }
         #expect(cluster.run(milliseconds: 20_000) { levels(cluster).allSatisfy { $0 == .newest } })
     }
 
-    @Test func aNodeThatHasGoneBackBeforeItWroteTheLevelKeepsItOutOfForce() throws {
+    @Test func aNodeRolledBackBeforePersistingTheLevelBlocksItsActivation() throws {
         let cluster = try started([.first, .first, .first])
         defer { cluster.end() }
         for node: UInt64 in [1, 2, 3] { try restart(cluster, node, .newest) }
-        // Node 3 has said that it knows the level, and hears nothing of the order.
+        // Node 3 has reported support for the level, but does not receive the order.
         cluster.loop(1).orderUpgrade(patienceTicks: 1_000) { _ in }
         let isAgreed = cluster.run(milliseconds: 5_000) { cluster.loop(1).nextLevel == .newest }
         #expect(isAgreed)
@@ -164,7 +164,7 @@ struct UpgradeTests {
         #expect(loop.store.status(of: StoreLoop.metaPartition)?.term == Term(9))
     }
 
-    @Test func aProgramThatDoesNotKnowTheClustersLevelEnds() throws {
+    @Test func aProgramThatDoesNotSupportTheClusterLevelExits() throws {
         let cluster = try started([.newest, .newest, .newest])
         defer { cluster.end() }
         cluster.node(2).mayFail = true
@@ -173,7 +173,7 @@ struct UpgradeTests {
         #expect(cluster.node(2).failures == [.outdated(cluster: 9, program: .newest)])
     }
 
-    @Test func recordsKeepWhatLaterProgramsHaveAdded() throws {
+    @Test func recordsPreserveFieldsOfNewerVersions() throws {
         let bytes: [UInt8] = [1, 7, 2, 3, 1, 2, 0xAA, 0xBB]
         let record = try ClusterRecord(encoded: bytes)
         #expect(record.revision == 7 && record.level == 2 && record.next == 3)

@@ -3,15 +3,15 @@ import Testing
 
 @testable import KVStore
 
-/// Few changes and many are kept in different ways: what comes of them is the same as with a dictionary.
+/// Small and large sets have different representations. Both must behave like a dictionary.
 @Test(arguments: [4, ChangeSet.maxSorted, 4 * ChangeSet.maxSorted])
-func changesAreThoseOfADictionary(keys: Int) {
+func changesMatchADictionaryModel(keys: Int) {
     var generator = SeededGenerator(seed: UInt64(keys))
     var set = ChangeSet()
     var model: [[UInt8]: TransactionDraft.Change] = [:]
     for step in 0..<4 * keys {
         let number = generator.next() % UInt64(keys)
-        // Some keys begin others.
+        // Some keys are prefixes of others.
         let key = [UInt8](repeating: 7, count: Int(number % 5) + 1) + [UInt8(truncatingIfNeeded: number / 5)]
         let change = TransactionDraft.Change(key: key, .put([UInt8(truncatingIfNeeded: step)]), isNew: step % 2 == 0)
         #expect(set[key] == model[key])

@@ -42,7 +42,7 @@ struct CoordinatorTests {
         }
     }
 
-    /// Brings a transaction of two partitions to where its commit was sent.
+    /// Advances a two-partition transaction until its commit is sent.
     private func committing() -> Coordinator {
         var (coordinator, _) = begun("a", "x")
         _ = coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true)
@@ -90,7 +90,7 @@ struct CoordinatorTests {
     }
 
     @Test(
-        "A record stays until every participant has carried out what it says",
+        "A record is kept until every participant has applied its outcome",
         arguments: [
             PartitionResponse.outcome(.needsNewerTimestamp(key: bytes("x"))), .outcome(.wrongPartition(epoch: 5)),
             moved,
@@ -102,7 +102,7 @@ struct CoordinatorTests {
         #expect(coordinator.received(response, by: Self.right, isCertain: true) == [.end])
     }
 
-    @Test("An outcome that comes when time was over is told to participants, and not once more to who asked")
+    @Test("An outcome after the timeout goes to the participants, and not again to the caller")
     func lateOutcome() {
         var coordinator = committing()
         #expect(coordinator.timeOut() == [.finish(.failed(.unknown))])
@@ -114,7 +114,7 @@ struct CoordinatorTests {
     }
 
     @Test(
-        "Whatever comes when time was over is told to nobody twice",
+        "A response after the timeout never completes the caller twice",
         arguments: [PartitionResponse.outcome(.rolledBack), .outcome(.tooLate), .overloaded, moved]
     )
     func lateFailure(response: PartitionResponse) {
@@ -124,7 +124,7 @@ struct CoordinatorTests {
         #expect(!actions.contains { if case .finish = $0 { true } else { false } })
     }
 
-    @Test("A commit whose answer is lost is unknown")
+    @Test("A commit whose response is lost is unknown")
     func lostCommit() {
         var coordinator = committing()
         #expect(
@@ -132,7 +132,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("Whoever does not know of all copies has himself barred before he says that nothing has happened")
+    @Test("With copies in doubt, the coordinator bars the transaction before reporting no effect")
     func barred() {
         var (coordinator, _) = begun("a")
         #expect(
@@ -147,7 +147,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A bar that comes too late tells that it has happened")
+    @Test("A bar that arrives too late reports the commit")
     func barredTooLate() {
         var (coordinator, _) = begun("a")
         _ = coordinator.received(Self.moved, by: Self.left, isCertain: false)
@@ -158,7 +158,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A bar of which nothing is heard leaves it unknown")
+    @Test("A bar without a response leaves the outcome unknown")
     func unbarred() {
         var (coordinator, _) = begun("a")
         _ = coordinator.received(Self.moved, by: Self.left, isCertain: false)
@@ -175,13 +175,13 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("Nobody remembering a transaction of one round leaves it unknown")
-    func forgotten() {
+    @Test("A one-round transaction outside the deduplication window is unknown")
+    func expiredOutcome() {
         var (coordinator, _) = begun("a")
         #expect(coordinator.received(.expired, by: Self.left, isCertain: false) == [.finish(.failed(.unknown)), .end])
     }
 
-    @Test("A part that cannot be prepared rolls back all that may be, and itself")
+    @Test("A failed prepare rolls back itself and every part that may be prepared")
     func failedPrepare() {
         var (coordinator, _) = begun("a", "x")
         _ = coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true)
@@ -204,7 +204,7 @@ struct CoordinatorTests {
         #expect(coordinator.fetched(9) == [])
     }
 
-    @Test("Who has locked a key goes through its record, even if one partition would do")
+    @Test("A transaction that has locked a key uses a record, even within one partition")
     func locked() {
         let (_, actions) = begun("b", locked: "a")
         guard case .send(Self.left, .prepare(let prepare))? = actions.only else {
@@ -214,7 +214,7 @@ struct CoordinatorTests {
         #expect(prepare.primary == bytes("a") && prepare.step == 1)
     }
 
-    @Test("Who gives up says unknown only where a commit was sent")
+    @Test("Giving up reports unknown only if a commit was sent")
     func givingUp() {
         var (preparing, _) = begun("a", "x")
         #expect(preparing.giveUp() == [.finish(.failed(.stopping)), .end])

@@ -5,7 +5,7 @@ import Testing
 @Suite("Latches")
 struct LatchTableTests {
     @Test(
-        "Shared goes with shared, additive with additive, nothing else",
+        "Only two shared or two additive latches are compatible",
         arguments: [
             (reading("k"), reading("k"), true), (adding(1, to: "k"), adding(2, to: "k"), true),
             (reading("k"), adding(1, to: "k"), false), (adding(1, to: "k"), reading("k"), false),
@@ -29,7 +29,7 @@ struct LatchTableTests {
     }
 
     @Test(
-        "A range keeps every change out, and every change inside keeps a range out",
+        "A range and a change inside it exclude each other",
         arguments: [putting("b"), adding(1, to: "b"), TransactionDraft(changes: [.init(key: bytes("b"), .delete)])]
     )
     func ranges(change: TransactionDraft) {
@@ -45,7 +45,7 @@ struct LatchTableTests {
         #expect(latches.conflict(with: Claims(of: scan))?.0 == 2)
     }
 
-    @Test("What is let go stands in nobody's way, and letting go what was not taken does no harm")
+    @Test("A released latch blocks nothing, and releasing one that is not held is harmless")
     func release() {
         var latches = LatchTable()
         latches.acquire(Claims(of: putting("k", "l")), for: 1)
@@ -55,7 +55,7 @@ struct LatchTableTests {
         #expect(latches.conflict(with: Claims(of: putting("k", "l"))) == nil && latches.isEmpty)
     }
 
-    @Test("Who reads and writes a key at once is still in the way of those who add to it")
+    @Test("A transaction that reads and writes a key still blocks additions to it")
     func readAndAdd() {
         var draft = adding(1, to: "k")
         draft.start = 1
@@ -66,7 +66,7 @@ struct LatchTableTests {
         #expect(latches.conflict(with: Claims(of: draft))?.0 == 1)
     }
 
-    @Test("Those who change one of many keys are named once, and readers are not")
+    @Test("Writers of any of the keys are listed once, and readers are not")
     func changers() {
         var latches = LatchTable()
         latches.acquire(Claims(of: putting("k", "l")), for: 2)
@@ -76,7 +76,7 @@ struct LatchTableTests {
         #expect(latches.holders(changing: KeyRange(bytes("a"), bytes("m"))) == [2])
     }
 
-    /// Claims as they were taken, which are all looked through.
+    /// A plain list of claims, searched linearly.
     private struct Model {
         var held: [(number: UInt64, claims: Claims)] = []
 
@@ -103,11 +103,11 @@ struct LatchTableTests {
         }
     }
 
-    @Test("It says what a look through all claims would say", arguments: 0..<40)
+    @Test("The table matches a linear scan of all claims", arguments: 0..<40)
     func model(seed: UInt64) {
         var random = SplitMix(seed: seed)
         func draw(_ bound: Int) -> Int { Int.random(in: 0..<bound, using: &random) }
-        // Few keys are used by many at a time; many keys need more and more room.
+        // Few keys cause contention; many keys make the table grow.
         let keyCount = seed % 2 == 0 ? 6 : 400
         // Keys differ within their first eight bytes, or only after them.
         let start = String(repeating: "k", count: [1, 6, 9][Int(seed % 3)])
@@ -134,7 +134,7 @@ struct LatchTableTests {
             #expect(latches.holders(changing: keys) == model.changers { keys.contains($0) })
             latches.acquire(claims, for: number)
             model.held.append((number, claims))
-            // At times everybody leaves.
+            // Occasionally all latches are released.
             let staying = draw(100) == 0 ? 0 : 40
             while model.held.count > staying {
                 let ended = model.held.remove(at: draw(model.held.count)).number

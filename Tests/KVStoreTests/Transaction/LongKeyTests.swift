@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// The longest key that users may have lies behind a byte of its space: whoever may write it may read it.
+/// The longest user key is stored after a key-space byte. If it can be written, it must be readable.
 @Suite struct LongKeyTests {
     private static let key = [UInt8](repeating: UInt8(ascii: "k"), count: KeyValueLimits.keyBytes)
 
@@ -12,25 +12,25 @@ import Testing
     init() throws { started = try StartedCluster(partitions: 2) }
 
     private func value(_ key: [UInt8], _ consistency: ReadConsistency, at node: UInt64) throws -> [UInt8]? {
-        var answer: Result<VersionedValue?, KeyValueError>?
-        started.cluster.loop(node).value(of: key, consistency) { answer = $0 }
-        started.cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()?.bytes
+        var response: Result<VersionedValue?, KeyValueError>?
+        started.cluster.loop(node).value(of: key, consistency) { response = $0 }
+        started.cluster.run(milliseconds: 20_000) { response != nil }
+        return try #require(response).get()?.bytes
     }
 
     private func write(_ value: [UInt8]?, at key: [UInt8]) throws -> KeyVersion {
-        var answer: Result<KeyVersion, KeyValueError>?
-        started.cluster.loop(1).write(value, at: key, if: .none, patience: .seconds(5)) { answer = $0 }
-        started.cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()
+        var response: Result<KeyVersion, KeyValueError>?
+        started.cluster.loop(1).write(value, at: key, if: .none, patience: .seconds(5)) { response = $0 }
+        started.cluster.run(milliseconds: 20_000) { response != nil }
+        return try #require(response).get()
     }
 
     private func lockingRead(_ key: [UInt8]) throws -> StoredEntry? {
-        var answer: Result<(StoredEntry?, TransactionAttempt), TransactionError>?
+        var response: Result<(StoredEntry?, TransactionAttempt), TransactionError>?
         let loop = started.cluster.loop(1)
-        loop.readLocking(key, loop.transactionAttempt(age: nil), patience: .seconds(5)) { answer = $0 }
-        started.cluster.run(milliseconds: 20_000) { answer != nil }
-        let (entry, attempt) = try #require(answer).get()
+        loop.readLocking(key, loop.transactionAttempt(age: nil), patience: .seconds(5)) { response = $0 }
+        started.cluster.run(milliseconds: 20_000) { response != nil }
+        let (entry, attempt) = try #require(response).get()
         loop.abandon(attempt)
         return entry
     }
@@ -52,7 +52,7 @@ import Testing
             }
             #expect(try lockingRead(stored)?.content == .bytes(Array(text.utf8)))
         }
-        // Everybody has heard by now.
+        // Lets all nodes catch up.
         started.cluster.run(milliseconds: 1_000)
         for node in started.cluster.ids.map(\.rawValue) {
             #expect(try value(Self.key, .stale, at: node) == Array("two".utf8))
@@ -65,7 +65,7 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func aLongerKeyIsTurnedAwayAtTheDoor() throws {
+    @Test func aLongerKeyIsRejectedOnSubmission() throws {
         let longer = Self.key + [1]
         for consistency in [ReadConsistency.linearizable, .stale] {
             let error = #expect(throws: KeyValueError.self) { try value(longer, consistency, at: 1) }

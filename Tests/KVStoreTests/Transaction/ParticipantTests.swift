@@ -14,7 +14,7 @@ struct ParticipantTests {
         _ = participant.takeActions()
     }
 
-    /// Takes a request in, and returns its number and what is to be done.
+    /// Submits a request and returns its number and the resulting actions.
     private mutating func receive(_ request: PartitionRequest) -> (number: UInt64, actions: [Participant.Action]) {
         let number = participant.receive(request, now: now, contents: contents)
         return (number, participant.takeActions())
@@ -54,7 +54,7 @@ struct ParticipantTests {
 
     private static let nothing = PartitionResponse.entries([nil])
 
-    // MARK: The beginning
+    // MARK: New leader
 
     @Test("A new leader admits steps once it has caught up, in the order in which they came, and reads at any time")
     mutating func newLeader() {
@@ -67,12 +67,12 @@ struct ParticipantTests {
         let (reader, reading) = receive(read("a"))
         #expect(reading == [.confirm(reader)])
         participant.unconfirmed(Participant.start, now: now, contents: contents)
-        #expect(participant.takeActions() == [], "it is asked again with the next tick")
+        #expect(participant.takeActions() == [], "it is retried on the next tick")
         #expect(tick(1) == [.confirm(Participant.start)])
         #expect(confirmed(Participant.start) == [.fetchTimestamp(first), .fetchTimestamp(second)])
     }
 
-    @Test("Who came early waits as long as others do, and is turned away when the leadership ends before it has begun")
+    @Test("An early request has the usual timeout, and is rejected if the leader steps down before catching up")
     mutating func earlySteps() {
         participant = Participant(term: Term(4))
         participant.begin()
@@ -84,7 +84,7 @@ struct ParticipantTests {
         #expect(confirmed(Participant.start) == [])
     }
 
-    @Test("Who was routed by a later epoch is to ask again; who prepares by an earlier one hears which it is")
+    @Test("A request with a later epoch must retry; a prepare with an earlier one learns the current epoch")
     mutating func epochs() {
         contents.epoch = 3
         func routed(_ epoch: UInt64) -> PartitionRequest {
@@ -96,7 +96,7 @@ struct ParticipantTests {
         }
         let (late, turnedDown) = receive(routed(4))
         #expect(turnedDown == [.respond(late, .moved(to: nil, mayHappen: false))])
-        // A copy of it may have committed in its own epoch: the log tells.
+        // A duplicate may have committed in its own epoch, so the log decides.
         let (early, admitted) = receive(routed(2))
         #expect(admitted == [.fetchTimestamp(early)])
     }
@@ -121,7 +121,7 @@ struct ParticipantTests {
         #expect(participant.isIdle && participant.latches.isEmpty)
     }
 
-    @Test("Who comes later waits for latches, those of reads included, and goes on when they are let go")
+    @Test("A later request waits for latches, including read latches, and proceeds on release")
     mutating func latchesCoverReads() {
         var draft = putting("b")
         draft.start = 5
@@ -145,7 +145,7 @@ struct ParticipantTests {
     }
 
     @Test(
-        "What needs a newer timestamp, or one of this term, keeps its latches and fetches another",
+        "A step that needs a newer timestamp, or one of this term, keeps its latches and fetches another",
         arguments: [TransactionOutcome.needsNewerTimestamp(key: bytes("c")), .wrongTerm]
     )
     mutating func newerTimestamp(outcome: TransactionOutcome) {
@@ -159,7 +159,7 @@ struct ParticipantTests {
         }
     }
 
-    @Test("Who needs one newer timestamp after the other gives up when his time is over")
+    @Test("A step that keeps needing newer timestamps times out")
     mutating func newerTimestampsEnd() {
         let (number, _) = receive(oneRound(1, adding(1, to: "c")))
         _ = fetched(20, for: number)
@@ -170,7 +170,7 @@ struct ParticipantTests {
         #expect(participant.latches.isEmpty && participant.isIdle)
     }
 
-    @Test("A read that waits for what is lost is not answered: it may take place under the next leader")
+    @Test("A read that waits for a lost proposal is not served: the next leader may commit it")
     mutating func lostBeforeARead() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
@@ -187,7 +187,7 @@ struct ParticipantTests {
         #expect(participant.isIdle && participant.latches.isEmpty)
     }
 
-    @Test("A resolution that was not carried out frees nobody")
+    @Test("A resolution that was not applied wakes no waiter")
     mutating func unresolved() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (reader, _) = receive(read("a"))
@@ -197,13 +197,13 @@ struct ParticipantTests {
         #expect(applied(resolution, outcome) == [.respond(resolution, .outcome(outcome))])
     }
 
-    @Test("What meets an intent when it is applied lets go its latches, and waits")
+    @Test("A step that meets an intent when applied releases its latches and waits")
     mutating func blockedWhenApplied() {
         let (number, _) = receive(oneRound(1, putting("a")))
         let (reader, _) = receive(read("a"))
         _ = fetched(20, for: number)
         #expect(confirmed(reader) == [])
-        // Whatever it comes to now lies behind the read.
+        // Any outcome is now ordered after the read.
         #expect(applied(number, .blocked(key: bytes("a"), by: holder(9))) == [.respond(reader, Self.nothing)])
         #expect(participant.latches.isEmpty)
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .rolledBack))
@@ -212,7 +212,7 @@ struct ParticipantTests {
         )
     }
 
-    @Test("A step that is asked for again is done once, and its last asker is answered")
+    @Test("A retried step runs once, and its last caller gets the response")
     mutating func repeated() {
         let (first, _) = receive(oneRound(1, putting("a")))
         let (second, actions) = receive(oneRound(1, putting("a")))
@@ -223,7 +223,7 @@ struct ParticipantTests {
 
     // MARK: Reads
 
-    @Test("What ends a transaction is in the log once, however often it is asked for, and every asker is answered")
+    @Test("A step that ends a transaction is logged once, and every caller gets a response")
     mutating func endingsOnce() {
         let resolution = PartitionRequest.resolve(1, anchor: bytes("a"), .committed(20))
         let (first, actions) = receive(resolution)
@@ -234,14 +234,16 @@ struct ParticipantTests {
         let (second, repeated) = receive(resolution)
         let (third, again) = receive(resolution)
         #expect(repeated.isEmpty && again.isEmpty)
-        let answer = PartitionResponse.outcome(.done)
-        #expect(applied(first, .done) == [.respond(first, answer), .respond(second, answer), .respond(third, answer)])
-        // What is asked for later is a new request: the entry before may have been of no use to it.
+        let response = PartitionResponse.outcome(.done)
+        #expect(
+            applied(first, .done) == [.respond(first, response), .respond(second, response), .respond(third, response)]
+        )
+        // A later request is proposed again, because the earlier entry may not have covered it.
         #expect(receive(resolution).actions.count == 1)
     }
 
-    @Test("Who has waited longest asks again when too many wait for one ending; when a leadership ends, all do")
-    mutating func manyAskers() {
+    @Test("The oldest caller retries if too many wait for one ending; all do when the leader steps down")
+    mutating func manyCallers() {
         let question = PartitionRequest.decide(1, primary: bytes("a"), mustEnd: true)
         let first = receive(question).number
         let others = (1...16).map { _ in receive(question).number }
@@ -254,7 +256,7 @@ struct ParticipantTests {
         )
     }
 
-    @Test("A read of the latest waits for the latches that are there when it comes, and for no later ones")
+    @Test("A read of the latest version waits only for latches held on arrival")
     mutating func latestWaits() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
@@ -267,7 +269,7 @@ struct ParticipantTests {
         #expect(applied(writer, .committed(20)).contains(.respond(reader, .entries([entry]))))
     }
 
-    @Test("A read at a timestamp waits for who may have an earlier one, and for nobody else")
+    @Test("A read at a timestamp waits only for writers that may have an earlier one")
     mutating func snapshotWaits() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
@@ -278,7 +280,7 @@ struct ParticipantTests {
         #expect(applied(writer, .committed(20)).contains(.respond(late, Self.nothing)))
     }
 
-    @Test("A read at a timestamp waits for who has none yet: he may be about to be given an earlier one")
+    @Test("A read at a timestamp waits for a writer without one, which may still get an earlier one")
     mutating func fetchingWaits() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         let (reader, _) = receive(read("a", at: 21))
@@ -299,7 +301,7 @@ struct ParticipantTests {
         #expect(applied(writer, .committed(20)).contains(.respond(inside, page)))
     }
 
-    @Test("No read is answered before somebody has confirmed that its leader leads")
+    @Test("No read is served before leadership is confirmed")
     mutating func unconfirmed() {
         let (reader, actions) = receive(read("a"))
         #expect(actions == [.confirm(reader)])
@@ -307,7 +309,7 @@ struct ParticipantTests {
         #expect(participant.takeActions() == [.respond(reader, .moved(to: nil, mayHappen: false))])
     }
 
-    @Test("A read waits for intents that may come to lie below it, and asks their primary when their time is over")
+    @Test("A read waits for intents that may commit below it, and queries their primary when they expire")
     mutating func readWaitsForIntents() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive, floor: 15)]
         let (early, _) = receive(read("a", at: 15))
@@ -325,7 +327,7 @@ struct ParticipantTests {
         #expect(applied(resolution, .done).contains(.respond(late, Self.nothing)))
     }
 
-    @Test("What an entry of another leadership has ended is waited for no longer than a tick")
+    @Test("A transaction ended by another leader's entry blocks for at most one tick")
     mutating func endedByOthers() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (number, _) = receive(oneRound(1, putting("a")))
@@ -333,7 +335,7 @@ struct ParticipantTests {
         #expect(tick(1) == [.fetchTimestamp(number)])
     }
 
-    @Test("Who reads what he has locked does not wait for himself")
+    @Test("A transaction's read does not wait for its own locks")
     mutating func ownIntents() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (reader, _) = receive(read("a", by: 9))
@@ -354,14 +356,14 @@ struct ParticipantTests {
         #expect(step.floor == 40 && proposal.identity == nil)
     }
 
-    @Test("A read does not wait for what is being prepared: it commits later")
+    @Test("A read does not wait for a prepare in progress, which commits later")
     mutating func preparing() {
         _ = receive(prepareRequest(1, putting("a")))
         let (reader, _) = receive(read("a"))
         #expect(confirmed(reader) == [.respond(reader, Self.nothing)])
     }
 
-    @Test("Who holds something elsewhere and is younger waits a bounded time for an older one; the older one waits on")
+    @Test("A younger transaction with intents elsewhere waits a bounded time; an older one keeps waiting")
     mutating func waitDie() {
         contents.held = [.init(holder: holder(9, age: 5), key: bytes("a"), mode: .exclusive)]
         let (younger, _) = receive(prepareRequest(1, putting("a"), age: 6))
@@ -375,15 +377,15 @@ struct ParticipantTests {
         contents.held = [.init(holder: holder(9, age: 1), key: bytes("a"), mode: .exclusive)]
         let (number, _) = receive(oneRound(1, putting("a"), age: 9))
         #expect(!tick(participant.options.waitDieTicks * 2).contains(.respond(number, .died(key: bytes("a")))))
-        let answer = Participant.Action.respond(number, .timedOut(key: bytes("a")))
-        #expect(tick(participant.options.patienceTicks).contains(answer))
+        let response = Participant.Action.respond(number, .timedOut(key: bytes("a")))
+        #expect(tick(participant.options.patienceTicks).contains(response))
     }
 
-    @Test("Who comes later queues behind an older one that waits for the same key")
+    @Test("A later transaction queues after an older one that waits for the same key")
     mutating func queue() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .shared)]
         let (writer, _) = receive(oneRound(1, putting("a"), age: 4))
-        // It would go well with what is held, but the writer would wait for ever.
+        // The reader is compatible with the held latches, but would starve the writer.
         let (reader, actions) = receive(oneRound(2, reading("a"), age: 6))
         #expect(actions == [])
         contents.held = []
@@ -395,7 +397,7 @@ struct ParticipantTests {
 
     // MARK: Decisions
 
-    @Test("What a record says is answered at once; what is not over yet stays so until its time is over")
+    @Test("A recorded outcome is returned immediately; a pending transaction stays pending until it expires")
     mutating func decisions() {
         contents.records = [1: .committed(20), 2: .rolledBack, 3: .pending(expires: 50)]
         func decide(_ id: TransactionID, mustEnd: Bool = false) -> PartitionRequest {
@@ -411,7 +413,7 @@ struct ParticipantTests {
         #expect(receive(decide(3)).actions == [.propose(5, .init(identity: nil, command: expired))])
     }
 
-    /// Its record would not outlast the steps that are still on their way: one of them could take effect after all.
+    /// Its record would not outlast the steps still in flight, so one of them could take effect after all.
     @Test("A transaction of which nothing is known is not ended by a node that does not know the time")
     mutating func endedWithoutTime() {
         let question = PartitionRequest.decide(1, primary: bytes("a"), mustEnd: true)
@@ -422,17 +424,17 @@ struct ParticipantTests {
         #expect(receive(question).actions == [.propose(2, .init(identity: nil, command: ended))])
     }
 
-    @Test("What has expired is asked about even if nobody waits for it")
-    mutating func sweep() {
+    @Test("Expired intents are queried even without waiters")
+    mutating func expiredIntents() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         #expect(tick(participant.options.expiryScanTicks) == [])
         now.cluster = 101
         #expect(tick(participant.options.expiryScanTicks) == [.ask(holder(9), key: bytes("a"))])
     }
 
-    // MARK: The end
+    // MARK: Stepping down
 
-    @Test("When a leadership ends, everybody is told whether a copy of his may be in the log")
+    @Test("On step-down, every caller learns whether its request may be in the log")
     mutating func stepDown() {
         let (waiting, _) = receive(oneRound(1, putting("a")))
         let (proposed, _) = receive(oneRound(2, putting("b")))
@@ -447,7 +449,7 @@ struct ParticipantTests {
         )
     }
 
-    @Test("What may be in the log and is heard of no more is unknown")
+    @Test("A lost proposal that may be in the log is unknown")
     mutating func lost() {
         let (number, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: number)

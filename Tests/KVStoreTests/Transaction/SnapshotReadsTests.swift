@@ -2,9 +2,9 @@ import Testing
 
 @testable import KVStore
 
-@Suite("What was read of a snapshot")
+@Suite("Snapshot reads")
 struct SnapshotReadsTests {
-    @Test("Each key is asked for once, also one that has nothing")
+    @Test("Each key is requested once, even if it is absent")
     func keys() {
         let memory = SnapshotCache()
         #expect(memory.missing(of: [[1], [2], [1]]) == [[1], [2]])
@@ -14,7 +14,7 @@ struct SnapshotReadsTests {
         #expect(memory.entries(of: [[2], [1], [2]]) == [nil, entry, nil])
     }
 
-    @Test("A page is that of its range and its limit")
+    @Test("A page is identified by its range and limit")
     func pages() {
         let memory = SnapshotCache()
         let range = KeyRange([1], [2])

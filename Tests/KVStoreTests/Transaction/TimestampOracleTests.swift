@@ -8,7 +8,7 @@ struct TimestampOracleTests {
     private var oracle = TimestampOracle(term: Term(2), voters: 3)
     private var now = MonotonicTime(nanoseconds: 10_000_000_000)
 
-    private mutating func ask(
+    private mutating func sendRequest(
         _ number: UInt64,
         count: Int = 1,
         node: UInt64 = 1,
@@ -27,9 +27,9 @@ struct TimestampOracleTests {
         )
     }
 
-    /// Brings the oracle to where it has a window to hand out from.
+    /// Advances the oracle until it has a reserved window.
     private mutating func open(at reserved: Timestamp) {
-        _ = ask(100)
+        _ = sendRequest(100)
         for action in oracle.roundEnded(reserved: reserved, now: now) {
             if case .reserve(let below) = action { _ = oracle.reserved(below: below, now: now) }
         }
@@ -41,10 +41,10 @@ struct TimestampOracleTests {
         return answers
     }
 
-    @Test("Nothing is handed out below what a predecessor may have handed out, nor before more is in the log")
+    @Test("No timestamp is issued below a predecessor's limit, or before a new reservation is logged")
     mutating func begins() {
         let reserved = Timestamp(milliseconds: 500)
-        #expect(ask(1) == [.confirm])
+        #expect(sendRequest(1) == [.confirm])
         let actions = oracle.roundEnded(reserved: reserved, now: now)
         #expect(answers(actions).isEmpty)
         guard case .reserve(let below)? = actions.only else {
@@ -56,48 +56,48 @@ struct TimestampOracleTests {
         #expect(first.map { $0 > reserved && $0 < below } == true)
     }
 
-    @Test("Who comes while a round is under way is answered after the next one")
+    @Test("A request that arrives during a round is served after the next one")
     mutating func laterRequests() {
         open(at: .zero)
-        #expect(ask(1) == [.confirm])
-        #expect(ask(2) == [])
+        #expect(sendRequest(1) == [.confirm])
+        #expect(sendRequest(2) == [])
         let first = oracle.roundEnded(reserved: .zero, now: now)
         #expect(answers(first).keys.sorted() == [1])
         #expect(first.contains(.confirm))
         #expect(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted() == [2])
     }
 
-    @Test("A request that confirms the leadership is answered at once; the others still wait for their round")
+    @Test("A request that confirms leadership is served immediately; others wait for their round")
     mutating func confirmedRequests() {
-        #expect(ask(1, isConfirmed: true) == [.confirm], "the limit is not known yet")
+        #expect(sendRequest(1, isConfirmed: true) == [.confirm], "the limit is not known yet")
         for case .reserve(let below) in oracle.roundEnded(reserved: .zero, now: now) {
             #expect(answers(oracle.reserved(below: below, now: now)).keys.sorted() == [1])
         }
-        #expect(ask(2) == [.confirm])
-        #expect(answers(ask(3, isConfirmed: true)).keys.sorted() == [3])
+        #expect(sendRequest(2) == [.confirm])
+        #expect(answers(sendRequest(3, isConfirmed: true)).keys.sorted() == [3])
         #expect(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted() == [2])
     }
 
-    @Test("A round that fails answers nobody who waits, and tells who they are")
+    @Test("A failed round serves no waiting request, and returns them all")
     mutating func failedRound() {
         open(at: .zero)
-        _ = ask(1)
-        _ = ask(2)
+        _ = sendRequest(1)
+        _ = sendRequest(2)
         #expect(oracle.roundFailed() == [1, 2])
-        #expect(ask(3) == [.confirm])
+        #expect(sendRequest(3) == [.confirm])
     }
 
     @Test("Batches do not overlap, whatever their lengths")
     mutating func batches() {
         open(at: .zero)
-        _ = ask(1, count: 10)
+        _ = sendRequest(1, count: 10)
         _ = oracle.roundEnded(reserved: .zero, now: now)
         var last = Timestamp.zero
         for number in UInt64(2)...50 {
             let count = Int(number * 7 % 13) + 1
-            _ = ask(number, count: count)
+            _ = sendRequest(number, count: count)
             guard let first = answers(oracle.roundEnded(reserved: .zero, now: now))[number] else {
-                Issue.record("\(number) was not answered")
+                Issue.record("\(number) got no response")
                 return
             }
             #expect(first > last)
@@ -105,13 +105,13 @@ struct TimestampOracleTests {
         }
     }
 
-    @Test("Nothing at or above the limit is handed out before a new limit is in the log")
+    @Test("No timestamp at or above the limit is issued before a new limit is logged")
     mutating func limit() {
         open(at: .zero)
         var waiting: UInt64 = 1
         var reservation: Timestamp?
         while reservation == nil {
-            _ = ask(waiting, count: TimestampOracle.maxTimestamps)
+            _ = sendRequest(waiting, count: TimestampOracle.maxTimestamps)
             let actions = oracle.roundEnded(reserved: .zero, now: now)
             for case .reserve(let below) in actions { reservation = below }
             if answers(actions)[waiting] == nil { break }
@@ -128,11 +128,11 @@ struct TimestampOracleTests {
     mutating func slewed() {
         open(at: Timestamp(milliseconds: 1_000))
         let begin = Timestamp(milliseconds: 1_000)
-        for node in UInt64(1)...3 { _ = ask(node, node: node, clock: 9_000_000_000) }
+        for node in UInt64(1)...3 { _ = sendRequest(node, node: node, clock: 9_000_000_000) }
         _ = oracle.roundEnded(reserved: .zero, now: now)
         _ = oracle.roundEnded(reserved: .zero, now: now)
         now = now + .seconds(1)
-        _ = ask(9)
+        _ = sendRequest(9)
         let first = answers(oracle.roundEnded(reserved: .zero, now: now))[9] ?? .zero
         #expect((begin.milliseconds + 900...begin.milliseconds + 1_100).contains(first.milliseconds))
     }
@@ -140,18 +140,18 @@ struct TimestampOracleTests {
     @Test("After a full stop it steps forward to the median of the nodes' clocks")
     mutating func steps() {
         let clock: UInt64 = 1_700_000_000_000
-        _ = ask(1, node: 1, clock: clock, hasTime: false)
-        _ = ask(2, node: 2, clock: clock + 5, hasTime: false)
+        _ = sendRequest(1, node: 1, clock: clock, hasTime: false)
+        _ = sendRequest(2, node: 2, clock: clock + 5, hasTime: false)
         var actions = oracle.roundEnded(reserved: .zero, now: now)
         actions += oracle.roundEnded(reserved: .zero, now: now)
         for case .reserve(let below) in actions { actions += oracle.reserved(below: below, now: now) }
         #expect(answers(actions)[1].map { $0.milliseconds } == clock)
     }
 
-    @Test("While any node has been told the time it does not step")
+    @Test("Time does not step while any node knows the cluster time")
     mutating func doesNotStep() {
-        _ = ask(1, node: 1, clock: 1_700_000_000_000, hasTime: false)
-        _ = ask(2, node: 2, clock: 1_700_000_000_000, hasTime: true)
+        _ = sendRequest(1, node: 1, clock: 1_700_000_000_000, hasTime: false)
+        _ = sendRequest(2, node: 2, clock: 1_700_000_000_000, hasTime: true)
         var actions = oracle.roundEnded(reserved: Timestamp(milliseconds: 77), now: now)
         actions += oracle.roundEnded(reserved: .zero, now: now)
         for case .reserve(let below) in actions { actions += oracle.reserved(below: below, now: now) }
@@ -159,46 +159,46 @@ struct TimestampOracleTests {
     }
 }
 
-@Suite("Timestamp desk")
-struct TimestampDeskTests {
-    @Test("Callers share a request until it is sent; who comes later has to wait for the next")
+@Suite("Timestamp batcher")
+struct TimestampBatcherTests {
+    @Test("Callers share a request until it is sent; later ones wait for the next")
     func shares() {
-        var desk = TimestampBatcher<UInt64>()
-        desk.want(1)
-        desk.want(2)
-        #expect(desk.send() == .init(batch: 1, count: 2))
-        desk.want(3)
-        #expect(desk.given(40, to: 1) == [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 41)])
-        #expect(desk.send() == .init(batch: 2, count: 1))
-        #expect(desk.given(50, to: 2) == [.init(caller: 3, timestamp: 50)])
-        #expect(desk.isIdle && desk.send() == nil)
+        var batcher = TimestampBatcher<UInt64>()
+        batcher.want(1)
+        batcher.want(2)
+        #expect(batcher.send() == .init(batch: 1, count: 2))
+        batcher.want(3)
+        #expect(batcher.given(40, to: 1) == [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 41)])
+        #expect(batcher.send() == .init(batch: 2, count: 1))
+        #expect(batcher.given(50, to: 2) == [.init(caller: 3, timestamp: 50)])
+        #expect(batcher.isIdle && batcher.send() == nil)
     }
 
-    @Test("A batch that was not answered is asked for again, and an answer that comes after all is nobody's")
-    func asksAgain() {
-        var desk = TimestampBatcher<UInt64>()
-        desk.want(1)
-        _ = desk.send()
-        desk.want(2)
-        desk.failed(1)
-        #expect(desk.given(40, to: 1) == [])
-        #expect(desk.send() == .init(batch: 2, count: 2))
-        #expect(desk.given(50, to: 2).map(\.caller) == [1, 2])
+    @Test("A batch without a response is retried, and a late response is ignored")
+    func retries() {
+        var batcher = TimestampBatcher<UInt64>()
+        batcher.want(1)
+        _ = batcher.send()
+        batcher.want(2)
+        batcher.failed(1)
+        #expect(batcher.given(40, to: 1) == [])
+        #expect(batcher.send() == .init(batch: 2, count: 2))
+        #expect(batcher.given(50, to: 2).map(\.caller) == [1, 2])
     }
 
-    @Test("What no oracle hands out is no answer, and nothing runs over that is counted from the last that is one")
+    @Test("An impossible timestamp is rejected, and counting from the largest valid one does not overflow")
     func endOfTime() throws {
         for first in [Timestamp.mintedEnd, .max] {
-            let answer = PartitionResponse.timestamps(first: first).encoded
-            #expect(throws: FieldError.self) { try PartitionResponse(encoded: answer) }
+            let response = PartitionResponse.timestamps(first: first).encoded
+            #expect(throws: FieldError.self) { try PartitionResponse(encoded: response) }
         }
         let first = Timestamp(Timestamp.mintedEnd.rawValue - 1)
-        let answer = PartitionResponse.timestamps(first: first)
-        #expect(try PartitionResponse(encoded: answer.encoded) == answer)
-        var desk = TimestampBatcher<UInt64>()
-        for caller in 0..<UInt64(TimestampOracle.maxTimestamps) { desk.want(caller) }
-        let sent = desk.send()
-        let given = desk.given(first, to: try #require(sent).batch)
+        let response = PartitionResponse.timestamps(first: first)
+        #expect(try PartitionResponse(encoded: response.encoded) == response)
+        var batcher = TimestampBatcher<UInt64>()
+        for caller in 0..<UInt64(TimestampOracle.maxTimestamps) { batcher.want(caller) }
+        let sent = batcher.send()
+        let given = batcher.given(first, to: try #require(sent).batch)
         let last = try #require(given.last).timestamp
         #expect(last.rawValue == first.rawValue + UInt64(TimestampOracle.maxTimestamps) - 1)
         var clock = ClusterClock()
@@ -209,8 +209,8 @@ struct TimestampDeskTests {
 
 @Suite("Cluster clock")
 struct ClusterClockTests {
-    @Test("It goes on by itself from what it has heard, and not a little back")
-    func goesOn() {
+    @Test("The clock advances from its last observation and ignores small steps back")
+    func advances() {
         var clock = ClusterClock()
         #expect(!clock.isSet && clock.now(.zero) == .zero)
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
@@ -222,8 +222,8 @@ struct ClusterClockTests {
         #expect(clock.now(later).milliseconds == 2_000)
     }
 
-    @Test("What a safe point may be taken from is what the oracle has handed out, however late this node thinks it is")
-    func greatestIsHandedOut() {
+    @Test("A safe point derives from issued timestamps, however far the local estimate is ahead")
+    func greatestIssued() {
         var clock = ClusterClock()
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .seconds(60)
@@ -234,12 +234,12 @@ struct ClusterClockTests {
         #expect(clock.greatest == Timestamp(milliseconds: 1_500))
     }
 
-    @Test("It goes back to an oracle that begins long before where it has come by itself")
+    @Test("The clock steps back to an oracle that starts far below its estimate")
     func followsTheOracleBack() {
         var clock = ClusterClock()
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .seconds(1_800)
-        // An answer from before says nothing.
+        // A stale response is ignored.
         clock.observe(Timestamp(milliseconds: 900), at: later)
         #expect(clock.now(later).milliseconds == 1_801_000)
         clock.observe(Timestamp(milliseconds: 2_000), at: later)

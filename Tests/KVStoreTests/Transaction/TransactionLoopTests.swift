@@ -25,7 +25,7 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func keysOfSeveralPartitionsChangeAtOneMoment() throws {
+    @Test func keysOfSeveralPartitionsChangeAtomically() throws {
         let started = try Started()
         let before = try started.timestamp()
         let version = try started.committed([
@@ -45,13 +45,13 @@ import Testing
     }
 
     /// A page takes a timestamp first, then goes from partition to partition.
-    @Test func everyNodeThatAPageIsReadFromHearsForWhichRequest() throws {
+    @Test func everyNodeServingAPageReceivesTheTraceID() throws {
         let started = try Started()
         let cluster = started.cluster
-        var told: [NodeID: [String]] = [:]
+        var reported: [NodeID: [String]] = [:]
         for id in cluster.ids {
             cluster.loop(id.rawValue).onTraced = { trace, work in
-                if case .request = work.kind { told[id, default: []].append(trace) }
+                if case .request = work.kind { reported[id, default: []].append(trace) }
             }
         }
         let range = OperatorKeys.range(prefix: [], from: nil)
@@ -68,20 +68,20 @@ import Testing
                 let leader = try #require(loop.store.leader(of: descriptor.id))
                 if leader == asker { continue }
                 others += 1
-                #expect(told[leader]?.contains("r-\(asker)") == true)
+                #expect(reported[leader]?.contains("r-\(asker)") == true)
             }
         }
         #expect(others > 0)
         cluster.end()
     }
 
-    @Test func whatOnePartitionRefusesHappensNowhere() throws {
+    @Test func aRejectionByOnePartitionAbortsAll() throws {
         let started = try Started()
         _ = try started.committed([.init(key: Self.b, .put([1]))])
-        let answer = started.commit(
+        let response = started.commit(
             TransactionDraft(changes: [.init(key: Self.a, .put([9])), .init(key: Self.b, .insert([9]))])
         )
-        #expect(answer == .failure(.refused(.checkFailed, key: Self.b)))
+        #expect(response == .failure(.refused(.checkFailed, key: Self.b)))
         #expect(try started.latest(Self.a) == nil)
         _ = try started.committed([.init(key: Self.a, .put([3]))])
         started.cluster.end()
@@ -104,21 +104,21 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func whatWasReadMustNotHaveChanged() throws {
+    @Test func readsAreValidatedAtCommit() throws {
         let started = try Started()
         _ = try started.committed([.init(key: Self.a, .put([1]))])
         let start = try started.timestamp()
         _ = try started.committed([.init(key: Self.a, .put([2]))], at: 2)
         for other in [Self.a, Self.b] {
-            let answer = started.commit(
+            let response = started.commit(
                 TransactionDraft(start: start, reads: [Self.a], changes: [.init(key: other, .put([3]))])
             )
-            #expect(answer == .failure(.conflict(key: Self.a)))
+            #expect(response == .failure(.conflict(key: Self.a)))
         }
         started.cluster.end()
     }
 
-    @Test func timestampsGoUpWhoeverMintsThem() throws {
+    @Test func timestampsIncreaseAcrossOracles() throws {
         let started = try Started()
         var last = Timestamp.zero
         for round in 0..<4 {
@@ -137,7 +137,7 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func whatWasLostIsAskedAgain() throws {
+    @Test func lostRequestsAreRetried() throws {
         let started = try Started()
         let home = try #require(started.cluster.loop(1).routing.partition(of: Self.c))
         let leader = try #require(started.cluster.loop(1).store.leader(of: home))
@@ -157,8 +157,8 @@ import Testing
         started.cluster.end()
     }
 
-    /// A leader that was halted, and does not know yet that another leads: what it is asked in that moment it does not
-    /// answer from what it has, neither as the latest nor at a timestamp of its own.
+    /// A paused leader does not know yet that it was deposed. It must not serve reads from its own state, either of the
+    /// latest version or at a timestamp of its own.
     @Test func aStaleLeaderServesNoBalance() throws {
         let started = try Started()
         let cluster = started.cluster
@@ -195,15 +195,15 @@ import Testing
         #expect(throws: TransactionError.self) { try latest?.get() }
         #expect(throws: TransactionError.self) { try snapshot?.get() }
 
-        // As soon as it hears from the others it tells what is true.
+        // Once it reaches the other nodes, it returns the current value.
         cluster.loses = { _ in false }
         #expect(try started.latest(balance, at: stale.rawValue)?.content == .counter(60))
         cluster.end()
     }
 
-    /// What is prepared behind a read commits above it. Behind one in the future it could not.
+    /// A transaction prepared after a read must commit above it, which is impossible for a read in the future.
     @Test(arguments: [Duration?.none, .milliseconds(500), .seconds(3)])
-    func nobodyReadsInTheFuture(lead: Duration?) throws {
+    func readsAtFutureTimestampsAreRejected(lead: Duration?) throws {
         let started = try Started()
         _ = try started.timestamp()
         let refused = TransactionError.invalid(FieldError("timestamp", "must not lie in the future"))
@@ -216,7 +216,7 @@ import Testing
         started.cluster.run(milliseconds: 20_000) { entries != nil && page != nil }
         #expect(entries == .failure(refused) && page == .failure(refused))
         let moment = try started.committed([.init(key: Self.a, .put([1])), .init(key: Self.c, .put([1]))])
-        // Another node has not heard of it yet, and finds that it has been handed out.
+        // Another node has not seen this timestamp yet, and verifies that it was issued.
         let seen = try started.read([Self.a, Self.c], at: moment, node: 3)
         #expect(seen.map { $0?.content } == [.bytes([1]), .bytes([1])])
         started.cluster.end()
@@ -232,14 +232,14 @@ import Testing
         loop.scan(ranges, at: moment, limit: ScanLimit(entries: 5), patience: .seconds(5)) { pages = $0 }
         started.cluster.run(milliseconds: 20_000) { pages != nil }
         #expect(try #require(pages).get().map { $0.entries.map(\.key) } == [[Self.c], [Self.a], [Self.b]])
-        // Here all know where keys lie.
+        // Warms every node's routing table.
         for key in [Self.a, Self.b, Self.c] {
             #expect(loop.view.partitionRange(of: key) == loop.routing.descriptor(of: key)?.range)
         }
         started.cluster.end()
     }
 
-    @Test func everybodyIsGivenATimestampHoweverManyAsk() throws {
+    @Test func everyConcurrentCallerGetsATimestamp() throws {
         let started = try Started()
         let many = TimestampOracle.maxTimestamps + 5_000
         var given: [Timestamp] = []
@@ -257,7 +257,7 @@ import Testing
         started.cluster.end()
     }
 
-    @Test func whoComesWhileFourRequestsForTimestampsAreUnderWaySharesTheNext() throws {
+    @Test func callersShareTheNextTimestampRequestWhileFourAreInFlight() throws {
         let started = try Started()
         let cluster = started.cluster
         let leader = try #require(cluster.loop(1).store.leader(of: StoreLoop.metaPartition))
@@ -266,7 +266,7 @@ import Testing
         let transactions = cluster.loop(other.rawValue).transactions
         let before = transactions.counts.timestampBatches
         var given: [Int] = []
-        /// They come one after the other, while the first request is under way.
+        /// Callers arrive one by one while the first request is in flight.
         func want(_ callers: Int...) {
             for (place, caller) in callers.enumerated() {
                 cluster.at(cluster.nanoseconds + UInt64(place) * 300_000) {
@@ -278,7 +278,7 @@ import Testing
         #expect(cluster.run(milliseconds: 5) { given == [1, 2, 3, 4, 5, 6] })
         #expect(transactions.counts.timestampBatches == before + 5)
 
-        // Where all four are lost, those who come later do not have to wait until they are sent again.
+        // If all four are lost, later callers do not wait for their retries.
         var lost = 0
         cluster.loses = { message in
             guard lost < 4, message.from == other, case .forwarded(let forwarded) = message,
@@ -294,7 +294,7 @@ import Testing
         cluster.end()
     }
 
-    @Test func leadersForgetWhatNobodyMayAskForAnyMore() throws {
+    @Test func leadersGarbageCollectBelowTheSafePoint() throws {
         var options = Self.options
         options.transactions.collection.waitTicks = 50
         options.transactions.collection.stepTicks = 2
@@ -304,7 +304,7 @@ import Testing
         let started = try Started(options: options)
         let start = try started.timestamp()
         for value in 0..<10 as Range<UInt8> { _ = try started.committed([.init(key: Self.a, .put([value]))]) }
-        // A transaction whose end nobody got to tell to everybody.
+        // A transaction whose outcome did not reach all participants.
         started.cluster.loses = { message in
             guard case .forwarded(let forwarded) = message, case .request(_, let bytes) = forwarded.content else {
                 return false
@@ -315,10 +315,10 @@ import Testing
         started.cluster.run(milliseconds: 3_000)
         started.cluster.loses = { _ in false }
         started.cluster.run(milliseconds: 40_000)
-        var answer: Result<[StoredEntry?], TransactionError>?
-        started.cluster.loop(1).entries(of: [Self.b], at: start, patience: .seconds(5)) { answer = $0 }
-        started.cluster.run(milliseconds: 20_000) { answer != nil }
-        #expect(answer == .failure(.snapshotTooOld))
+        var response: Result<[StoredEntry?], TransactionError>?
+        started.cluster.loop(1).entries(of: [Self.b], at: start, patience: .seconds(5)) { response = $0 }
+        started.cluster.run(milliseconds: 20_000) { response != nil }
+        #expect(response == .failure(.snapshotTooOld))
         #expect(try started.latest(Self.a)?.content == .bytes([99]))
         for id in started.cluster.ids {
             let store = started.cluster.loop(id.rawValue).store
@@ -333,10 +333,10 @@ import Testing
         started.cluster.end()
     }
 
-    /// An engine goes on after a block that it cannot read: it is the store that has to end, or whoever asks its leader for
-    /// that key would never be answered, while other replicas are whole.
+    /// An engine keeps running after an unreadable block, so the store must stop. Otherwise reads of that key at the
+    /// leader would never succeed, although other replicas are intact.
     @Test(arguments: [EngineError.corruption("block"), .inputOutput("sector")], [false, true])
-    func aLeaderThatCannotReadARowEndsAndAnotherAnswers(failure: EngineError, scans: Bool) throws {
+    func aLeaderThatCannotReadARowStopsAndAnotherResponds(failure: EngineError, scans: Bool) throws {
         let started = try Started()
         let cluster = started.cluster
         let version = try started.committed([.init(key: Self.c, .put([1]))])
@@ -348,29 +348,29 @@ import Testing
         broken.mayFail = true
         let engine = try #require(broken.failing)
         engine.unreadable = (PartitionKeys(home).all(PartitionKeys.Space.current), failure)
-        // What is remembered needs no engine.
+        // A cached version would bypass the engine.
         cluster.loop(leader.rawValue).store.versions.removeAll()
 
-        var answer: Result<StoredEntry?, TransactionError>?
+        var response: Result<StoredEntry?, TransactionError>?
         let loop = cluster.loop(other.rawValue)
         if scans {
             let range = KeyRange(Self.c, Self.c + [0])
             loop.scan(range, at: moment, limit: ScanLimit(entries: 1), patience: .seconds(20)) { result in
-                answer = result.map { $0.entries.first?.entry }
+                response = result.map { $0.entries.first?.entry }
             }
         } else {
-            loop.latest(of: Self.c, patience: .seconds(20)) { answer = $0 }
+            loop.latest(of: Self.c, patience: .seconds(20)) { response = $0 }
         }
         #expect(cluster.run(milliseconds: 1_000) { !broken.failures.isEmpty })
-        #expect(broken.failures == [.stateMachine(home, .engine(failure))] && answer == nil)
+        #expect(broken.failures == [.stateMachine(home, .engine(failure))] && response == nil)
         broken.kill()
-        #expect(cluster.run(milliseconds: 20_000) { answer != nil })
-        let entry = try #require(answer).get()
+        #expect(cluster.run(milliseconds: 20_000) { response != nil })
+        let entry = try #require(response).get()
         #expect(entry == StoredEntry(.bytes([1]), version: version))
         cluster.end()
     }
 
-    @Test func whatCannotBeReadEndsTheStoreWhoeverReadsIt() throws {
+    @Test func anyReadErrorStopsTheStore() throws {
         var options = Self.options
         options.transactions.collection.waitTicks = 10
         options.transactions.collection.longestWaitTicks = 10
@@ -382,11 +382,11 @@ import Testing
             let loop = cluster.loop(1)
             let home = try #require(loop.routing.partition(of: OperatorKeys.stored(key)))
             let leader = try #require(loop.store.leader(of: home))
-            // Old values are read wherever they are asked for; records are looked through by the leader.
+            // Any node reads old versions; only the leader scans records.
             let broken = cluster.node(space == PartitionKeys.Space.records ? leader.rawValue : 1)
             broken.mayFail = true
             let engine = try #require(broken.failing)
-            // Whoever comes later would find nothing wrong.
+            // A later read would succeed.
             engine.heals = true
             engine.unreadable = (PartitionKeys(home).all(space), .corruption("block"))
             switch reader {
@@ -409,31 +409,31 @@ import Testing
         return options
     }
 
-    @Test func whatItsCoordinatorLeavesBehindIsFinishedByOthers() throws {
+    @Test func orphanedTransactionsAreResolvedByOtherNodes() throws {
         let started = try Started()
         let cluster = started.cluster
         _ = try started.committed([.init(key: Self.a, .add(.init(10))), .init(key: Self.c, .add(.init(10)))])
-        // A node that leads nothing that is needed dies in the midst of it, at every moment of its life.
+        // A coordinator that leads none of the partitions involved crashes at each step of the transaction.
         for step in 1...12 as ClosedRange<UInt64> {
             let leaders = [Self.a, Self.c].compactMap { key in
                 cluster.loop(1).routing.partition(of: key).flatMap { cluster.loop(1).store.leader(of: $0) }
             }
             guard let victim = cluster.ids.first(where: { !leaders.contains($0) }) else { continue }
             let loop = cluster.loop(victim.rawValue)
-            var told: Result<Timestamp, TransactionError>?
+            var reported: Result<Timestamp, TransactionError>?
             loop.commit(
                 TransactionDraft(changes: [
                     .init(key: Self.a, .add(.init(-1))), .init(key: Self.c, .add(.init(1))),
                 ]),
                 loop.transactionAttempt(age: nil),
                 patience: .seconds(5)
-            ) { told = $0 }
-            cluster.run(milliseconds: step) { told != nil }
+            ) { reported = $0 }
+            cluster.run(milliseconds: step) { reported != nil }
             cluster.node(victim.rawValue).kill()
             cluster.run(milliseconds: 4_000)
             try cluster.node(victim.rawValue).start(Self.options)
             cluster.run(milliseconds: 2_000)
-            // An exclusive use waits until nobody holds anything there any more.
+            // An exclusive use waits until all intents on the keys are resolved.
             let start = try started.timestamp()
             let both = try started.read([Self.a, Self.c], at: start)
             let values = both.map { entry in if case .counter(let value)? = entry?.content { value } else { Int64(0) } }

@@ -51,7 +51,7 @@ struct FrameTests {
         #expect(encoder.takeBytes() == golden.flatMap { frame($0.kind, $0.body) })
     }
 
-    @Test("Frames come out as they went in, however the bytes are cut", arguments: 0..<50)
+    @Test("Frames round-trip under any fragmentation", arguments: 0..<50)
     func pieces(seed: UInt64) throws {
         let sample = try sample(seed: seed)
         var random = SplitMix(seed: seed)
@@ -68,7 +68,7 @@ struct FrameTests {
         #expect(decoder.skipped == 0)
     }
 
-    @Test("No flipped bit gets through, and none is waited for")
+    @Test("Every flipped bit is detected without waiting for more input")
     func flippedBits() throws {
         let sample = try sample(seed: 3)
         for place in sample.bytes.indices {
@@ -85,7 +85,7 @@ struct FrameTests {
         }
     }
 
-    @Test("What is cut off is waited for")
+    @Test("The decoder waits for the rest of a truncated frame")
     func truncation() throws {
         let sample = try sample(seed: 4)
         for count in sample.bytes.indices {
@@ -98,7 +98,7 @@ struct FrameTests {
         }
     }
 
-    @Test("A length above the limit is refused by the header alone, and small ones are enough for strangers")
+    @Test("An oversized length is rejected from the header, with a lower limit before the handshake")
     func oversize() throws {
         func refused(_ bodyBytes: Int, by decoder: FrameDecoder) -> FrameError? {
             var decoder = decoder
@@ -117,7 +117,7 @@ struct FrameTests {
         #expect(decoder.failure == nil)
     }
 
-    @Test("After an error nothing is taken")
+    @Test("No input is accepted after an error")
     func failure() throws {
         let sample = try sample(seed: 5)
         var decoder = FrameDecoder.open
@@ -151,7 +151,7 @@ struct FrameTests {
         #expect(refused(frame(6, [1, 2, 0])) == .malformed(FieldError("error text", "must be complete")))
     }
 
-    @Test("Frames behind a hello wait until its version is accepted")
+    @Test("Frames after a hello wait until its version is accepted")
     func greeting() throws {
         var decoder = FrameDecoder()
         let sample = try sample(seed: 6)
@@ -165,7 +165,7 @@ struct FrameTests {
         #expect(second == sample.frames[1])
     }
 
-    @Test("Messages share frames up to the size that is aimed at, and keep their order")
+    @Test("Messages share frames up to the target size and keep their order")
     func batching() throws {
         var random = RandomMessages(using: SplitMix(seed: 8))
         let sent = (0..<400).map { _ in random.next() }
@@ -180,7 +180,7 @@ struct FrameTests {
         #expect(try receivedMessages(in: bytes) == sent)
     }
 
-    @Test("Frames that are handed over are those that would be taken, however much went before")
+    @Test("Draining returns the same frames as taking, after any amount of output")
     func drained() throws {
         var random = RandomMessages(using: SplitMix(seed: 10))
         var encoder = FrameEncoder()
@@ -197,7 +197,7 @@ struct FrameTests {
         }
     }
 
-    @Test("What is too long is refused, and takes nothing else with it")
+    @Test("An oversized message is rejected without affecting others")
     func refusal() throws {
         var random = RandomMessages(using: SplitMix(seed: 9))
         let sent = [random.next(), random.next()]
@@ -230,7 +230,7 @@ struct FrameTests {
 }
 
 extension FrameDecoder {
-    /// Behind the handshake.
+    /// A decoder that has completed the handshake.
     static var open: FrameDecoder {
         var decoder = FrameDecoder()
         decoder.accept(version: 1)
@@ -245,7 +245,7 @@ extension FrameDecoder {
     }
 }
 
-/// The frames of a connection behind its handshake.
+/// The frames of a connection after its handshake.
 func frames(in bytes: [UInt8]) throws -> [Frame] {
     var decoder = FrameDecoder.open
     var frames: [Frame] = []

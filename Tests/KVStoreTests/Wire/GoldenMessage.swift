@@ -1,7 +1,7 @@
 import KVStore
 import Raft
 
-/// A message of each kind, and the bytes that it has had since there is a format.
+/// A message of each kind, with its released encoding.
 struct GoldenMessage: CustomStringConvertible, Sendable {
     let message: StoreMessage
     let bytes: [UInt8]
@@ -22,7 +22,7 @@ struct GoldenMessage: CustomStringConvertible, Sendable {
         self.init(kind, Self.head + fields, .raft(envelope))
     }
 
-    /// Of a state at 7/9.
+    /// For a snapshot at 7/9.
     private init(_ kind: UInt8, _ fields: [UInt8], _ content: SnapshotMessage.Content) {
         let message = SnapshotMessage(
             partition: PartitionID(300),
@@ -34,7 +34,7 @@ struct GoldenMessage: CustomStringConvertible, Sendable {
         self.init(kind, Self.head + [9] + fields, .snapshot(message))
     }
 
-    /// Number 130 of the life of `readID`.
+    /// Request 130 of the incarnation of `readID`.
     private init(_ kind: UInt8, _ fields: [UInt8], _ content: ForwardedMessage.Content, trace: String? = nil) {
         let message = ForwardedMessage(
             from: NodeID(1),

@@ -22,8 +22,8 @@ struct HandshakeTests {
         )
     }
 
-    /// What node 1 says to a frame, when it has called node 2.
-    private func answer(to frame: Frame, versions: ClosedRange<UInt8> = 1...1) -> Handshake.State {
+    /// Node 1's response to a frame after it has connected to node 2.
+    private func response(to frame: Frame, versions: ClosedRange<UInt8> = 1...1) -> Handshake.State {
         var handshake = Handshake(hello(1, versions: versions), expecting: NodeID(2))
         let agreement = try? handshake.receive(frame)
         if case .agreed(let agreed) = handshake.state {
@@ -34,7 +34,7 @@ struct HandshakeTests {
         return handshake.state
     }
 
-    @Test("Both sides come to the highest version that both can use")
+    @Test("Both sides negotiate the highest common version")
     func agreement() throws {
         let ranges: [(ClosedRange<UInt8>, ClosedRange<UInt8>, UInt8)] = [
             (1...1, 1...1, 1), (1...3, 2...5, 3), (1...9, 4...4, 4), (2...3, 3...4, 3),
@@ -50,24 +50,24 @@ struct HandshakeTests {
         }
     }
 
-    @Test("Nothing else makes an agreement, and each reason has its name")
+    @Test("Every other handshake fails with a specific reason")
     func failures() {
-        #expect(answer(to: .hello(hello(2, versions: 2...3))) == .failed(.noCommonVersion(2...3, own: 1...1)))
-        #expect(answer(to: .hello(hello(2)), versions: 2...3) == .failed(.noCommonVersion(1...1, own: 2...3)))
+        #expect(response(to: .hello(hello(2, versions: 2...3))) == .failed(.noCommonVersion(2...3, own: 1...1)))
+        #expect(response(to: .hello(hello(2)), versions: 2...3) == .failed(.noCommonVersion(1...1, own: 2...3)))
         let other = ClusterID(78)
-        #expect(answer(to: .hello(hello(2, cluster: 78))) == .failed(.otherCluster(other, own: ClusterID(77))))
-        #expect(answer(to: .hello(hello(3))) == .failed(.otherNode(NodeID(3), expected: NodeID(2))))
-        #expect(answer(to: .hello(hello(1))) == .failed(.connectedToItself))
-        #expect(answer(to: .hello(hello(1, incarnation: 5))) == .failed(.ownNode(incarnation: 5)))
-        #expect(answer(to: .hello(hello(2, traffic: .bulk))) == .failed(.otherTraffic(.bulk, own: .consensus)))
+        #expect(response(to: .hello(hello(2, cluster: 78))) == .failed(.otherCluster(other, own: ClusterID(77))))
+        #expect(response(to: .hello(hello(3))) == .failed(.otherNode(NodeID(3), expected: NodeID(2))))
+        #expect(response(to: .hello(hello(1))) == .failed(.connectedToItself))
+        #expect(response(to: .hello(hello(1, incarnation: 5))) == .failed(.ownNode(incarnation: 5)))
+        #expect(response(to: .hello(hello(2, traffic: .bulk))) == .failed(.otherTraffic(.bulk, own: .consensus)))
         let refusal = ConnectionError(code: .handshake, text: "no")
-        #expect(answer(to: .error(refusal)) == .failed(.refused(refusal)))
-        #expect(answer(to: .goodbye) == .failed(.closed))
-        #expect(answer(to: .request(id: 1, payload: [])) == .failed(.notAHello))
-        #expect(answer(to: .reply(id: 1, payload: [])) == .failed(.notAHello))
+        #expect(response(to: .error(refusal)) == .failed(.refused(refusal)))
+        #expect(response(to: .goodbye) == .failed(.closed))
+        #expect(response(to: .request(id: 1, payload: [])) == .failed(.notAHello))
+        #expect(response(to: .reply(id: 1, payload: [])) == .failed(.notAHello))
     }
 
-    @Test("A program that does not know the cluster's level is turned away by either side")
+    @Test("Either side rejects a program that does not support the cluster's level")
     func levels() throws {
         let old = hello(1)
         let ready = hello(2, levels: NodeLevels(program: 2, log: 1, cluster: 1))
@@ -81,7 +81,7 @@ struct HandshakeTests {
         #expect(throws: HandshakeError.outdated(cluster: 2, own: 1)) { try meet(old, raised) }
     }
 
-    @Test("Who is called takes any node of the cluster but itself")
+    @Test("A listener accepts any node of the cluster except itself")
     func called() throws {
         for node: UInt64 in [2, 3, .max - 1_000] {
             var handshake = Handshake(hello(1), expecting: nil)
@@ -91,7 +91,7 @@ struct HandshakeTests {
         #expect(throws: HandshakeError.connectedToItself) { try handshake.receive(.hello(hello(1))) }
     }
 
-    @Test("There is one hello a connection")
+    @Test("A connection allows one hello")
     func again() throws {
         var handshake = Handshake(hello(1), expecting: NodeID(2))
         #expect(handshake.state == .awaiting)
@@ -101,7 +101,7 @@ struct HandshakeTests {
         #expect(throws: HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
     }
 
-    @Test("The other side is told why")
+    @Test("The peer receives the reason for a rejection")
     func reasons() {
         let error = HandshakeError.noCommonVersion(2...3, own: 1...1).connectionError
         #expect(error.code == .handshake)

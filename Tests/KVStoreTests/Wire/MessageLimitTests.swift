@@ -6,14 +6,14 @@ import Testing
 @Suite("Messages between stores: limits")
 struct MessageLimitTests {
     private static let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1]
-    /// The number behind the greatest term and the greatest index.
+    /// One more than the maximum term and index.
     private static let beyond: [UInt8] = [0x81, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x40]
 
     private func refused(_ kind: MessageKind, _ fields: [UInt8]...) -> String? {
         field { try StoreMessage(fields: ([kind.rawValue] + fields.flatMap(\.self))[...]) }
     }
 
-    @Test("Who reads looks at every number")
+    @Test("The decoder validates every number")
     func numbers() {
         let head: [UInt8] = [1, 1, 2]
         #expect(refused(.wakeRequest, head, Self.beyond) == "term")
@@ -29,7 +29,7 @@ struct MessageLimitTests {
         #expect(refused(.wakeRequest, head, [0x87, 0]) == "term", "a number has one encoding")
     }
 
-    @Test("A count that the bytes cannot hold is refused before anything is reserved")
+    @Test("A count larger than the input is rejected before allocation")
     func counts() {
         let append: [UInt8] = [1, 1, 2, 7, 5, 9, 8]
         #expect(refused(.append, append, Self.huge) == "entries")
@@ -55,7 +55,7 @@ struct MessageLimitTests {
     /// The greatest index.
     private static let maximum: [UInt8] = [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x40]
 
-    @Test("A message is no longer than it may be")
+    @Test("Message length is limited")
     func messages() {
         var batch = MessageBatch((Self.huge + [0])[...])
         #expect(field { try batch.next() } == "message")
@@ -73,7 +73,7 @@ struct MessageLimitTests {
         )
     }
 
-    @Test("Who writes keeps to the same limits, and writes nothing where it cannot")
+    @Test("The encoder enforces the same limits and writes nothing on failure")
     func writing() throws {
         func refused(_ message: StoreMessage) -> String? {
             var bytes: [UInt8] = [9]
@@ -104,7 +104,7 @@ struct MessageLimitTests {
         #expect(refused(forwarded(.response(response + [1]))) == "response")
     }
 
-    @Test("Requests and responses that say they are too long are refused before anything is reserved")
+    @Test("Oversized lengths of requests and responses are rejected before allocation")
     func lengths() {
         let head: [UInt8] = [1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 1]
         #expect(refused(.request, head, [1], Self.huge) == "request")
@@ -113,7 +113,7 @@ struct MessageLimitTests {
         #expect(refused(.response, head, [2, 0]) == "response")
     }
 
-    /// With the longest of everything around the content.
+    /// All envelope fields have their maximum length.
     private func forwarded(_ content: ForwardedMessage.Content) -> StoreMessage {
         .forwarded(
             ForwardedMessage(
@@ -139,7 +139,7 @@ struct MessageLimitTests {
         )
     }
 
-    @Test("Groups without number share two nodes: their heartbeats come in parts")
+    @Test("Heartbeats of very many groups between two nodes are split into parts")
     func parts() throws {
         func items(_ count: Int) -> [HeartbeatBundle.Item<Heartbeat>] {
             (0..<count).map { place in

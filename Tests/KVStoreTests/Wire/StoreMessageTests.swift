@@ -4,9 +4,9 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Messages between stores: their bytes")
+@Suite("Messages between stores: encoding")
 struct StoreMessageTests {
-    @Test("What is written is read back", arguments: 0..<20)
+    @Test("Messages round-trip", arguments: 0..<20)
     func roundTrip(seed: UInt64) throws {
         var messages = RandomMessages(using: SplitMix(seed: seed))
         for round in 0..<50 {
@@ -21,7 +21,7 @@ struct StoreMessageTests {
         #expect(try decode(sample.bytes).messages == [sample.message])
     }
 
-    @Test("There is a sample of every kind of which the format is written down, and a number for each")
+    @Test("Every message kind has a golden sample and a number")
     func kinds() throws {
         var messages = RandomMessages(using: SplitMix(seed: 1))
         #expect(MessageKind.allCases.map(\.rawValue) == Array(1...UInt8(RandomMessages<SplitMix>.kinds)))
@@ -44,7 +44,7 @@ struct StoreMessageTests {
         #expect(try encode([.heartbeats(bundle)]).count < 6_100)
     }
 
-    @Test("Whatever is cut off is missed")
+    @Test("Any truncation is detected")
     func truncation() throws {
         var messages = RandomMessages(using: SplitMix(seed: 2))
         for kind in 1...RandomMessages<SplitMix>.kinds {
@@ -61,7 +61,10 @@ struct StoreMessageTests {
         }
     }
 
-    @Test("No bytes end the process, and what is read can be written", arguments: 1...RandomMessages<SplitMix>.kinds)
+    @Test(
+        "No input crashes the decoder, and decoded values can be encoded",
+        arguments: 1...RandomMessages<SplitMix>.kinds
+    )
     func mutations(kind: Int) throws {
         var messages = RandomMessages(using: SplitMix(seed: UInt64(kind)))
         let bytes = try encode([messages.next(kind: kind)])
@@ -77,7 +80,7 @@ struct StoreMessageTests {
         #expect(accepted > 0)
     }
 
-    @Test("Later fields of a known kind are passed over, other trailing bytes are not", arguments: 1...26)
+    @Test("Extension fields of a known kind are skipped; other trailing bytes are rejected", arguments: 1...26)
     func laterFields(kind: Int) throws {
         var messages = RandomMessages(using: SplitMix(seed: 5))
         let sent = messages.next(kind: kind)
@@ -88,7 +91,7 @@ struct StoreMessageTests {
         }
     }
 
-    @Test("The first later field is a trace where something is asked, and nowhere else", arguments: GoldenMessage.all)
+    @Test("The first extension field is a trace id only in requests", arguments: GoldenMessage.all)
     func traces(_ sample: GoldenMessage) throws {
         guard case .forwarded(let message) = sample.message else { return }
         let fields = fields(of: sample.bytes)
@@ -109,7 +112,7 @@ struct StoreMessageTests {
         }
     }
 
-    @Test("A trace that cannot go along is left out")
+    @Test("A trace id that cannot be encoded is omitted")
     func tracesLeftOut() {
         func trace(_ content: ForwardedMessage.Content, _ trace: String) -> String? {
             let (from, to) = (NodeID(1), NodeID(2))
@@ -121,7 +124,7 @@ struct StoreMessageTests {
         #expect(trace(.response([]), "a") == nil)
     }
 
-    @Test("Kinds of a later version are passed over and counted")
+    @Test("Kinds of a newer version are skipped and counted")
     func laterKinds() throws {
         var messages = RandomMessages(using: SplitMix(seed: 6))
         let sent = [messages.next(), messages.next()]
@@ -133,7 +136,7 @@ struct StoreMessageTests {
         #expect(read.skipped == 4)
     }
 
-    @Test("A batch is at its end behind an error, and what came before is whole")
+    @Test("An error ends a batch, and earlier messages are intact")
     func errors() throws {
         var messages = RandomMessages(using: SplitMix(seed: 7))
         let sent = messages.next()
@@ -148,7 +151,7 @@ struct StoreMessageTests {
 }
 
 extension StoreMessage {
-    /// The message without what may be cut off.
+    /// The message without its optional trace id.
     fileprivate var untraced: StoreMessage {
         guard case .forwarded(let message) = self else { return self }
         return .forwarded(
@@ -163,14 +166,14 @@ extension StoreMessage {
     }
 }
 
-/// Messages, one behind the other, as they stand in a frame.
+/// Concatenates messages as in a frame.
 func encode(_ messages: [StoreMessage]) throws -> [UInt8] {
     var bytes: [UInt8] = []
     for message in messages { try message.encode(into: &bytes) }
     return bytes
 }
 
-/// All messages of a frame, and how many were passed over.
+/// All messages of a frame, and the number skipped.
 func decode(_ bytes: [UInt8]) throws -> (messages: [StoreMessage], skipped: Int) {
     var batch = MessageBatch(bytes[...])
     var messages: [StoreMessage] = []
@@ -178,7 +181,7 @@ func decode(_ bytes: [UInt8]) throws -> (messages: [StoreMessage], skipped: Int)
     return (messages, batch.skipped)
 }
 
-/// A message's bytes behind its length.
+/// A message's bytes after its length prefix.
 func fields(of message: [UInt8]) -> ArraySlice<UInt8> {
     message.drop { $0 >= 0x80 }.dropFirst()
 }

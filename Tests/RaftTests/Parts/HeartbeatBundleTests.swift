@@ -14,7 +14,7 @@ struct HeartbeatBundleTests {
         )
     }
 
-    @Test("What goes in comes out, for each group")
+    @Test("Each group's heartbeat round-trips")
     func roundTrip() {
         var bundle = HeartbeatBundle(from: NodeID(1), to: NodeID(2))
         let heartbeats = (1...3).map { envelope($0, .heartbeat(commit: $0, round: $0)) }
@@ -27,7 +27,7 @@ struct HeartbeatBundleTests {
         #expect(!bundle.isEmpty)
     }
 
-    @Test("Nothing else is taken in, nor anything for somebody else")
+    @Test("Other message kinds and other recipients are not bundled")
     func others() {
         var bundle = HeartbeatBundle(from: NodeID(1), to: NodeID(2))
         let areTaken = [

@@ -5,7 +5,7 @@ import Testing
 /// The terms of a log without its entries, against a list of all of them.
 @Suite("Term history")
 struct TermHistoryTests {
-    /// What `TermHistory` compresses: one term an index, the base's first.
+    /// The uncompressed form of `TermHistory`: one term per index, starting with the base.
     private struct Model {
         var base: UInt64 = 0
         var terms: [UInt64] = [0]

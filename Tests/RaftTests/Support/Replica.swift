@@ -1,7 +1,6 @@
 import Raft
 
-/// One core and just enough of a runtime to write tests as sequences of events. Nothing happens by itself: effects are
-/// taken, writes completed and entries applied only when a test says so.
+/// One core with a minimal runtime. The test explicitly takes effects, completes writes and applies entries.
 struct Replica {
     var core: RaftCore
     /// Messages that may leave, in order, since they were last taken.
@@ -32,7 +31,6 @@ struct Replica {
         )
     }
 
-    /// Takes effects.
     mutating func take() {
         let effects = core.takeEffects()
         sent += effects.messages
@@ -54,7 +52,7 @@ struct Replica {
         }
     }
 
-    /// Does everything that waits: writes, and entries to apply.
+    /// Completes all pending writes and applies all committed entries.
     mutating func settle() {
         sync()
         while let batch = committed {
@@ -79,15 +77,15 @@ struct Replica {
         )
     }
 
-    /// Messages that left since the last time, and forgets them.
+    /// Removes and returns the sent messages.
     mutating func takeSent() -> [Envelope] {
         take()
         defer { sent.removeAll() }
         return sent
     }
 
-    /// Makes the replica the leader of the next term by the votes of the given nodes; all its writes are complete, its
-    /// first entry is not acknowledged by anybody else.
+    /// Elects the replica for the next term with these votes. Its writes are complete, but no follower has acknowledged
+    /// its first entry.
     mutating func lead(votes voters: [UInt64]) {
         core.campaign()
         let term = core.term.rawValue + 1

@@ -26,7 +26,7 @@ struct CommitTraps {
         let early = leader.takeSent().filter {
             if case .heartbeat(let beat) = $0.message { beat.readRound != .none } else { false }
         }
-        #expect(early.isEmpty, "no round begins before the leader knows what is committed")
+        #expect(early.isEmpty, "no round begins before the leader knows the commit index")
         leader.acknowledge(2)
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 2)
         leader.settle()
@@ -55,7 +55,7 @@ struct CommitTraps {
         #expect(leader.core.cachedBytes == size)
     }
 
-    @Test("4. Nobody hears of a vote before it is on disk")
+    @Test("4. A vote is not sent before it is durable")
     func votesAreDurableFirst() {
         var voter = Replica(2)
         voter.receive(
@@ -80,7 +80,7 @@ struct CommitTraps {
         #expect(follower.sent.isEmpty, "the acknowledgement waits")
     }
 
-    @Test("4. A candidate asks for votes only once its own is on disk")
+    @Test("4. A candidate requests votes only once its own is durable")
     func candidateIsDurableFirst() {
         var candidate = Replica(1)
         candidate.core.campaign()
@@ -101,7 +101,7 @@ struct CommitTraps {
         #expect(follower.core.status.last == at(2, 2), "a conflict does")
     }
 
-    @Test("5. Nothing at or below the commit index is ever replaced, whoever asks")
+    @Test("5. No message replaces an entry at or below the commit index")
     func committedIsNeverTruncated() {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1), entry(1, 2)], commit: 2), from: 1, term: 1)
@@ -110,7 +110,7 @@ struct CommitTraps {
         #expect(follower.core.rejections[.contradictsCommitted] == 1)
     }
 
-    @Test("6. A heartbeat tells no more than the follower has acknowledged")
+    @Test("6. A heartbeat's commit index does not exceed the follower's acknowledged index")
     func heartbeatCommitIsBounded() {
         var leader = Replica(1)
         leader.lead(votes: [2])
@@ -134,7 +134,7 @@ struct CommitTraps {
         follower.take()
         let (first, second) = (follower.writes[0].id, follower.writes[1].id)
         follower.core.persisted(through: first)
-        #expect(follower.core.durableIndex == LogIndex(1), "only what both writes agree on")
+        #expect(follower.core.durableIndex == LogIndex(1), "only the common prefix of both writes")
         let late = follower.takeSent()
         #expect(late.map(\.term) == [Term(1)], "the acknowledgement of the first term, for the first leader alone")
         follower.core.persisted(through: second)
@@ -171,12 +171,12 @@ struct CommitTraps {
         let probe = try #require(leader.takeSent().last { $0.to == NodeID(2) })
         #expect(
             probe.message == .append(after: at(1, 3), commit: 1),
-            "beside the full window, to find out what is missing"
+            "beside the full window, to probe for missing entries"
         )
         let rejection = AppendRejection(rejected: LogIndex(3), hint: at(1, 1))
         leader.receive(.appendRejected(rejection), from: 2, term: 1)
         guard case .append(let again)? = leader.takeSent().last(where: { $0.to == NodeID(2) })?.message else {
-            Issue.record("the follower must be sent what it lacks")
+            Issue.record("the follower must be sent its missing entries")
             return
         }
         #expect(again.previous == at(1, 1))
@@ -203,7 +203,7 @@ struct CommitTraps {
         #expect(throws: Never.self) { try leader.core.propose([[UInt8](repeating: 0, count: 20)]) }
     }
 
-    @Test("13. What a restart finds uncommitted counts too")
+    @Test("13. Uncommitted entries found at restart count against the cap")
     func capOutlivesRestarts() {
         var options = RaftOptions.test
         options.maxUncommittedBytes = 100 + EntryPayload.overheadBytes

@@ -1,11 +1,11 @@
 import Raft
 import Testing
 
-/// Early campaigns: whoever sees the leader's process die stands at once, and is in nobody's way but the dead leader's,
-/// not even in its own.
+/// A replica that sees the leader's process die campaigns immediately. This must not disrupt other replicas or its own
+/// campaign.
 @Suite("Early campaigns")
 struct EarlyCampaignTests {
-    /// Voter 2 of five, who has just seen the connection to its leader 1 break, and asks for pre-votes of term 2.
+    /// Voter 2 of five, which has just lost its connection to leader 1 and requests pre-votes for term 2.
     private static var preCandidate: Replica {
         var options = RaftOptions.test
         options.electionTicks = 50
@@ -17,7 +17,7 @@ struct EarlyCampaignTests {
         return replica
     }
 
-    /// The same, elected by 3 and 4 to stand for term 2; votes are on their way.
+    /// The same replica after pre-votes from 3 and 4. Votes for term 2 are in flight.
     private static var candidate: Replica {
         var replica = preCandidate
         replica.receive(.granted(preVote: 2), from: 3, term: 1)
@@ -36,7 +36,7 @@ struct EarlyCampaignTests {
         #expect(candidate.core.role == .candidate, "an early campaign lasts half an election time-out at least")
     }
 
-    @Test("Whoever has given its vote away does not stand because of an answer to its earlier pre-vote")
+    @Test("A replica that has voted does not campaign on a response to its earlier pre-vote")
     func lateRefusalAfterVote() {
         var voter = Self.preCandidate
         let request = VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin)
@@ -46,7 +46,7 @@ struct EarlyCampaignTests {
         let refusal = PreVoteReply(prospectiveTerm: Term(2), isGranted: false, committed: .origin)
         voter.receive(.preVoteReply(refusal), from: 4, term: 1)
         voter.tick(5)
-        #expect(voter.core.role == .follower, "it has voted for 3 a moment ago")
+        #expect(voter.core.role == .follower, "it has just voted for 3")
     }
 
     @Test("An early campaign that a later term ends is tried again early, as an early pre-vote is")
@@ -59,7 +59,7 @@ struct EarlyCampaignTests {
     }
 
     @Test(
-        "An early failover ends in a few round trips, with slow disks and long ways too",
+        "An early failover takes a few round trips, even with slow disks and high latency",
         arguments: [3, 5, 7],
         [1, 2]
     )
@@ -97,7 +97,7 @@ private struct DeadLeader {
         }
     }
 
-    /// After how many ticks somebody leads; nil when nobody does within the limit.
+    /// Ticks until a leader is elected; nil if the limit is reached first.
     consuming func ticksUntilSucceeded(limit: Int) -> Int? {
         for now in 0..<limit {
             for survivor in survivors.indices {

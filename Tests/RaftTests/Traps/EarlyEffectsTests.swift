@@ -47,7 +47,7 @@ struct EarlyEffectsTests {
         _ = try leader.core.propose([1])
         leader.sync()
         let none = leader.core.takeCommitted()
-        #expect(none == nil, "nobody else has the entry")
+        #expect(none == nil, "no other replica has the entry")
         leader.receive(.appended(AppendAcknowledgement(match: LogIndex(2))), from: 2, term: 1)
         let batch = leader.core.takeCommitted()
         #expect(batch?.first == LogIndex(2) && batch?.last == LogIndex(2))

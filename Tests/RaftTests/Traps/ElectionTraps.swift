@@ -8,7 +8,7 @@ struct ElectionTraps {
         .preVoteRequest(PreVoteRequest(prospectiveTerm: Term(term), lastEntry: last, committed: .origin))
     }
 
-    @Test("3. An answer to a round of an earlier leadership confirms nothing in this one")
+    @Test("3. A response to a round of an earlier leadership confirms nothing in this one")
     func roundsBelongToOneLeadership() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])
@@ -30,7 +30,7 @@ struct ElectionTraps {
         #expect(leader.reads == [.ready(ReadToken(2), index: LogIndex(2))])
     }
 
-    @Test("3. A follower takes no answer to a read of an earlier start for one of this start")
+    @Test("3. A follower ignores read responses from before its restart")
     func readsBelongToOneStart() throws {
         func name(seed: UInt64) throws -> ReadID {
             var follower = Replica(2, seed: seed)
@@ -44,7 +44,7 @@ struct ElectionTraps {
         #expect(try name(seed: 1) != name(seed: 2))
     }
 
-    @Test("8. A pre-vote changes nobody's term")
+    @Test("8. A pre-vote changes no replica's term")
     func preVoteBumpsNoTerm() {
         var voter = Replica(2)
         voter.receive(preVote(8), from: 3, term: 7)
@@ -76,7 +76,7 @@ struct ElectionTraps {
         #expect(candidate.core.role == .candidate)
     }
 
-    @Test("8. A voter that takes itself for a learner, in an old term, can still be won")
+    @Test("8. A voter that considers itself a learner in an old term can still grant a vote")
     func grantFromUnawareVoter() {
         let joining = Configuration(
             voters: [NodeID(2)],
@@ -116,7 +116,7 @@ struct ElectionTraps {
         #expect(follower.takeSent().last?.message == .preVoteReply(refusal))
     }
 
-    @Test("28. With leases, a replica that has just started votes for nobody: it may have granted one")
+    @Test("28. With leases, a replica that has just started does not vote: it may have granted one")
     func leaseOutlivesRestart() {
         var options = RaftOptions.test
         options.usesLeases = true
@@ -149,7 +149,7 @@ struct ElectionTraps {
         #expect(voter.core.vote == NodeID(3))
     }
 
-    @Test("12. An order to take over that had to wait is forgotten in sleep")
+    @Test("12. A deferred order to take over is dropped on quiescence")
     func ordersDoNotOutliveSleep() {
         let change = RestoredState.ConfigurationEntry(index: LogIndex(2), configuration: .voters(1, 2))
         var target = Replica(2, restoring: restored([6, 6], commit: 2, applied: 1, configurations: [change]))
@@ -162,7 +162,7 @@ struct ElectionTraps {
         #expect(target.core.appliedIndex == LogIndex(2))
     }
 
-    @Test("A learner that was left awake makes itself heard")
+    @Test("A learner that was left awake contacts its group")
     func learnersLookForTheirLeader() {
         let configuration = Configuration(
             voters: [NodeID(1), NodeID(2)],
@@ -218,7 +218,7 @@ struct ElectionTraps {
         #expect(leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) && $0.to == NodeID(2) })
     }
 
-    @Test("12. A transfer that comes to nothing ends after an election time-out")
+    @Test("12. A stalled transfer is aborted after an election timeout")
     func transferIsAborted() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])

@@ -20,7 +20,7 @@ struct MembershipTraps {
         return leader
     }
 
-    @Test("14. Nobody campaigns with a committed configuration that is not applied")
+    @Test("14. No replica campaigns with a committed configuration that is not applied")
     func noCampaignBeforeApplying() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(1), configuration: joint)
         var replica = Replica(1, restoring: restored([1, 1], commit: 2, configurations: [entry]))
@@ -33,10 +33,10 @@ struct MembershipTraps {
         replica.core.applied(through: LogIndex(1))
         replica.core.campaign()
         #expect(replica.core.role == .preCandidate)
-        #expect(Set(replica.takeSent().map(\.to)) == [NodeID(2), NodeID(3), NodeID(4)], "both halves are asked")
+        #expect(Set(replica.takeSent().map(\.to)) == [NodeID(2), NodeID(3), NodeID(4)], "both halves get a request")
     }
 
-    @Test("14. Whoever campaigns learns what the others know to be committed, and applies it first")
+    @Test("14. A candidate learns the others' commit index and applies up to it first")
     func campaignsSpreadCommit() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(2), configuration: .voters(1))
         let half = Configuration(
@@ -58,7 +58,7 @@ struct MembershipTraps {
         #expect(survivor.core.role == .leader, "the removed voter, whose log is longer, is not needed any more")
     }
 
-    @Test("15. A joint configuration is left by whoever leads, however often leadership is lost")
+    @Test("15. Any leader leaves a joint configuration, however often leadership changes")
     func jointIsLeftInTheEnd() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(1), configuration: joint)
         var leader = Replica(1, restoring: restored([1], commit: 1, configurations: [entry]))
@@ -96,7 +96,7 @@ struct MembershipTraps {
         #expect(leader.core.status.last.index == LogIndex(3), "it was aborted, and the leader tries again")
     }
 
-    @Test("16. A learner votes when asked: it may be a voter already and not know")
+    @Test("16. A learner votes on request: it may already be a voter without knowing")
     func learnersVote() {
         let configuration = Configuration(
             voters: [NodeID(1), NodeID(2)],
@@ -145,7 +145,7 @@ struct MembershipTraps {
         #expect(leader.sent.last?.message == .campaignNow(CampaignNow()), "the group need not wait for a time-out")
         leader.tick(100)
         leader.take()
-        #expect(leader.core.role == .follower, "and it never stands again")
+        #expect(leader.core.role == .follower, "and it never campaigns again")
     }
 
     @Test("19. The id of a member that was removed is never admitted again")
@@ -157,7 +157,7 @@ struct MembershipTraps {
         #expect(throws: Never.self) { try changed.applying(MembershipChange([.add(NodeID(4))])) }
     }
 
-    @Test("20. A group of one grows to three without needing those who have not caught up")
+    @Test("20. A group of one grows to three without depending on members that have not caught up")
     func growingKeepsQuorum() throws {
         var leader = loneLeader()
         _ = try leader.core.proposeMembership(MembershipChange([.add(NodeID(2)), .add(NodeID(3))]))

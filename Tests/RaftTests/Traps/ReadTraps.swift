@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-/// Traps of reads that their clients give up.
+/// Traps of reads that clients cancel.
 @Suite("Traps: cancelled reads")
 struct ReadTraps {
     /// A leader of three, whose first entry is applied.
@@ -13,7 +13,7 @@ struct ReadTraps {
         return leader
     }
 
-    @Test("Reads go on after all reads of two rounds were cancelled before the answers came")
+    @Test("Reads continue after all reads of two rounds were cancelled before the responses arrived")
     func cancelledRoundsDoNotBlockReads() throws {
         var leader = Self.leader
         try leader.core.requestRead(ReadToken(1))
@@ -29,7 +29,7 @@ struct ReadTraps {
         leader.settle()
         try leader.core.requestRead(ReadToken(3))
         leader.settle()
-        // A healthy cluster for a hundred ticks: every heartbeat is answered.
+        // A healthy cluster for a hundred ticks: every heartbeat gets a response.
         for _ in 0..<100 {
             leader.tick()
             for envelope in leader.takeSent() {

@@ -1,7 +1,7 @@
 import RaftScripts
 import Testing
 
-/// Groups that sleep are not worse off than groups that are awake.
+/// Quiesced groups are as available as active ones.
 @Suite("Sleep")
 struct SleepTests {
     private static let group = """
@@ -21,7 +21,7 @@ struct SleepTests {
 
         """
 
-    /// What has happened after `events` to a group of three with leases and these options.
+    /// The output of `events` in a group of three with leases and these options.
     private func outcome(_ options: String, _ events: String) throws -> String {
         try Script(parsing: "> nodes 3 leases \(options)\n\(Self.group)\(events)> status\n").run().text
     }
@@ -33,7 +33,7 @@ struct SleepTests {
         }
     }
 
-    @Test("With leases, failover takes no longer asleep than awake when the leader's process starts anew")
+    @Test("With leases, quiescence does not slow failover when the leader restarts")
     func restartedLeader() throws {
         let asleep = try #require(try ticksUntilSucceeded("quiesce 4"))
         let awake = try #require(try ticksUntilSucceeded(""))
@@ -42,7 +42,7 @@ struct SleepTests {
     }
 
     @Test(
-        "With leases, a group does not wait for a leader that starts anew again and again",
+        "With leases, a group does not wait for a leader that keeps restarting",
         arguments: ["", "quiesce 4"]
     )
     func leaderThatNeverStays(options: String) throws {

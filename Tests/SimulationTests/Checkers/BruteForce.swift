@@ -1,6 +1,6 @@
 import Simulation
 
-/// Whether entries of one register have an order, found by trying all of them: short enough to be seen to be right.
+/// Whether a register's entries are linearizable. Tries every order, so that it is obviously correct.
 func hasOrder(_ entries: [Entry], after value: String? = nil) -> Bool {
     if entries.allSatisfy({ $0.completion == nil }) { return true }
     return entries.indices.contains { index in
@@ -17,7 +17,7 @@ private func precedes(_ one: Entry, _ other: Entry) -> Bool {
     return completion.returnNs < other.callNs
 }
 
-/// What the register can hold after `entry`, if it can be next.
+/// The register's possible values if `entry` runs next.
 private func outcomes(of entry: Entry, in value: String?) -> [String?] {
     switch (entry.operation.action, entry.completion?.response) {
     case (.get, .value(let seen)): seen == value ? [value] : []

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Simulation
 
-/// A queue, without any of the hooks that spare a search work.
+/// A queue, without the hooks that prune the search.
 private struct QueueModel: SequentialModel {
     enum Step: Hashable {
         case enqueue(Int)
@@ -33,7 +33,7 @@ struct LinearizabilitySearchTests {
         TimedStep(step: step, callNs: callNs, returnNs: returnNs)
     }
 
-    @Test("finds the one order that fits, in the places that were given")
+    @Test("finds the only valid order, as indexes into the input")
     func found() {
         let outcome = search(
             step(.dequeue(2), 30, 40),
@@ -48,7 +48,7 @@ struct LinearizabilitySearchTests {
         #expect(order == [2, 1, 0, 3])
     }
 
-    @Test("leaves out what need not have happened, and takes what must have")
+    @Test("omits optional operations and includes required ones")
     func optional() {
         let outcome = search(step(.enqueue(1), 0, nil), step(.enqueue(2), 5, nil), step(.dequeue(2), 50, 60))
         guard case .found(let order) = outcome else {
@@ -58,7 +58,7 @@ struct LinearizabilitySearchTests {
         #expect(order == [1, 2])
     }
 
-    @Test("shows a longest beginning and what could not follow")
+    @Test("shows a longest prefix and the operations that could not follow")
     func impossible() {
         let outcome = search(
             step(.enqueue(1), 0, 10),
@@ -78,7 +78,7 @@ struct LinearizabilitySearchTests {
 
 @Suite("Conflicts that are seen without a search")
 struct RegisterConflictTests {
-    /// The search alone, without what is looked for before it.
+    /// The search alone, without the preliminary checks.
     private func isOrderable(_ steps: RegisterSteps) -> Bool? {
         var search = LinearizabilitySearch(model: steps.model, steps: steps.steps, limits: SearchLimits(steps: 100_000))
         return switch search.run() {
@@ -88,7 +88,7 @@ struct RegisterConflictTests {
         }
     }
 
-    @Test("are none to the search either, and most histories that are broken have one")
+    @Test("are confirmed by the search, and occur in most invalid histories")
     func agreesWithSearch() {
         var random = SeededGenerator(seed: 3)
         var counts = (broken: 0, conflicts: 0)

@@ -1,10 +1,10 @@
 import Simulation
 import Testing
 
-/// Histories that are right by construction must pass, and such with one thing changed that matters must not.
+/// Histories that are valid by construction must pass, and those with one significant change must fail.
 @Suite("List-append histories at random")
 struct ListAppendPropertyTests {
-    @Test("pass if every transaction takes effect at one moment", arguments: 0..<60)
+    @Test("pass if every transaction takes effect atomically", arguments: 0..<60)
     func right(seed: Int) {
         var random = SeededGenerator(seed: UInt64(seed))
         let lists = SimulatedLists(
@@ -29,7 +29,7 @@ struct ListAppendPropertyTests {
         #expect(!ListAppendSerializability(of: lists.history(using: &random)).isSerializable)
     }
 
-    @Test("are the same once they were written and read")
+    @Test("round-trip through JSON Lines")
     func jsonLines() throws {
         var random = SeededGenerator(seed: 5)
         let history = SimulatedLists(transactionCount: 100, keyCount: 3, clientCount: 5, unknownPercent: 10)
@@ -40,7 +40,7 @@ struct ListAppendPropertyTests {
         #expect(ListAppendSerializability(of: read).isSerializable)
     }
 
-    @Test("are judged however long they are, circles included")
+    @Test("are checked at any length, including cycles")
     func long() {
         var random = SeededGenerator(seed: 6)
         let right = SimulatedLists(transactionCount: 10_000, keyCount: 200, clientCount: 20).history(using: &random)
@@ -51,13 +51,13 @@ struct ListAppendPropertyTests {
     }
 }
 
-/// Lists behind transactions that take effect at one moment between question and answer.
+/// Lists whose transactions take effect atomically between request and response.
 private struct SimulatedLists {
     var transactionCount: Int
     var keyCount: Int
     var clientCount: Int
     var unknownPercent = 0
-    /// What is done wrong, in the middle: 0 loses an append, 1 reads an old list, 2 changes an order.
+    /// The anomaly injected halfway: 0 loses an append, 1 reads a stale list, 2 changes an order.
     var corruption: Int?
 
     private struct Running {
@@ -135,7 +135,7 @@ private struct SimulatedLists {
         }
     }
 
-    /// Everything is appended to and read twice more, rightly or not.
+    /// Appends to and reads every list twice more, with or without the anomaly.
     private func finish(
         _ before: ListAppendHistory,
         _ lists: [[Int64]],

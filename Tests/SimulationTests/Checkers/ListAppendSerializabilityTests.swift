@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Strict serializability of list-append transactions")
 struct ListAppendSerializabilityTests {
-    /// A transaction with the moments of its question and its answer; nil where none came.
+    /// A transaction with its request and response times; the latter is nil without a response.
     private struct Done {
         let call: Int
         let response: Int?
@@ -29,7 +29,7 @@ struct ListAppendSerializabilityTests {
 
     private func read(_ key: String, _ list: [Int64]) -> ListAppendHistory.Operation { .read(key: key, list) }
 
-    private func judge(_ done: Done...) -> ListAppendSerializability {
+    private func check(_ done: Done...) -> ListAppendSerializability {
         var events: [(moment: Int, place: Int, isAnswer: Bool)] = []
         for (place, transaction) in done.enumerated() {
             events.append((transaction.call, place, false))
@@ -52,11 +52,11 @@ struct ListAppendSerializabilityTests {
 
     private func names(_ judgement: ListAppendSerializability) -> [String] { judgement.anomalies.map(\.name) }
 
-    // MARK: Right
+    // MARK: Valid histories
 
-    @Test("holds of transactions one after the other")
+    @Test("holds for serial transactions")
     func serial() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 1, append("x", 1), append("y", 10)),
             txn(2, 3, read("x", [1]), append("x", 2)),
             txn(4, 5, read("x", [1, 2]), read("y", [10]))
@@ -66,10 +66,10 @@ struct ListAppendSerializabilityTests {
         #expect(judgement.keyCount == 2)
     }
 
-    @Test("holds of transactions at one time in whatever order they took place")
+    @Test("holds for concurrent transactions in any order")
     func concurrent() {
         #expect(
-            judge(
+            check(
                 txn(0, 10, append("x", 1)),
                 txn(0, 10, append("x", 2)),
                 txn(0, 10, read("x", [2])),
@@ -78,10 +78,10 @@ struct ListAppendSerializabilityTests {
         )
     }
 
-    @Test("holds where a transaction sees what it appended itself")
+    @Test("holds if a transaction reads its own appends")
     func ownAppends() {
         #expect(
-            judge(
+            check(
                 txn(0, 1, append("x", 1)),
                 txn(2, 3, append("x", 2), append("x", 3), read("x", [1, 2, 3])),
                 txn(4, 5, read("x", [1, 2, 3]))
@@ -89,19 +89,19 @@ struct ListAppendSerializabilityTests {
         )
     }
 
-    @Test("holds whether what is unknown took place, or not, or late")
+    @Test("holds whether an unknown transaction took effect, did not, or did so late")
     func unknownOutcomes() {
-        #expect(judge(unknown(0, append("x", 1)), txn(1, 2, read("x", []))).isSerializable)
-        #expect(judge(unknown(0, append("x", 1)), txn(1, 2, read("x", [1]))).isSerializable)
+        #expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", []))).isSerializable)
+        #expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", [1]))).isSerializable)
         #expect(
-            judge(unknown(0, append("x", 1)), txn(1, 2, read("x", [])), txn(3, 4, read("x", [1]))).isSerializable
+            check(unknown(0, append("x", 1)), txn(1, 2, read("x", [])), txn(3, 4, read("x", [1]))).isSerializable
         )
     }
 
-    @Test("holds where appends that nobody has read may stand in any order")
+    @Test("holds for unread appends in any order")
     func unread() {
         #expect(
-            judge(
+            check(
                 txn(0, 1, append("x", 1)),
                 txn(2, 3, read("x", [1])),
                 txn(4, 9, append("x", 2)),
@@ -110,11 +110,11 @@ struct ListAppendSerializabilityTests {
         )
     }
 
-    // MARK: Wrong
+    // MARK: Anomalies
 
-    @Test("is broken by writes in a circle")
+    @Test("is broken by a write cycle")
     func writeCycle() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 9, append("x", 1), append("y", 1)),
             txn(0, 9, append("x", 2), append("y", 2)),
             txn(10, 11, read("x", [1, 2]), read("y", [2, 1]))
@@ -122,14 +122,14 @@ struct ListAppendSerializabilityTests {
         #expect(names(judgement) == ["G0"])
     }
 
-    @Test("is broken by a read of what failed")
+    @Test("is broken by an aborted read")
     func abortedRead() {
-        #expect(names(judge(failed(0, 1, append("x", 1)), txn(2, 3, read("x", [1])))).contains("G1a"))
+        #expect(names(check(failed(0, 1, append("x", 1)), txn(2, 3, read("x", [1])))).contains("G1a"))
     }
 
-    @Test("is broken by a read in the midst of a transaction")
+    @Test("is broken by an intermediate read")
     func intermediateRead() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 9, append("x", 1), append("x", 2)),
             txn(0, 9, read("x", [1])),
             txn(10, 11, read("x", [1, 2]))
@@ -137,9 +137,9 @@ struct ListAppendSerializabilityTests {
         #expect(names(judgement).contains("G1b"))
     }
 
-    @Test("is broken by information in a circle")
+    @Test("is broken by circular information flow")
     func informationCycle() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 9, append("x", 1), read("y", [2])),
             txn(0, 9, append("y", 2), read("x", [1]))
         )
@@ -148,7 +148,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by read skew")
     func readSkew() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 9, append("x", 1), append("y", 1)),
             txn(0, 9, read("x", [1]), read("y", [])),
             txn(10, 11, read("x", [1]), read("y", [1]))
@@ -156,16 +156,16 @@ struct ListAppendSerializabilityTests {
         #expect(names(judgement) == ["G-single"])
     }
 
-    @Test("is broken by a lost update, also where nobody reads the list later")
+    @Test("is broken by a lost update, even if the list is never read again")
     func lostUpdate() {
-        let seen = judge(
+        let seen = check(
             txn(0, 1, append("x", 1)),
             txn(2, 9, read("x", [1]), append("x", 2)),
             txn(2, 9, read("x", [1]), append("x", 3)),
             txn(10, 11, read("x", [1, 2, 3]))
         )
         #expect(names(seen) == ["G-single"])
-        let unseen = judge(
+        let unseen = check(
             txn(0, 1, append("x", 1)),
             txn(2, 9, read("x", [1]), append("x", 2)),
             txn(2, 9, read("x", [1]), append("x", 3))
@@ -175,7 +175,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by write skew")
     func writeSkew() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 9, read("x", []), append("y", 1)),
             txn(0, 9, read("y", []), append("x", 1)),
             txn(10, 11, read("x", [1]), read("y", [1]))
@@ -185,7 +185,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by a stale read")
     func staleRead() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 1, append("x", 1)),
             txn(2, 3, read("x", [])),
             txn(4, 5, read("x", [1]))
@@ -193,15 +193,15 @@ struct ListAppendSerializabilityTests {
         #expect(names(judgement) == ["G-single-realtime"])
     }
 
-    @Test("is broken by an order of writes against their times")
+    @Test("is broken by a write order that contradicts real time")
     func writesAgainstTime() {
-        let judgement = judge(txn(0, 1, append("x", 1)), txn(2, 3, append("x", 2)), txn(4, 5, read("x", [2, 1])))
+        let judgement = check(txn(0, 1, append("x", 1)), txn(2, 3, append("x", 2)), txn(4, 5, read("x", [2, 1])))
         #expect(names(judgement) == ["G0-realtime"])
     }
 
-    @Test("is broken where who was told of a write reads before it, through a third")
+    @Test("is broken by a read ordered before an acknowledged write through a third transaction")
     func causalTime() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 20, append("x", 1)),
             txn(1, 2, read("x", [1]), append("y", 1)),
             txn(3, 4, read("y", [1]), read("x", []))
@@ -209,9 +209,9 @@ struct ListAppendSerializabilityTests {
         #expect(!judgement.isSerializable)
     }
 
-    @Test("is broken by lists of which none begins the other")
+    @Test("is broken by two lists of which neither is a prefix of the other")
     func incompatible() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 9, append("x", 1)),
             txn(0, 9, append("x", 2)),
             txn(0, 9, read("x", [1, 2])),
@@ -220,19 +220,19 @@ struct ListAppendSerializabilityTests {
         #expect(names(judgement).contains("incompatible-order"))
     }
 
-    @Test("is broken by an append that is there twice")
+    @Test("is broken by a duplicate append")
     func duplicate() {
-        #expect(names(judge(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [1, 1])))).contains("duplicate"))
+        #expect(names(check(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [1, 1])))).contains("duplicate"))
     }
 
-    @Test("is broken by an append that nobody made")
+    @Test("is broken by an element that was never appended")
     func unwritten() {
-        #expect(names(judge(txn(2, 3, read("x", [7])))) == ["unwritten"])
+        #expect(names(check(txn(2, 3, read("x", [7])))) == ["unwritten"])
     }
 
-    @Test("is broken by an append that was committed and is not there")
+    @Test("is broken by a lost committed append")
     func lostAppend() {
-        let judgement = judge(
+        let judgement = check(
             txn(0, 1, append("x", 1)),
             txn(2, 3, append("x", 2)),
             txn(4, 5, append("x", 3)),
@@ -243,7 +243,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by half of an unknown transaction")
     func halfUnknown() {
-        let judgement = judge(
+        let judgement = check(
             unknown(0, append("x", 1), append("y", 1)),
             txn(1, 2, read("x", [1]), read("y", [])),
             txn(3, 4, read("x", [1]), read("y", []))
@@ -251,16 +251,16 @@ struct ListAppendSerializabilityTests {
         #expect(!judgement.isSerializable)
     }
 
-    @Test("is broken by a transaction that does not find what it appended")
+    @Test("is broken by a transaction that misses its own append")
     func inconsistentWithin() {
-        #expect(names(judge(txn(0, 1, append("x", 1), read("x", [])))) == ["internal"])
-        let twice = judge(txn(0, 1, append("x", 1)), txn(0, 9, read("x", []), read("x", [1])))
+        #expect(names(check(txn(0, 1, append("x", 1), read("x", [])))) == ["internal"])
+        let twice = check(txn(0, 1, append("x", 1)), txn(0, 9, read("x", []), read("x", [1])))
         #expect(names(twice).contains("internal"))
     }
 
-    @Test("says who comes before whom")
+    @Test("explains the order of the transactions")
     func explains() {
-        let judgement = judge(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [])), txn(4, 5, read("x", [1])))
+        let judgement = check(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [])), txn(4, 5, read("x", [1])))
         let expected = """
             G-single-realtime: each of these comes before the next, and the last before the first:
                 T1: client 1 [2, 3] read x → []: committed

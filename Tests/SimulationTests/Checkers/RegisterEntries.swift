@@ -1,6 +1,6 @@
 import Simulation
 
-// Entries of the register "x", as tests write them: what, and from when to when; without an end the outcome is unknown.
+// Shorthands for entries of the register "x": operation, start and end. Without an end the outcome is unknown.
 
 typealias Entry = RegisterHistory.Entry
 

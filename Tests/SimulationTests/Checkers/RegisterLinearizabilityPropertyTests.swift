@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Linearizability of random register histories")
 struct RegisterLinearizabilityPropertyTests {
-    @Test("is what trying all orders says, for thousands of small ones")
+    @Test("matches brute force on thousands of small histories")
     func agreesWithBruteForce() {
         var random = SeededGenerator(seed: 1)
         var counts = (linearizable: 0, broken: 0)
@@ -25,7 +25,7 @@ struct RegisterLinearizabilityPropertyTests {
         #expect(counts.linearizable > 5000 && counts.broken > 2500, "the histories are one-sided: \(counts)")
     }
 
-    @Test("agrees for steps drawn without any register behind them")
+    @Test("matches brute force on random steps")
     func agreesOnNoise() {
         var random = SeededGenerator(seed: 2)
         var counts = (linearizable: 0, broken: 0)
@@ -52,7 +52,7 @@ struct RegisterLinearizabilityPropertyTests {
         }
     }
 
-    @Test("holds for every register that takes effect at one moment", arguments: [0, 2, 20])
+    @Test("holds for every atomic register", arguments: [0, 2, 20])
     func holdsForRegisters(unknownPercent: Int) {
         var random = SeededGenerator(seed: UInt64(unknownPercent))
         for round in 0..<100 {

@@ -70,7 +70,7 @@ struct RegisterLinearizabilityTests {
             ),
             Example("for an unknown cas that took effect", put("1", 0, 1), cas("1", "2", 2, nil), get("2", 8, 9)),
             Example(
-                "for an unknown write that nobody read, but that made a cas fail",
+                "for an unknown write that was never read, but that made a cas fail",
                 put("1", 0, 1),
                 put("2", 2, nil),
                 cas("1", "3", swapped: false, 4, 5)
@@ -110,7 +110,7 @@ struct RegisterLinearizabilityTests {
         arguments: [
             Example("a stale read", put("1", 0, 10), put("2", 20, 30), get("1", 40, 50)),
             Example("a lost write", put("1", 0, 10), get(nil, 20, 30)),
-            Example("a read of what nobody wrote", put("1", 0, 10), get("2", 5, 20)),
+            Example("a read of an unwritten value", put("1", 0, 10), get("2", 5, 20)),
             Example("a read from the future", get("1", 0, 10), put("1", 11, 20)),
             Example("reads that go back", put("1", 0, 10), put("2", 20, 60), get("2", 30, 35), get("1", 40, 45)),
             Example(
@@ -121,17 +121,17 @@ struct RegisterLinearizabilityTests {
                 get("1", 60, 70)
             ),
             Example(
-                "two readers who disagree on the order",
+                "two readers that disagree on the order",
                 put("1", 0, 10),
                 put("2", 0, 10),
                 get("1", 11, 12),
                 get("2", 13, 14)
             ),
             Example("an ignored removal", put("1", 0, 1), del(2, 3), get("1", 4, 5)),
-            Example("a removal that nobody made", put("1", 0, 1), get("1", 2, 3), get(nil, 4, 5)),
+            Example("a removal that was never requested", put("1", 0, 1), get("1", 2, 3), get(nil, 4, 5)),
             Example("a cas that two clients won", put("1", 0, 1), cas("1", "2", 2, 9), cas("1", "3", 2, 9)),
             Example("a cas refused without a reason", put("1", 0, 1), cas("1", "2", swapped: false, 2, 3)),
-            Example("a cas that swapped what was not there", put("1", 0, 1), cas("2", "3", 2, 3)),
+            Example("a cas that swapped an absent value", put("1", 0, 1), cas("2", "3", 2, 3)),
             Example("a refused cas that wrote", put("1", 0, 1), cas("0", "2", swapped: false, 2, 3), get("2", 4, 5)),
             Example("a swap that wrote nothing", put("1", 0, 1), cas("1", "2", 2, 3), get("1", 4, 5)),
             Example("two creations", cas(nil, "1", 0, 9), cas(nil, "2", 0, 9)),
@@ -153,7 +153,7 @@ struct RegisterLinearizabilityTests {
             ),
             Example("an unknown write seen and gone", put("1", 0, nil), get("1", 10, 20), get(nil, 30, 40)),
             Example(
-                "an unknown cas that swapped what was gone",
+                "an unknown cas that swapped a stale value",
                 put("1", 0, 1),
                 put("2", 2, 3),
                 cas("1", "3", 4, nil),
@@ -171,7 +171,7 @@ struct RegisterLinearizabilityTests {
         RegisterLinearizability(of: RegisterHistory(entries: entries)).failures.map(\.description)
     }
 
-    @Test("says what contradicts what, how far an order can come, and why no operation can be next")
+    @Test("reports the conflict, the longest valid prefix, and why no operation can follow")
     func explainsConflict() {
         let found = explanations(
             put("1", 0, 10),
@@ -198,7 +198,7 @@ struct RegisterLinearizabilityTests {
         #expect(found == [expected])
     }
 
-    @Test("says of each broken key what was seen that nobody wrote")
+    @Test("reports values that were read but never written, for each key")
     func explainsUnwritten() {
         let found = explanations(put("1", 0, 1), get("8", 0, 1, key: "y"), get("1", 2, 3), get("9", 0, 1, key: "z"))
         let expected = """
@@ -214,7 +214,7 @@ struct RegisterLinearizabilityTests {
         #expect(found.last?.hasPrefix("key \"z\"") == true)
     }
 
-    @Test("says where an order ends, though no few operations contradict each other")
+    @Test("reports where an order ends if no small set of operations conflicts")
     func explainsDeadEnd() {
         let found = explanations(put("1", 0, 1), put("1", 2, 3), cas("1", "2", swapped: false, 4, 9), get("1", 10, 11))
         let expected = """
@@ -229,7 +229,7 @@ struct RegisterLinearizabilityTests {
         #expect(found == [expected])
     }
 
-    @Test("is undecided, and not proven, where the search reaches a limit")
+    @Test("is undecided if the search reaches a limit")
     func limits() {
         let writes = (0..<20).map { put("\($0)", 0, 100) }
         let reads = (0..<20).map { get("\($0)", 0, 100) }

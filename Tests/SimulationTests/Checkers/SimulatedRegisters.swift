@@ -1,6 +1,6 @@
 import Simulation
 
-/// Numbers that look random and are the same each time (splitmix64).
+/// A deterministic generator (SplitMix64).
 struct SeededGenerator: RandomNumberGenerator {
     private var state: UInt64
 
@@ -17,9 +17,8 @@ struct SeededGenerator: RandomNumberGenerator {
     mutating func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &self) < percent }
 }
 
-/// Registers that are linearizable by construction: each operation takes effect at one moment after its call and, if
-/// it returns, before its return. Some outcomes stay unknown; of those operations some take effect in time, some late
-/// and some never.
+/// Registers that are linearizable by construction: each operation takes effect atomically after its call and before
+/// its return, if any. Operations with unknown outcomes take effect in time, late or never.
 struct SimulatedRegisters {
     var operationCount: Int
     var keyCount = 1
@@ -112,7 +111,7 @@ struct SimulatedRegisters {
 }
 
 extension RegisterHistory {
-    /// The history with one thing about it changed: an answer, a time, or an operation that is left out.
+    /// The history with one change: a result, a time, or an omitted operation.
     func mutated(using random: inout SeededGenerator) -> RegisterHistory {
         var entries = entries
         let index = Int.random(in: entries.indices, using: &random)

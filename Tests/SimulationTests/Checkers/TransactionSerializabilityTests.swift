@@ -25,7 +25,7 @@ struct TransactionSerializabilityTests {
 
     private func sees(_ reads: [String: Int64?]) -> TransactionOperation.Response { .committed(reads: reads) }
 
-    @Test("holds of reads that find what was written")
+    @Test("holds for reads that return the written values")
     func reads() {
         #expect(
             verdict(
@@ -36,7 +36,7 @@ struct TransactionSerializabilityTests {
         )
     }
 
-    @Test("is broken where a read finds one half of a transaction")
+    @Test("is broken by a read of half a transaction")
     func halves() {
         #expect(
             verdict(
@@ -57,7 +57,7 @@ struct TransactionSerializabilityTests {
         #expect(verdict(open, takes(2, 6), takes(2, 6), entry(3, nil, [.write(key: "a", 100)])) == .serializable)
     }
 
-    @Test("is broken by a refusal that nothing called for")
+    @Test("is broken by an unjustified rejection")
     func refusals() {
         let open = entry(0, 1, [.write(key: "a", 100)])
         let refused = { (bound: Bool, delta: Int64) in
@@ -76,7 +76,7 @@ struct TransactionSerializabilityTests {
         )
     }
 
-    @Test("holds whether the unknown took place or not, as long as it did so as a whole")
+    @Test("holds whether or not an unknown transaction took effect, if it was atomic")
     func unknown() {
         let moved = entry(0, nil, [.write(key: "a", 5), .write(key: "b", 6)])
         #expect(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": nil]))) == .serializable)
@@ -90,7 +90,7 @@ struct TransactionSerializabilityTests {
         )
     }
 
-    @Test("is judged apart for keys that nothing ties together, and undecided past its limits")
+    @Test("is checked separately for independent keys, and undecided past its limits")
     func groups() {
         let many = (0..<24).map { entry(0, 100, [.write(key: "a", Int64($0))]) }
         let reads = (0..<12).map { entry(0, 100, [.read(key: "a")], sees(["a": Int64($0)])) }
@@ -101,7 +101,7 @@ struct TransactionSerializabilityTests {
         #expect(judgement.undecided == [["a"]])
     }
 
-    @Test("reads and writes the shared form, and says of the known bad history that it is")
+    @Test("round-trips the shared format and rejects the known bad history")
     func sharedForm() throws {
         let text = #"""
             {"p":0,"call":0,"ret":10,"op":{"t":[["w","a",100]]},"out":{"ok":true}}
@@ -124,8 +124,8 @@ struct TransactionSerializabilityTests {
         #expect(judgement.failures.map(\.description) == [expected])
     }
 
-    @Test("reads what was read and why something was refused")
-    func answers() throws {
+    @Test("parses read results and rejection reasons")
+    func results() throws {
         let text = #"""
             {"p":0,"call":0,"ret":10,"op":{"t":[["r","a"],["r","b"],["w","b",2]]},"out":{"ok":true,"r":{"a":1,"b":null}}}
             {"p":1,"call":5,"ret":null,"op":{"t":[["add","a",-80,null]]},"out":{}}

@@ -6,7 +6,7 @@ struct HistoryRecorderTests {
     private let get = RegisterOperation(key: "x", action: .get)
     private let put = RegisterOperation(key: "x", action: .put("1"))
 
-    @Test("keeps operations in order of their calls, with their answers")
+    @Test("keeps operations in call order, with their results")
     func records() {
         var recorder = HistoryRecorder<RegisterOperation>()
         let first = recorder.begin(client: 1, operation: put, at: 10)
@@ -21,7 +21,7 @@ struct HistoryRecorderTests {
         )
     }
 
-    @Test("leaves the outcome of what is never finished unknown")
+    @Test("leaves the outcome of an unfinished operation unknown")
     func unknown() {
         var recorder = HistoryRecorder<RegisterOperation>()
         _ = recorder.begin(client: 1, operation: put, at: 10)
@@ -29,7 +29,7 @@ struct HistoryRecorderTests {
         #expect(recorder.history.unknownCount == 1)
     }
 
-    @Test("keeps the order of what happens in one instant")
+    @Test("keeps the order of simultaneous events")
     func oneInstant() {
         var recorder = HistoryRecorder<RegisterOperation>()
         let write = recorder.begin(client: 1, operation: put, at: 5)
@@ -41,7 +41,7 @@ struct HistoryRecorderTests {
         #expect(RegisterLinearizability(of: recorder.history).verdict == .notLinearizable)
     }
 
-    @Test("refuses a client that has not been answered")
+    @Test("rejects a client with a pending operation")
     func busyClient() async {
         await #expect(processExitsWith: .failure) {
             var recorder = HistoryRecorder<RegisterOperation>()
@@ -50,8 +50,8 @@ struct HistoryRecorderTests {
         }
     }
 
-    @Test("refuses an answer of another kind")
-    func wrongAnswer() async {
+    @Test("rejects a result of another kind")
+    func wrongResult() async {
         await #expect(processExitsWith: .failure) {
             var recorder = HistoryRecorder<RegisterOperation>()
             let handle = recorder.begin(client: 1, operation: .init(key: "x", action: .get), at: 1)
@@ -59,7 +59,7 @@ struct HistoryRecorderTests {
         }
     }
 
-    @Test("refuses a second answer")
+    @Test("rejects a second result")
     func twice() async {
         await #expect(processExitsWith: .failure) {
             var recorder = HistoryRecorder<RegisterOperation>()

@@ -18,7 +18,7 @@ struct RegisterHistoryJSONLinesTests {
         try RegisterHistory(jsonLines: Array(text.utf8))
     }
 
-    @Test("are read as what they say")
+    @Test("are parsed correctly")
     func reads() throws {
         let entries = try read(Self.everyKind).entries
         #expect(entries.count == 7)
@@ -65,7 +65,7 @@ struct RegisterHistoryJSONLinesTests {
         #expect(entries.first.map { Array($0.operation.key.utf8) } == Array(text.utf8))
     }
 
-    @Test("may escape what they like")
+    @Test("may escape any character")
     func escapes() throws {
         let text = #"{"p":1,"call":1,"ret":null,"op":{"f":"get","k":"\u0041\/\b\f\n\r\t\"\\\ud83d\ude00"}}"#
         #expect(try read(text).entries.first?.operation.key == "A/\u{8}\u{C}\n\r\t\"\\\u{1F600}")
@@ -101,7 +101,7 @@ struct RegisterHistoryJSONLinesTests {
     }
 
     @Test(
-        "are refused with line and column where they are no JSON",
+        "are rejected with line and column if they are not JSON",
         arguments: [
             ("{", 2), ("{}}", 3), ("[1,]", 4), ("nul", 4), ("01", 3), ("-", 2), ("1.5", 2), ("1e3", 2),
             ("9223372036854775808", 20), (#"{"a":1,"a":2}"#, 11), (#"{"a" 1}"#, 6), (#"{1:2}"#, 2), ("\"a", 3),

@@ -120,7 +120,7 @@ import Testing
         #expect(try cluster.write(7, at: 1))
     }
 
-    @Test("A full set of copies from different moments starts only if it is declared a copy", arguments: [true, false])
+    @Test("A full set of copies from different times starts only if it is declared a copy", arguments: [true, false])
     func fullSetOfCopies(isDeclared: Bool) throws {
         cluster[1].takeCopy(at: try #require(try cluster.loop(1).watermark))
         #expect(try cluster.write(7, at: 2))

@@ -4,8 +4,8 @@ import Testing
 @testable import KVStore
 @testable import Simulation
 
-/// A simulated cluster without random faults, for a test to lead through one history. Register clients run all the
-/// while, and ``finish()`` checks what they saw.
+/// A simulated cluster without random faults, driven by a test. Register clients run throughout, and ``finish()``
+/// checks their history.
 final class ScriptedCluster {
     let world: World
     /// The first partition with user data.
@@ -71,7 +71,7 @@ final class ScriptedCluster {
         )
     }
 
-    /// Runs until nothing has been under way for a second, so that every node has stored what it knows.
+    /// Runs until nothing has been in progress for a second, so that every node has persisted its state.
     func settle(sourceLocation: SourceLocation = #_sourceLocation) {
         var revision: UInt64?
         while world.violation == nil, revision != world.nodes.topology?.revision ?? 0 {

@@ -136,7 +136,7 @@ private final class RandomRecovery {
         }
     }
 
-    /// Does what an operator does: repeats the command, and gets a new report if a crash has outdated the code.
+    /// Like an operator, repeats the command, and gets a new report if a crash has outdated the code.
     private func confirm(_ first: String) throws -> Bool {
         var code = first
         for _ in 0..<5 {

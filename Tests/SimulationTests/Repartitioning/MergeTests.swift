@@ -17,7 +17,7 @@ extension ScriptedCluster {
     private let left = ScriptedCluster.leftKey
     private let right = ScriptedCluster.rightKey
 
-    @Test func keysThatComeBackAreNotServedFromWhatTheLeaderRemembers() throws {
+    @Test func keysThatComeBackAreNotServedFromTheLeadersCache() throws {
         let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }
         let new: [UInt8] = [KeySpace.domain, 0xE0, 0, 1]
         let range = KeyRange([KeySpace.domain, 0xE0], [KeySpace.domain, 0xE1])
@@ -92,7 +92,7 @@ extension ScriptedCluster {
     }
 
     /// Node 3 misses a merge and the split after it, so its replica covers keys that belong to a third partition.
-    @Test func aSnapshotFromBeforeAMergeDoesNotCoverWhatWasSplitOffAgain() throws {
+    @Test func aSnapshotFromBeforeAMergeDoesNotCoverARangeSplitOffAgain() throws {
         let cluster = try ScriptedCluster.withKeys()
         try cluster.split()
         cluster.run { cluster.world.hasSettledPartitions && cluster.stored(right, in: child, at: 3) != nil }
@@ -123,8 +123,8 @@ extension ScriptedCluster {
         cluster.run { cluster.world.hasSettledPartitions }
         #expect(try cluster.get(right) == .bytes([2]))
         // The record has come along, and is found by a node that still names the old partition.
-        let question = PartitionRequest.decide(attempt.id, primary: right, mustEnd: true)
-        #expect(try cluster.send(question, to: parent) == .outcome(.committed(time)))
+        let request = PartitionRequest.decide(attempt.id, primary: right, mustEnd: true)
+        #expect(try cluster.send(request, to: parent) == .outcome(.committed(time)))
         cluster.finish()
     }
 

@@ -170,7 +170,7 @@ import Testing
         cluster.finish()
     }
 
-    /// Otherwise the commit would name one half only, and its record could be collected before the other has asked.
+    /// Otherwise the commit would name only one half, and its record could be collected before the other queries it.
     @Test func aParticipantDoesNotSplitBetweenItsPrepareAndItsOutcome() throws {
         let cluster = try ScriptedCluster.withKeys()
         let attempt = try cluster.loop(1).transactionAttempt(age: nil)

@@ -1,6 +1,5 @@
 import KVStore
 
-/// A key and its value, as tests compare them.
 struct Pair: Hashable, Sendable {
     var key: [UInt8]
     var value: [UInt8]

@@ -10,7 +10,7 @@ enum EngineKind: String, CaseIterable, Codable, Sendable, CustomTestStringConver
     var testDescription: String { rawValue }
 }
 
-/// An engine on a disk of its own, and the accidents that can befall it.
+/// An engine on its own disk, with crash and restart operations.
 final class EngineFixture {
     let kind: EngineKind
     /// A private directory of the real file system; in-memory engines use its name only.
@@ -19,10 +19,10 @@ final class EngineFixture {
     private let writeBufferBytes: Int
     private var directory: String
     private var crashes = 0
-    /// The engine as it is now: another one after each crash.
+    /// Replaced after each crash.
     private(set) var engine: any Engine
 
-    /// Makes a fixture in a directory of its own; a process that will be killed gets it from one that can remove it.
+    /// A process that will be killed gets `root` from its parent, which can clean it up.
     init(_ kind: EngineKind, root: String? = nil, writeBufferBytes: Int = 8 << 20) throws {
         self.kind = kind
         self.writeBufferBytes = writeBufferBytes
@@ -32,7 +32,7 @@ final class EngineFixture {
         engine = try Self.open(kind, disk, directory, writeBufferBytes)
     }
 
-    /// The in-memory engine, where only that one can do what a test wants.
+    /// For tests that need features of the in-memory engine.
     var memory: MemoryEngine? { engine as? MemoryEngine }
 
     /// Opens a second engine on the same disk, in a directory beside the first.
@@ -46,16 +46,16 @@ final class EngineFixture {
     /// Opens the engine's own directory once more.
     func openAgain() throws -> any Engine { try Self.open(kind, disk, directory, writeBufferBytes) }
 
-    /// Closes in good order and opens again.
+    /// Closes cleanly and reopens.
     func reopen() throws {
         try engine.close()
         engine = try openAgain()
     }
 
-    /// Ends the engine as the end of its process would, and opens what is left.
+    /// Simulates a process crash and reopens the engine.
     ///
-    /// For a real engine: its files are copied while it runs, and the copy takes the place of the original. Nothing
-    /// that the engine still does, not even in its shutdown, reaches the copy.
+    /// A real engine's files are copied while it runs, and the copy replaces the original. No later write reaches the
+    /// copy, even during shutdown.
     func crash() throws {
         if let memory {
             memory.crash()
@@ -84,8 +84,8 @@ final class EngineFixture {
         }
     }
 
-    /// Copies a directory in which files come and go, and starts anew if any did: a copy that is made of two moments
-    /// would be a state that no crash leaves.
+    /// Copies a directory, and starts over if files were added or removed meanwhile: no crash could leave such a mixed
+    /// state.
     private static func copyRunning(_ source: String, to copy: String) throws {
         let manager = FileManager.default
         for _ in 0..<100 {

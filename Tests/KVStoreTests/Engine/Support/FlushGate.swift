@@ -1,6 +1,6 @@
 @testable import KVStore
 
-/// Holds the thread that makes files each time it has done a certain step.
+/// Blocks the flush thread each time it completes a given step.
 final class FlushGate: @unchecked Sendable {
     private let lock = ConditionLock()
     private var step: FlushThread.Step?
@@ -17,7 +17,7 @@ final class FlushGate: @unchecked Sendable {
         }
     }
 
-    /// Waits until it holds the thread.
+    /// Waits until the thread is blocked.
     func awaitOne() { lock.withLock { while !isHolding { lock.wait() } } }
 
     func letOneThrough() {
@@ -27,7 +27,7 @@ final class FlushGate: @unchecked Sendable {
         }
     }
 
-    /// Holds nobody any more.
+    /// Stops blocking.
     func open() {
         lock.withLock {
             step = nil

@@ -1,6 +1,6 @@
 import KVStore
 
-/// What an engine must hold after a step: an ordered map in its plainest form.
+/// An engine's expected contents after a step, as a plain ordered map.
 struct EngineModel: Equatable {
     private(set) var entries: [[UInt8]: [UInt8]] = [:]
 
@@ -19,7 +19,6 @@ struct EngineModel: Equatable {
     }
 }
 
-/// One change of an engine.
 enum EngineChange {
     case put(Pair)
     case delete([UInt8])
@@ -63,7 +62,7 @@ enum EngineStep {
     }
 }
 
-/// Makes up a history. Each step also puts its own number under one key, as a store puts its applied index.
+/// Each step also writes its number under one key, as a store writes its applied index.
 struct RandomHistory {
     static let indexKey: [UInt8] = [0x21]
 
@@ -93,7 +92,7 @@ struct RandomHistory {
         return .write(changes + [.put(index)])
     }
 
-    /// Few keys, short, of bytes that are ends of something: so that they meet often, as keys and as ends of ranges.
+    /// Few short keys made of boundary bytes, so that keys and range bounds often collide.
     mutating func key() -> [UInt8] {
         let alphabet: [UInt8] = [0, 1, 0x7F, 0x80, 0xFF]
         return (0..<Int.random(in: 0...3, using: &random)).map { _ in alphabet.randomElement(using: &random) ?? 0 }

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Glibc
 import Synchronization
 
-/// Directories for tests. They live until the process ends, so that no test can pull one away from under an engine.
+/// These directories last until the process exits, so that none is removed while an engine uses it.
 enum TemporaryDirectory {
     private static let count = Atomic<Int>(0)
     private static let root: String = {
@@ -11,7 +11,6 @@ enum TemporaryDirectory {
         return "\(temporary)/kvstore-tests-\(getpid())"
     }()
 
-    /// Makes a new directory and returns its path.
     static func make() throws -> String {
         let path = "\(root)/\(count.add(1, ordering: .relaxed).newValue)"
         try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)

@@ -1,7 +1,7 @@
 import KVStore
 import Raft
 
-/// Short ways to write down what transactions want.
+/// Shorthands for building transactions.
 extension TransactionDraft.Change {
     static func put(_ key: String, _ value: String) -> Self { Self(key: bytes(key), .put(bytes(value))) }
     static func insert(_ key: String, _ value: String) -> Self { Self(key: bytes(key), .insert(bytes(value))) }
@@ -35,7 +35,7 @@ func draft(
     )
 }
 
-/// Far behind every moment of a test, but not so far that it could not be passed.
+/// Later than any timestamp in a test, but still possible to exceed.
 let farAway: UInt64 = 1 << 40
 
 func once(
@@ -135,7 +135,7 @@ func needsNewer(_ key: String) -> TransactionOutcome { .needsNewerTimestamp(key:
 func committed(_ timestamp: UInt64) -> TransactionOutcome { .committed(Timestamp(timestamp)) }
 
 extension TransactionOutcome {
-    /// The id of the transaction that is in the way, and the key.
+    /// The blocking transaction's id and the key.
     var blocker: String? {
         guard case .blocked(let key, let holder) = self else { return nil }
         return "\(String(decoding: key, as: UTF8.self)) by \(holder.id)"
@@ -167,7 +167,7 @@ extension AppliedEntry {
 }
 
 extension StateMachine {
-    /// Applies one step behind what was applied.
+    /// Applies one step at the next index.
     @discardableResult
     func step(
         _ step: TransactionCommand,
@@ -186,14 +186,14 @@ extension StateMachine {
         return try apply(entries).map(\.transactionOutcome)
     }
 
-    /// What a key had, as `value@version`.
+    /// A key's entry as `value@version`.
     func at(_ timestamp: UInt64, _ key: String) throws -> String? {
         try reader.entry(of: bytes(key), at: Timestamp(timestamp))?.text
     }
 
     func last(_ key: String) throws -> String? { try reader.latest(of: bytes(key))?.text }
 
-    /// What a range had, as `key=value@version`.
+    /// A range's entries as `key=value@version`.
     func range(_ lower: String, _ upper: String, at timestamp: UInt64) throws -> [String] {
         let page = try reader.entries(in: KeyRange(bytes(lower), bytes(upper)), at: Timestamp(timestamp))
         precondition(page.next == nil, "a test has more data than one page")

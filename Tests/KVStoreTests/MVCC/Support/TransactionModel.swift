@@ -1,6 +1,6 @@
 import KVStore
 
-/// What transactions must have come to, in the plainest form: a list of those that have committed.
+/// The reference model: a list of committed transactions.
 struct TransactionModel {
     struct Committed {
         let id: TransactionID
@@ -15,7 +15,7 @@ struct TransactionModel {
         init(_ description: String) { self.description = description }
     }
 
-    /// A transaction has committed; a part of one comes to what other parts have.
+    /// Records a commit. Parts of one transaction are merged.
     mutating func commit(_ id: TransactionID, at timestamp: Timestamp, _ draft: TransactionDraft) throws {
         if let known = all[id], known.timestamp != timestamp { throw Violation("\(id) has committed twice") }
         if all.values.contains(where: { $0.timestamp == timestamp && $0.id != id }) {
@@ -26,7 +26,6 @@ struct TransactionModel {
 
     private var inOrder: [Committed] { all.values.sorted { $0.timestamp < $1.timestamp } }
 
-    /// What a key had.
     func entry(_ key: [UInt8], at timestamp: Timestamp, seeing isSeen: (TransactionID, [UInt8]) -> Bool) -> StoredEntry?
     {
         var entry: StoredEntry?
@@ -54,7 +53,7 @@ struct TransactionModel {
         }
     }
 
-    /// Looks whether the transactions could have run one after the other, in the order of their timestamps.
+    /// Checks that the transactions are serializable in timestamp order.
     func checkSerializable(keys: [[UInt8]]) throws {
         for transaction in inOrder {
             let timestamp = transaction.timestamp
@@ -83,7 +82,7 @@ struct TransactionModel {
             for change in draft.changes {
                 let old = entry(change.key, before)
                 switch (change.kind, old?.content) {
-                case (.insert, .some): throw Violation("\(transaction.id) has inserted what was there")
+                case (.insert, .some): throw Violation("\(transaction.id) has inserted an existing key")
                 case (.put, .counter?), (.add, .bytes?): throw Violation("\(transaction.id) has mixed types")
                 default: break
                 }

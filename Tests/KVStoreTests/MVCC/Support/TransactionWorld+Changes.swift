@@ -1,7 +1,7 @@
 @testable import KVStore
 
-/// Followers of changes: who begins with what was there at a cursor, and takes in what he is told, has at each further
-/// cursor just what was there then.
+/// A consumer that starts from the state at a cursor and applies the reported changes must have the exact state at each
+/// later cursor.
 extension TransactionWorld {
     mutating func follow() throws {
         for side in sides.indices {
@@ -29,7 +29,7 @@ extension TransactionWorld {
             let places = page.entries.map { ChangesRequest.Position(timestamp: $0.timestamp, key: $0.key) }
             guard page.isWhole, page.through > cursor, places == places.sorted(), Set(places).count == places.count,
                 places.allSatisfy({ cursor < $0.timestamp && $0.timestamp <= page.through })
-            else { throw Violation("\(page) is no answer for what lies after \(cursor)") }
+            else { throw Violation("\(page) is not a valid page after \(cursor)") }
             for change in page.entries { copy[change.key] = change.entry }
             cursor = page.through
             let expected = try contents(of: side, at: cursor)
@@ -46,7 +46,7 @@ extension TransactionWorld {
 }
 
 extension StateMachine {
-    /// What a follower is told who is the first to ask.
+    /// The page that the first consumer would receive.
     func changes(_ request: ChangesRequest) throws -> ChangesPage {
         var scan = try scanChanges(in: request.range, after: request.after, maxWrites: 1_000)
         return try page(of: try scan.run().part(after: request.after, through: request.through), for: request)

@@ -2,7 +2,7 @@ import Raft
 
 @testable import KVStore
 
-/// What steps have come to, and whether that may be.
+/// Checks the outcomes of steps.
 extension TransactionWorld {
     mutating func take(_ outcome: TransactionOutcome, _ body: Body, _ side: Int) throws {
         switch body {
@@ -15,7 +15,7 @@ extension TransactionWorld {
         case .decide(let number):
             guard outcome == .rolledBack else { throw Violation("\(runners[number].id) was not ended: \(outcome)") }
         case .onceAgain(let first):
-            guard outcome == first else { throw Violation("what came to \(first) came to \(outcome)") }
+            guard outcome == first else { throw Violation("the outcome changed from \(first) to \(outcome)") }
         case .repeated: break
         }
     }
@@ -61,7 +61,7 @@ extension TransactionWorld {
         runners[number].phase = .ending(.committed(runner.timestamp))
     }
 
-    /// What is applied, at some moment that may still be asked for, is what the model says.
+    /// Compares the applied state with the model at a timestamp that is still readable.
     mutating func compare() throws {
         for side in sides.indices {
             let safePoint = sides[side].machine.facts.safePoint.rawValue
@@ -149,7 +149,7 @@ extension TransactionWorld {
         return .add(TransactionDraft.Addition(Int64(pick(0..<8)) - 3, floor: floor, ceiling: ceiling))
     }
 
-    /// The shares of the partitions.
+    /// Splits a draft by partition.
     func split(_ draft: TransactionDraft) -> [Int: TransactionDraft] {
         var parts: [Int: TransactionDraft] = [:]
         func share(_ key: [UInt8], _ body: (inout TransactionDraft) -> Void) {

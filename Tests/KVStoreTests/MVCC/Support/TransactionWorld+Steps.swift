@@ -2,14 +2,14 @@ import Raft
 
 @testable import KVStore
 
-/// What happens next.
+/// Chooses and runs the next event.
 extension TransactionWorld {
     mutating func act() throws {
         switch pick(0..<100) {
         case ..<30: try begin()
         case 30..<70: try goOn()
         case 70..<80: try repeatStep()
-        case 80..<86: try sweep()
+        case 80..<86: try collectGarbage()
         case 86..<90: try giveUp()
         default: break
         }
@@ -21,7 +21,7 @@ extension TransactionWorld {
         if chance(30) { try compare() }
     }
 
-    /// Ends everything that is under way.
+    /// Completes all transactions in progress.
     mutating func finish() throws {
         try applyAll()
         for number in runners.indices where runners[number].phase == .begun {
@@ -49,7 +49,7 @@ extension TransactionWorld {
         try goOn(runners.count - 1)
     }
 
-    /// Latches: what is compatible with everything that has its timestamp or is about to be proposed.
+    /// Models latches: whether the draft is compatible with all that have a timestamp or are about to be proposed.
     private func isFree(_ draft: TransactionDraft) -> Bool {
         let wanted = Footprint(draft)
         return runners.allSatisfy { runner in
@@ -81,8 +81,8 @@ extension TransactionWorld {
         case .begun where runner.parts.count == 1 && runner.id.rawValue % 4 != 0:
             guard runner.asked.isEmpty else { return }
             if runner.timestamp == .zero {
-                // A leader fetches it while nothing that is held is in the way: what is held now may be let go, at a later
-                // timestamp, before this one is applied.
+                // A leader fetches the timestamp only while no intent conflicts: a current intent could be resolved at
+                // a later timestamp before this step is applied.
                 let footprint = Footprint(runner.draft)
                 guard sides[runner.home].machine.intents.conflict(with: footprint, except: nil) == nil else { return }
                 // It is fetched now, and proposed some time later.
@@ -145,7 +145,7 @@ extension TransactionWorld {
             deadline: Timestamp(farAway),
             draft: runner.draft
         )
-        // What is in the log and not applied may write the same keys.
+        // Unapplied log entries may write the same keys.
         commit.vacantAt = sides[runner.home].machine.vacancy(of: runner.draft)
         try append(.commitOnce(commit), id: runner.id.rawValue, .once(number), to: runner.home)
     }
@@ -175,7 +175,7 @@ extension TransactionWorld {
         try append(step, body, to: side)
     }
 
-    /// Something that was proposed once comes again: what it changes must have changed already.
+    /// Repeats an earlier step, which must have no further effect.
     private mutating func repeatStep() throws {
         if chance(40), !finished.isEmpty {
             let (runner, outcome) = finished[pick(0..<finished.count)]
@@ -203,7 +203,7 @@ extension TransactionWorld {
 
     private func isTwoPhase(_ runner: Runner) -> Bool { runner.parts.count > 1 || runner.id.rawValue % 4 == 0 }
 
-    private mutating func sweep() throws {
+    private mutating func collectGarbage() throws {
         let side = pick(0..<2)
         let safePoint = UInt64(pick(0..<Int(now) + 1))
         let from = sides[side].machine.facts.sweep ?? []

@@ -2,8 +2,8 @@ import Raft
 
 @testable import KVStore
 
-/// Two partitions, transactions over one or both of them in any order of steps, leaders that latch, and whatever else may
-/// befall a log: steps that come twice or late, batches of any size, crashes, sweeps. Compared with a ``TransactionModel``.
+/// Runs randomly interleaved transactions on two partitions with latching leaders, and compares them with a
+/// ``TransactionModel``. Includes duplicate and late steps, arbitrary batches, crashes and garbage collection.
 struct TransactionWorld {
     typealias Violation = TransactionModel.Violation
 
@@ -12,9 +12,9 @@ struct TransactionWorld {
         let fixture: EngineFixture
         var machine: StateMachine
         var log: [Entry] = []
-        /// Of entries that are not applied yet: what to do with what they come to.
+        /// Outcome handlers of unapplied entries.
         var waiting: [(index: UInt64, body: Body)] = []
-        /// Whose changes are visible here.
+        /// Transactions whose changes are visible here.
         var seen: Set<TransactionID> = []
     }
 
@@ -28,7 +28,7 @@ struct TransactionWorld {
         case repeated
     }
 
-    /// A transaction on its way.
+    /// A transaction in progress.
     struct Runner {
         let id: TransactionID
         let draft: TransactionDraft
@@ -57,9 +57,9 @@ struct TransactionWorld {
     var now: UInt64 = 10
     var runners: [Runner] = []
     var model = TransactionModel()
-    /// Steps that were proposed, to come again.
+    /// Proposed steps, kept for duplication.
     var past: [(side: Int, step: TransactionCommand)] = []
-    /// Transactions of one round that are over, to come again.
+    /// Finished one-round transactions, kept for duplication.
     var finished: [(runner: Runner, outcome: TransactionOutcome)] = []
     var lastNumber: UInt128 = 0
 
@@ -98,7 +98,7 @@ struct TransactionWorld {
         sides[side].waiting.append((index, body))
     }
 
-    /// Applies what is waiting, in batches of any size.
+    /// Applies pending entries in batches of random size.
     mutating func applyAll() throws {
         for side in sides.indices {
             while !sides[side].waiting.isEmpty {
@@ -109,7 +109,7 @@ struct TransactionWorld {
                 let outcomes = try sides[side].machine.apply(entries)
                 for ((_, body), applied) in zip(batch, outcomes) {
                     guard let outcome = applied.transactionOutcome else {
-                        // An id that nobody remembers any more, nor has a record of.
+                        // The id has left the deduplication window and has no record.
                         throw Violation("\(applied) is no outcome")
                     }
                     try take(outcome, body, side)

@@ -1,11 +1,11 @@
 import KVStore
 import Raft
 
-/// What clients did and were told, and whether it can be.
+/// Records and checks clients' requests and responses.
 ///
-/// Each key has one writer, who gives it one version after the other, and goes on to the next only when it knows that
-/// the one before took effect: one whose fate is unknown is submitted again, unchanged. So a read must find a version
-/// no older than what anybody knew when it began, and no newer than what was submitted when it ended.
+/// Each key has one writer, which writes the next version only after the previous one is known to have taken effect. A
+/// write with an unknown outcome is resubmitted unchanged. So a read must return a version no older than any known when
+/// it began, and no newer than the last submitted when it ended.
 struct History {
     private struct Version {
         let command: Command
@@ -16,9 +16,9 @@ struct History {
         let partition: PartitionID
         let name: [UInt8]
         var versions: [Version] = []
-        /// How many versions are known to have taken effect, by an answer or by a read.
+        /// The number of versions known to have taken effect, from a response or a read.
         var known = 0
-        /// How many were answered.
+        /// The number of acknowledged versions.
         var answered = 0
         var waiting: (token: RequestToken, node: NodeID)?
     }
@@ -33,7 +33,7 @@ struct History {
     private var reads: [RequestToken: Read] = [:]
     private var lastToken: UInt64 = 0
     /// Where each command took effect.
-    private var places: [World.Place: CommandID] = [:]
+    private var locations: [World.EntryLocation: CommandID] = [:]
     private(set) var decided = 0
     private(set) var unknown = 0
     private(set) var values = 0
@@ -44,7 +44,7 @@ struct History {
         }
     }
 
-    /// True when nothing is open.
+    /// True when no request is pending.
     var isSettled: Bool { keys.allSatisfy { $0.answered == $0.versions.count } }
 
     private mutating func token() -> RequestToken {
@@ -52,14 +52,14 @@ struct History {
         return RequestToken(lastToken)
     }
 
-    private func place(_ partition: PartitionID, _ key: Int) -> Int {
+    private func slot(_ partition: PartitionID, _ key: Int) -> Int {
         keys.indices.filter { keys[$0].partition == partition }[key]
     }
 
     // MARK: Requests
 
     mutating func read(_ partition: PartitionID, at node: NodeID, _ store: Store, key: Int) {
-        let key = place(partition, key)
+        let key = slot(partition, key)
         let token = token()
         guard (try? store.read(partition, .value(of: keys[key].name[...]), token: token)) != nil else { return }
         reads[token] = Read(key: key, known: keys[key].known, node: node)
@@ -73,22 +73,22 @@ struct History {
         _ random: inout SplitMix
     ) {
         let candidates = keys.indices.filter { keys[$0].partition == partition && keys[$0].waiting == nil }
-        guard let place = candidates.randomElement(using: &random) else { return }
-        if keys[place].answered == keys[place].versions.count {
+        guard let slot = candidates.randomElement(using: &random) else { return }
+        if keys[slot].answered == keys[slot].versions.count {
             guard mayBegin, store.status(of: partition)?.role == .leader else { return }
-            begin(place, mintedAt: store.appliedPosition(of: partition)?.index ?? .zero, &random)
+            begin(slot, mintedAt: store.appliedPosition(of: partition)?.index ?? .zero, &random)
         }
-        guard let version = keys[place].versions.last else { return }
+        guard let version = keys[slot].versions.last else { return }
         let token = token()
         guard (try? store.submit(version.command, to: partition, token: token)) != nil else { return }
-        keys[place].waiting = (token, node)
+        keys[slot].waiting = (token, node)
     }
 
-    private mutating func begin(_ place: Int, mintedAt: LogIndex, _ random: inout SplitMix) {
-        let key = keys[place]
+    private mutating func begin(_ slot: Int, mintedAt: LogIndex, _ random: inout SplitMix) {
+        let key = keys[slot]
         let number = key.versions.count + 1
         let name = key.name[...]
-        let id = CommandID(UInt128(place) << 64 | UInt128(number))
+        let id = CommandID(UInt128(slot) << 64 | UInt128(number))
         let fresh = bytes("\(number)") + [UInt8](repeating: 46, count: Int.random(in: 0..<80, using: &random))
         let before = key.versions.last?.value
         let operation: Command.Operation
@@ -101,14 +101,14 @@ struct History {
         default: operation = .compareAndSet(key: name, expected: before.map { $0[...] }, new: fresh[...])
         }
         let command = Command(id: id, mintedAt: mintedAt, operations: [operation])
-        keys[place].versions.append(Version(command: command, value: value))
+        keys[slot].versions.append(Version(command: command, value: value))
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// A node has died: what waited there is unknown.
+    /// Marks the pending requests of a crashed node as unknown.
     mutating func lost(_ node: NodeID) {
-        for place in keys.indices where keys[place].waiting?.node == node { keys[place].waiting = nil }
+        for slot in keys.indices where keys[slot].waiting?.node == node { keys[slot].waiting = nil }
         reads = reads.filter { $0.value.node != node }
     }
 
@@ -122,28 +122,28 @@ struct History {
     }
 
     private mutating func take(_ token: RequestToken, _ answer: CommandResult) throws {
-        guard let place = keys.firstIndex(where: { $0.waiting?.token == token }) else {
-            throw Violation("an answer \(answer) for which nobody waits")
+        guard let slot = keys.firstIndex(where: { $0.waiting?.token == token }) else {
+            throw Violation("unexpected result \(answer)")
         }
-        keys[place].waiting = nil
+        keys[slot].waiting = nil
         guard case .decided(let outcome, let position, let firstIndex) = answer else {
             unknown += 1
             return
         }
         decided += 1
-        let command = keys[place].versions[keys[place].versions.count - 1].command
+        let command = keys[slot].versions[keys[slot].versions.count - 1].command
         guard outcome == .applied else { throw Violation("\(command) came to \(outcome) at \(position)") }
-        let spot = World.Place(partition: keys[place].partition, index: firstIndex)
-        guard places[spot] ?? command.id == command.id, firstIndex <= position.index else {
+        let spot = World.EntryLocation(partition: keys[slot].partition, index: firstIndex)
+        guard locations[spot] ?? command.id == command.id, firstIndex <= position.index else {
             throw Violation("two commands took effect at \(firstIndex)")
         }
-        places[spot] = command.id
-        keys[place].answered = keys[place].versions.count
-        keys[place].known = keys[place].versions.count
+        locations[spot] = command.id
+        keys[slot].answered = keys[slot].versions.count
+        keys[slot].known = keys[slot].versions.count
     }
 
     private mutating func take(_ token: RequestToken, _ answer: ReadResult) throws {
-        guard let read = reads.removeValue(forKey: token) else { throw Violation("a value for which nobody waits") }
+        guard let read = reads.removeValue(forKey: token) else { throw Violation("a value without a pending read") }
         guard case .value(let value, _) = answer else { return }
         values += 1
         guard let version = version(value, of: read.key, from: read.known) else {
@@ -160,12 +160,12 @@ struct History {
         }
     }
 
-    /// Compares what a replica holds in the end with what was answered.
+    /// Compares a replica's final state with the acknowledged writes.
     func checkEnd(_ reader: PartitionReader, _ partition: PartitionID) throws {
-        for place in keys.indices where keys[place].partition == partition {
-            let value = try reader.value(of: keys[place].name[...])
-            guard value == keys[place].versions.last?.value ?? nil else {
-                throw Violation("what was acknowledged last is not there in the end")
+        for slot in keys.indices where keys[slot].partition == partition {
+            let value = try reader.value(of: keys[slot].name[...])
+            guard value == keys[slot].versions.last?.value ?? nil else {
+                throw Violation("the last acknowledged write is missing at the end")
             }
         }
     }

@@ -3,8 +3,8 @@ import Raft
 
 @testable import KVStore
 
-/// Nodes' loops in one thread and in virtual time, on disks that keep what they are given. Messages take a millisecond;
-/// nothing goes wrong but what a test does.
+/// Runs nodes' loops on one thread in virtual time, with reliable disks. Messages take a millisecond. The only faults
+/// are those that a test injects.
 final class LoopCluster {
     private(set) var nodes: [NodeID: LoopNode] = [:]
     let ids: [NodeID]
@@ -46,10 +46,9 @@ final class LoopCluster {
         actions.insert((time, lastAction, body), at: place)
     }
 
-    /// Lets time pass.
     func run(milliseconds: UInt64) { run(milliseconds: milliseconds) { false } }
 
-    /// Lets time pass until something holds; tells whether it does.
+    /// Advances time until the condition holds, and returns whether it does.
     @discardableResult
     func run(milliseconds: UInt64, until isDone: () -> Bool) -> Bool {
         let end = nanoseconds + milliseconds * 1_000_000
@@ -73,14 +72,14 @@ final class LoopCluster {
         }
     }
 
-    /// The loops and what they have put into the future hold each other.
+    /// Breaks the reference cycles between the loops and their scheduled actions.
     func end() {
         for id in ids { node(id.rawValue).kill() }
         actions = []
     }
 }
 
-/// A machine of the cluster: its disks, and at most one life of its process.
+/// A machine of the cluster: its disks and at most one running process.
 final class LoopNode: NodeStorage, EntropySource {
     let id: NodeID
     private unowned let cluster: LoopCluster
@@ -95,9 +94,9 @@ final class LoopNode: NodeStorage, EntropySource {
     var notices: [StoreNotice] = []
     /// How far the machine's wall clock is wrong, in milliseconds.
     var clockError: Int64 = 0
-    /// Whether a test wants the store to fail.
+    /// Whether the test expects the store to fail.
     var mayFail = false
-    /// What has ended its stores.
+    /// The errors that stopped this node's stores.
     private(set) var failures: [StoreError] = []
 
     init(_ id: NodeID, _ cluster: LoopCluster) {
@@ -131,7 +130,7 @@ final class LoopNode: NodeStorage, EntropySource {
     /// Halts the process where it is, as SIGSTOP does: time goes on without it.
     func halt() { life?.isHalted = true }
 
-    /// Lets a halted process go on. It knows nothing of the time in between.
+    /// Resumes a halted process, which is unaware of the pause.
     func goOn() { life?.goOn() }
 
     /// Ends the process, as a signal does.
@@ -158,7 +157,7 @@ final class LoopNode: NodeStorage, EntropySource {
     }
 }
 
-/// One life of a process: what it has put into the future does not happen when it is over.
+/// One incarnation of a process. Its scheduled actions are dropped when it ends.
 private final class LoopLife: MonotonicClock, CalendarClock, LoopExecutor, MessageNetwork {
     private unowned let cluster: LoopCluster
     var isOver = false

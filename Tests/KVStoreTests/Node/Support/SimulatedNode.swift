@@ -19,7 +19,7 @@ final class SimulatedNode {
 
     var isUp: Bool { store != nil }
 
-    /// Starts the node with what its disks hold. Throws when the power fails meanwhile.
+    /// Starts the node from its disks. Throws if the power fails meanwhile.
     func start() throws {
         starts += 1
         let engine = try MemoryEngine(engineDisk, directory: "engine")
@@ -39,7 +39,7 @@ final class SimulatedNode {
         store = try Store(node: id, recovering: log, found, engine: engine, options: options, seed: seed)
     }
 
-    /// Ends the process; with `power`, what was not synchronised may be lost.
+    /// Kills the process. With `power`, unsynced writes may be lost.
     func crash(power: SimulatedDisk.Survival?) {
         store = nil
         engine?.crash()
@@ -47,7 +47,7 @@ final class SimulatedNode {
         if let power { disk.losePower(power) } else { disk.kill() }
     }
 
-    /// Takes turns until there is nothing to do, and returns the answers. Messages go nowhere.
+    /// Runs turns until idle and returns the results. Messages are discarded.
     func settle() throws -> [StoreResult] {
         var answers: [StoreResult] = []
         while let store, store.hasWork {

@@ -2,7 +2,7 @@ import KVStore
 import Raft
 import Testing
 
-/// Three stores that hear each other at once; nothing is lost but what a test wants.
+/// Three stores with instant delivery. Messages are lost only if a test drops them.
 final class StoreTrio {
     let nodes: [SimulatedNode]
 
@@ -34,7 +34,7 @@ final class StoreTrio {
         return answers
     }
 
-    /// What the other stores say to these messages, once their disks have them. No time passes.
+    /// The other stores' replies once they have persisted these messages. No time passes.
     func replies(to messages: [StoreMessage], of sender: Store) throws -> [StoreMessage] {
         var replies: [StoreMessage] = []
         for store in nodes.compactMap(\.store) where store !== sender {

@@ -1,16 +1,16 @@
 import KVStore
 import Raft
 
-/// Three nodes, a network and a client, in one thread and decided by a seed.
+/// A seeded, single-threaded simulation of three nodes, a network and a client.
 ///
-/// Messages are lost, doubled and late; links are cut; processes die and the power fails in the midst of any operation
-/// of a disk, on one node or on all. A ``History`` judges every answer.
+/// Messages are lost, duplicated and delayed, and links are cut. Processes crash and the power fails during any disk
+/// operation, on one node or all. A ``History`` checks every response.
 final class World {
     let nodes: [SimulatedNode]
     let partitions = (1...3).map { PartitionID($0) }
     var random: SplitMix
     var history: History
-    private(set) var checksums: [Place: PartitionChecksum] = [:]
+    private(set) var checksums: [EntryLocation: PartitionChecksum] = [:]
     private(set) var crashes = 0
     private var network: [StoreMessage] = []
     private var cut: Set<[NodeID]> = []
@@ -19,7 +19,7 @@ final class World {
     private(set) var bundles = 0
     private(set) var installs = 0
 
-    struct Place: Hashable {
+    struct EntryLocation: Hashable {
         let partition: PartitionID
         let index: LogIndex
     }
@@ -48,24 +48,24 @@ final class World {
         }
     }
 
-    // MARK: A life
+    // MARK: Running
 
-    /// Lives through troubles.
+    /// Runs with fault injection.
     func run(steps: Int) throws {
         for _ in 0..<steps { try step() }
     }
 
-    /// Ends all troubles and lets everything come to rest.
+    /// Stops injecting faults and lets the cluster settle.
     func recover() throws {
         isQuiet = true
         heal()
         for round in 0..<3000 {
-            // A power failure that was to come may still come, and one in the midst of a start as well.
+            // A scheduled power failure may still occur, even during startup.
             for node in nodes where !node.isUp { try start(node) }
             for node in nodes { node.store?.tick() }
             for node in nodes { try turn(node) }
             for _ in 0..<network.count { try deliver() }
-            if round % 3 == 0 { try ask() }
+            if round % 3 == 0 { try issueRequest() }
             if round > 60, history.isSettled, isConverged { return try finish() }
         }
         throw Violation("the world does not come to rest: \(statuses)")
@@ -103,7 +103,7 @@ final class World {
         case 0..<400: try deliver()
         case 400..<530: anyNode().store?.tick()
         case 530..<790: try turn(anyNode())
-        case 790..<900: try ask()
+        case 790..<900: try issueRequest()
         case 900..<935: try flush(anyNode())
         case 935..<970: try maintain(anyNode())
         case 970..<974: crash(anyNode())
@@ -119,7 +119,7 @@ final class World {
 
     // MARK: Nodes
 
-    /// Does something at a node that may find the power gone.
+    /// Runs an operation during which the node may lose power.
     private func attempt(_ node: SimulatedNode, _ body: (Store) throws -> Void) throws {
         guard let store = node.store else { return }
         do {
@@ -156,7 +156,7 @@ final class World {
         }
     }
 
-    /// A turn, between the halves of which the store goes on being fed.
+    /// Runs a turn, and delivers more input between its two halves.
     private func turn(_ node: SimulatedNode) throws {
         try attempt(node) { store in
             let prepared = try store.prepare()
@@ -184,19 +184,19 @@ final class World {
 
     private func compareChecksum(_ node: SimulatedNode, _ id: PartitionID) throws {
         guard let sum = try node.store?.checksum(of: id), sum.position.index > .zero else { return }
-        let place = Place(partition: id, index: sum.position.index)
-        if let known = checksums[place], known != sum {
+        let slot = EntryLocation(partition: id, index: sum.position.index)
+        if let known = checksums[slot], known != sum {
             throw Violation("\(node.id) differs in partition \(id): \(sum) instead of \(known)")
         }
-        checksums[place] = sum
+        checksums[slot] = sum
     }
 
     // MARK: Network
 
     private func deliver() throws {
         guard !network.isEmpty else { return }
-        let place = chance(30) && !isQuiet ? Int.random(in: 0..<network.count, using: &random) : 0
-        let message = network.remove(at: place)
+        let slot = chance(30) && !isQuiet ? Int.random(in: 0..<network.count, using: &random) : 0
+        let message = network.remove(at: slot)
         if !isQuiet {
             if network.count > 300 { network.removeFirst(100) }
             if chance(3) { network.append(message) }
@@ -224,7 +224,7 @@ final class World {
 
     // MARK: Clients
 
-    private func ask() throws {
+    private func issueRequest() throws {
         let partition = partitions[Int.random(in: 0..<partitions.count, using: &random)]
         let leader = nodes.first { $0.store?.status(of: partition)?.role == .leader }
         let node = chance(80) ? leader ?? anyNode() : anyNode()
@@ -239,7 +239,7 @@ final class World {
 }
 
 extension World {
-    /// What happened in some worlds.
+    /// Event counts across runs.
     struct Totals {
         var crashes = 0
         var decided = 0
@@ -271,7 +271,6 @@ extension World {
     }
 }
 
-/// Something happened that must never happen.
 struct Violation: Error, CustomStringConvertible {
     let description: String
 

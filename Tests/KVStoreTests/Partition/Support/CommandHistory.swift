@@ -1,8 +1,8 @@
 import KVStore
 import Raft
 
-/// Makes up a partition's log: commands over few keys, many of them with conditions, some of them proposed again,
-/// between them empty entries and configurations.
+/// Generates a partition's log: commands on few keys, many conditional and some duplicated, mixed with empty entries
+/// and configurations.
 struct CommandHistory {
     var random: SplitMix
     private(set) var log: [Entry] = []

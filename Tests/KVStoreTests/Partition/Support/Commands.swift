@@ -1,7 +1,7 @@
 import KVStore
 import Raft
 
-/// Short ways to write down what tests propose.
+/// Shorthands for building commands.
 func put(_ key: String, _ value: String) -> Command.Operation {
     .put(key: bytes(key)[...], value: bytes(value)[...])
 }
@@ -31,7 +31,7 @@ extension Entry {
 }
 
 extension StateMachine {
-    /// Applies commands, one an entry, behind what was applied; their ids are the entries' indexes.
+    /// Applies one command per entry, from the next index. Each id is the entry's index.
     @discardableResult
     func run(_ commands: Command.Operation...) throws -> [CommandOutcome?] {
         let next = state.position.index.next.rawValue

@@ -1,19 +1,16 @@
 import KVStore
 
-/// An engine whose writes and ingestions fail for as long as a test wants, and so do reads of what lies in a place that it
-/// names. Used by one thread.
+/// An engine whose writes, ingestions and reads of a given range fail on demand. Used by one thread.
 final class FailingEngine: Engine, @unchecked Sendable {
     private let engine: any Engine
     var failure: EngineError?
-    /// What cannot be read, and what one is told instead.
+    /// The range whose reads fail, and their error.
     var unreadable: (range: KeyRange, error: EngineError)?
-    /// Whether what cannot be read can be, once somebody has tried.
+    /// Whether the range becomes readable after one failed read.
     var heals = false
-    /// How many ingestions there were.
     private(set) var ingestions = 0
     /// The size that it reports for any range.
     var fileBytes = 0
-    /// The ranges that it was asked to reclaim.
     private(set) var reclaimed: [KeyRange] = []
 
     init(_ engine: any Engine) { self.engine = engine }

@@ -1,8 +1,8 @@
 import Glibc
 
-/// The most memory that this process has held at a time, in bytes.
+/// This process's peak memory use.
 ///
-/// Not of `getrusage`, whose figure a process inherits from the one that started it.
+/// Does not use `getrusage`, whose figure is inherited from the parent process.
 func peakMemoryBytes() -> Int {
     guard let file = fopen("/proc/self/status", "r") else { return 0 }
     defer { fclose(file) }

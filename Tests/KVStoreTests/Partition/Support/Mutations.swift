@@ -1,5 +1,5 @@
-/// Everything that a decoder may meet instead of `bytes`: each shorter form, each flipped bit, each byte replaced by
-/// those that are ends of something, longer forms, and bytes drawn at random.
+/// Enumerates corruptions of `bytes`: every truncation, every bit flip, boundary values in each byte, extensions, and
+/// random bytes.
 func forEachMutation(of bytes: [UInt8], seed: UInt64, _ body: ([UInt8]) throws -> Void) rethrows {
     for count in 0..<bytes.count { try body(Array(bytes[..<count])) }
     for place in bytes.indices {

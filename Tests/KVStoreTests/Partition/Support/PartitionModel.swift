@@ -1,7 +1,7 @@
 import KVStore
 import Raft
 
-/// What a partition must hold after each entry, in the plainest form. It forgets no command.
+/// A partition's expected state after each entry. Its deduplication window is unbounded.
 struct PartitionModel {
     private(set) var data: [[UInt8]: [UInt8]] = [:]
     private(set) var position = LogPosition.origin

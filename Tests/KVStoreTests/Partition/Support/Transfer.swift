@@ -1,7 +1,7 @@
 import KVStore
 import Testing
 
-/// Sends everything, without trouble on the way.
+/// Transfers a whole snapshot without faults.
 func transfer(from source: StateMachine, to target: StateMachine, chunkBytes: Int = 4 << 10) throws -> SnapshotReceiver
 {
     let writer = try source.makeSnapshot(chunkBytes: chunkBytes)
@@ -11,7 +11,6 @@ func transfer(from source: StateMachine, to target: StateMachine, chunkBytes: In
     return receiver
 }
 
-/// All chunks of a snapshot.
 func chunks(of machine: StateMachine, chunkBytes: Int) throws -> [[UInt8]] {
     let writer = try machine.makeSnapshot(chunkBytes: chunkBytes)
     var chunks: [[UInt8]] = []

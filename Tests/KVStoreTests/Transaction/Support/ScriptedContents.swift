@@ -2,7 +2,7 @@ import Raft
 
 @testable public import KVStore
 
-/// What a participant is told of what has been applied, as a test wants it.
+/// The applied state that a participant sees, controlled by the test.
 struct ScriptedContents: PartitionContents {
     var epoch: UInt64 = 1
     var held: [Held] = []
@@ -57,17 +57,15 @@ struct ScriptedContents: PartitionContents {
 }
 
 extension TransactionID: ExpressibleByIntegerLiteral {
-    /// The id with this number.
     public init(integerLiteral value: UInt128) { self.init(value) }
 }
 
 extension Timestamp: ExpressibleByIntegerLiteral {
-    /// The timestamp with this number.
     public init(integerLiteral value: UInt64) { self.init(value) }
 }
 
 extension Array {
-    /// The element, where there is one and no other.
+    /// The only element; nil unless there is exactly one.
     var only: Element? { count == 1 ? first : nil }
 }
 
@@ -83,7 +81,7 @@ func reading(_ keys: String..., at start: Timestamp = 1) -> TransactionDraft {
     TransactionDraft(start: start, reads: keys.map { bytes($0) })
 }
 
-/// The older, the smaller.
+/// A smaller number is older.
 func age(_ number: UInt64) -> TransactionAge { TransactionAge(milliseconds: number, tieBreak: 0) }
 
 func oneRound(_ id: TransactionID, _ draft: TransactionDraft, age number: UInt64 = 5) -> PartitionRequest {

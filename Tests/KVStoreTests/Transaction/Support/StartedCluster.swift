@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-/// Three loops with partitions, leaders and a clock: what transactions need.
+/// Three loops with partitions, leaders and a clock, ready for transactions.
 struct StartedCluster {
     let cluster: LoopCluster
 

@@ -3,8 +3,8 @@ import Testing
 
 @testable import KVStore
 
-/// What a store takes in while its disk fills up.
-@Suite struct RoomTests {
+/// Admission control while the disk fills up.
+@Suite struct FreeSpaceAdmissionTests {
     private let trio: StoreTrio
     private var nodes: [SimulatedNode] { trio.nodes }
 
@@ -30,7 +30,7 @@ import Testing
         return Command(id: CommandID(id), mintedAt: .zero, transaction: .reserveTimestamps(below: limit))
     }
 
-    @Test("Who has little room follows, who has hardly any does not")
+    @Test("A node low on space still follows; one almost out of space does not")
     func following() throws {
         _ = try trio.live(300)
         let leader = try leader()
@@ -42,7 +42,7 @@ import Testing
         #expect(try submit(command(2, put("a", "2")), to: leader))
     }
 
-    @Test("Whoever comes to lead is read from, however little room the others have")
+    @Test("A new leader serves reads, however full the other disks are")
     func reading() throws {
         _ = try trio.live(300)
         let first = try leader()
@@ -59,7 +59,7 @@ import Testing
         #expect(isRead)
     }
 
-    @Test("With little room, what readers wait for is taken, and data is not")
+    @Test("When space is low, commands that unblock readers are accepted and data is rejected")
     func commands() throws {
         _ = try trio.live(300)
         let leader = try leader()
@@ -72,7 +72,7 @@ import Testing
         #expect(try submit(command(4, put("a", "1")), to: leader))
     }
 
-    @Test("A leader refuses what a quorum has no room for")
+    @Test("A leader rejects commands for which a quorum has no space")
     func quorum() throws {
         _ = try trio.live(300)
         let leader = try leader()
@@ -87,7 +87,7 @@ import Testing
         #expect(throws: RequestRefusal.diskFull) { try submit(command(4, put("a", "4")), to: leader) }
     }
 
-    @Test("What the engine has no room for is applied once there is some")
+    @Test("Entries that do not fit in the engine are applied once space is free")
     func fullEngine() throws {
         let engine = FailingEngine(try MemoryEngine(MemoryDisk(), directory: "engine"))
         let directory = SimulatedDisk(seed: 1).directory("log")
@@ -125,7 +125,7 @@ import Testing
         #expect(store.appliedPosition(of: partition) == store.status(of: partition)?.last)
     }
 
-    @Test("A log that has grown too long keeps nothing for those who lag")
+    @Test("An oversized log retains no entries for lagging followers")
     func longLog() throws {
         var options = StoreOptions()
         options.keptLogBytes = 4_000

@@ -1,9 +1,9 @@
 import Raft
 import Testing
 
-/// A request that says its sender's term stands for a round of heartbeats: the sender has voted for nobody later.
+/// A request that carries its sender's term replaces a heartbeat round: the sender has not voted in a later term.
 @Suite("Leadership confirmed by a request")
-struct ConfirmedByWordTests {
+struct ConfirmedByRequestTests {
     private static func leader(of configuration: Configuration = .voters(1, 2, 3), votes: [UInt64] = [2]) -> Replica {
         var replica = Replica(1, configuration)
         replica.lead(votes: votes)
@@ -24,7 +24,7 @@ struct ConfirmedByWordTests {
         #expect(!ofFive.core.isConfirmed(by: NodeID(2), in: ofFive.core.term))
     }
 
-    @Test("The sender must have been in the leader's own term: before it, somebody else may have led behind it")
+    @Test("The sender must be in the leader's term: an earlier term does not rule out a later leader")
     func needsTerm() {
         var leader = Self.leader()
         leader.acknowledge(2)
@@ -35,7 +35,7 @@ struct ConfirmedByWordTests {
         #expect(!leader.core.isConfirmed(by: NodeID(2), in: term), "it leads no longer")
     }
 
-    @Test("A leader that does not know yet what is committed is confirmed in nothing")
+    @Test("A leader that does not know the commit index yet is not confirmed")
     func needsCommittedEntry() {
         var leader = Self.leader()
         #expect(!leader.core.isConfirmed(by: NodeID(2), in: leader.core.term))

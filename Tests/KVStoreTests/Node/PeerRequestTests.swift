@@ -3,8 +3,8 @@ import Testing
 
 @testable import KVStore
 
-@Suite("What nodes ask of each other")
-struct AskTests {
+@Suite("Requests between nodes")
+struct PeerRequestTests {
     private let partition = PartitionID(7)
 
     private func started(_ count: Int = 2) throws -> LoopCluster {
@@ -13,7 +13,7 @@ struct AskTests {
         return cluster
     }
 
-    /// What was replied, call by call.
+    /// Records the reply to each call.
     private final class Replies {
         var all: [[UInt8]?] = []
     }
@@ -24,7 +24,7 @@ struct AskTests {
         return replies
     }
 
-    @Test func aRequestIsAnsweredOnce() throws {
+    @Test func aRequestGetsOneResponse() throws {
         let cluster = try started()
         defer { cluster.end() }
         cluster.loop(2).requestHandler = { question, partition, bytes in
@@ -40,7 +40,7 @@ struct AskTests {
         #expect(others.all == [[7, 9]])
     }
 
-    @Test func anAnswerMayComeLaterButNotTooLate() throws {
+    @Test func aResponseMayBeDelayedUntilTheTimeout() throws {
         let cluster = try started()
         defer { cluster.end() }
         var questions: [InboundRequest] = []
@@ -57,7 +57,7 @@ struct AskTests {
         #expect(late.all == [nil])
     }
 
-    @Test func whatIsLostIsGivenUpWhenItsTimeIsOver() throws {
+    @Test func aLostRequestTimesOut() throws {
         let cluster = try started()
         defer { cluster.end() }
         cluster.loses = { if case .forwarded = $0 { true } else { false } }
@@ -68,7 +68,7 @@ struct AskTests {
         #expect(replies.all == [nil])
     }
 
-    @Test func aLostConnectionEndsTheWaiting() throws {
+    @Test func aLostConnectionEndsPendingRequests() throws {
         let cluster = try started(3)
         defer { cluster.end() }
         cluster.loop(2).requestHandler = { _, _, _ in }
@@ -80,19 +80,19 @@ struct AskTests {
         #expect(replies.all == [nil])
     }
 
-    @Test func anotherLifeOfTheProcessKnowsNothingOfWhatWasAsked() throws {
+    @Test func aRestartedProcessDoesNotKnowEarlierRequests() throws {
         let cluster = try started()
         defer { cluster.end() }
         let unmet = ask(cluster, [1], patienceTicks: 1_000)
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
-        #expect(unmet.all.isEmpty, "it may have been asked in this life")
+        #expect(unmet.all.isEmpty, "the request may have reached this incarnation")
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
         #expect(unmet.all.isEmpty)
         cluster.loop(1).connected(to: NodeID(2), incarnation: 6)
         #expect(unmet.all == [nil])
     }
 
-    @Test func theEndOfTheLoopEndsTheWaiting() throws {
+    @Test func stoppingTheLoopEndsPendingRequests() throws {
         let cluster = try started()
         defer { cluster.end() }
         cluster.loop(2).requestHandler = nil
@@ -105,35 +105,35 @@ struct AskTests {
         #expect(ask(cluster, [2]).all == [nil])
     }
 
-    @Test func whoServesAnotherNodeIsToldForWhichRequest() throws {
+    @Test func theServingNodeReceivesTheTraceID() throws {
         let cluster = try started(3)
         defer { cluster.end() }
         cluster.create(partition)
-        var told: [UInt64: [(String, TracedWork)]] = [:]
+        var reported: [UInt64: [(String, TracedWork)]] = [:]
         for id in cluster.ids.map(\.rawValue) {
-            cluster.loop(id).onTraced = { told[id, default: []].append(($0, $1)) }
+            cluster.loop(id).onTraced = { reported[id, default: []].append(($0, $1)) }
         }
         #expect(cluster.run(milliseconds: 5_000) { cluster.loop(1).store.leader(of: partition) != nil })
         let leader = try #require(cluster.loop(1).store.leader(of: partition))
-        let asker = try #require(cluster.ids.first { $0 != leader })
-        var answer: ExecutionResult?
-        cluster.loop(asker.rawValue).execute(on: partition, patience: .seconds(5), trace: "r-1") {
-            answer = $0
+        let caller = try #require(cluster.ids.first { $0 != leader })
+        var response: ExecutionResult?
+        cluster.loop(caller.rawValue).execute(on: partition, patience: .seconds(5), trace: "r-1") {
+            response = $0
         } operations: { _ in
             [.put(key: [1], value: [2])]
         }
-        #expect(cluster.run(milliseconds: 5_000) { answer != nil })
-        #expect(answer == .decided(.applied))
-        cluster.loop(asker.rawValue).ask(leader, about: partition, [1], patienceTicks: 1, trace: "r-2") { _ in }
-        cluster.loop(asker.rawValue).withTrace("r-3") {
-            cluster.loop(asker.rawValue).ask(leader, about: partition, [1], patienceTicks: 1) { _ in }
+        #expect(cluster.run(milliseconds: 5_000) { response != nil })
+        #expect(response == .decided(.applied))
+        cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1, trace: "r-2") { _ in }
+        cluster.loop(caller.rawValue).withTrace("r-3") {
+            cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1) { _ in }
         }
-        cluster.loop(asker.rawValue).ask(leader, about: partition, [1], patienceTicks: 1) { _ in }
+        cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1) { _ in }
         cluster.run(milliseconds: 100)
-        let work = told[leader.rawValue] ?? []
+        let work = reported[leader.rawValue] ?? []
         #expect(work.map(\.0) == ["r-1", "r-2", "r-3"])
         #expect(work.map(\.1.kind) == [.command(partition), .request(partition), .request(partition)])
-        #expect(work.allSatisfy { $0.1.from == asker })
-        #expect(told.count == 1)
+        #expect(work.allSatisfy { $0.1.from == caller })
+        #expect(reported.count == 1)
     }
 }

@@ -3,8 +3,8 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Transactions: when to collect")
-struct CollectionScheduleTests {
+@Suite("Transactions: garbage-collection schedule")
+struct GarbageCollectionScheduleTests {
     private let options: GarbageCollectionOptions = {
         var options = GarbageCollectionOptions()
         options.waitTicks = 100
@@ -13,7 +13,7 @@ struct CollectionScheduleTests {
         return options
     }()
 
-    @Test("Pieces of a pass follow each other, passes with a wait between them")
+    @Test("Batches of a pass run back to back, with a delay between passes")
     func passes() {
         var schedule = GarbageCollectionSchedule(options, at: 10)
         let early = schedule.isDue(at: 109)
@@ -29,7 +29,7 @@ struct CollectionScheduleTests {
         #expect(next == (false, true))
     }
 
-    @Test("Where nothing is written, passes become rarer, up to a limit; where something is, not")
+    @Test("Passes back off up to a limit only while nothing is written")
     func quiet() {
         var schedule = GarbageCollectionSchedule(options, at: 0)
         var tick = 0
@@ -46,7 +46,7 @@ struct CollectionScheduleTests {
         #expect(pass(writes: 0) == 100)
     }
 
-    @Test("What has failed is tried after a wait")
+    @Test("A failed batch is retried after a delay")
     func failure() {
         var schedule = GarbageCollectionSchedule(options, at: 0)
         let first = schedule.isDue(at: 100)

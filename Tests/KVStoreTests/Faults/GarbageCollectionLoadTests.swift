@@ -3,7 +3,7 @@ import Testing
 
 @testable import KVStore
 
-@Suite struct CollectionLoadTests {
+@Suite struct GarbageCollectionLoadTests {
     private static let key = FaultCluster.keys[1]
 
     /// The clients write eight times as many versions as the minimum pace could visit.

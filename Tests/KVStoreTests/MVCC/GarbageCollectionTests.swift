@@ -3,8 +3,8 @@ import Testing
 
 @testable import KVStore
 
-@Suite("Transactions: collection")
-struct CollectionTests {
+@Suite("Transactions: garbage collection")
+struct GarbageCollectionTests {
     let fixture: EngineFixture
     let machine: StateMachine
 
@@ -17,7 +17,7 @@ struct CollectionTests {
         try fixture.engine.contents().filter { $0.key[9] == space }.count
     }
 
-    @Test("What was there at the safe point stays, and what is older goes")
+    @Test("The version visible at the safe point is kept, and older ones are removed")
     func versions() throws {
         for timestamp in [20, 25, 30, 40] as [UInt64] {
             try machine.step(once(at: timestamp, draft(.put("a", "\(timestamp)"), .add("n", 1))))
@@ -30,7 +30,7 @@ struct CollectionTests {
         #expect(try machine.at(27, "a") == "25@25")
         #expect(try machine.at(27, "n") == "2@25")
         #expect(try machine.step(collect(50)) == .done)
-        // Of a counter the last addition stays.
+        // A counter keeps its last addition.
         #expect(try rows(5) == 1)
         #expect(try rows(4) == 2)
         try machine.step(once(at: 60, draft(.add("n", 1), .put("b", "2"))))
@@ -38,7 +38,7 @@ struct CollectionTests {
         #expect(try machine.range("a", "z", at: 60) == ["a=40@40", "b=2@60", "n=5@60"])
     }
 
-    @Test("Commits that nobody has settled are found once their time is over, a few records at a time")
+    @Test("Expired unsettled commits are found, a few records at a time")
     func unsettled() throws {
         try machine.step(once(at: 5, draft(.put("b", "0"))))
         try machine.step(prepare(70, primary: "a", deadline: 30, draft(.put("a", "1"))))
@@ -69,7 +69,7 @@ struct CollectionTests {
         #expect(try machine.reader.unsettled(from: whole, before: 31, limit: 100).found == [])
     }
 
-    @Test("A tombstone stays while something older is left that it would uncover")
+    @Test("A tombstone is kept while it hides an older version")
     func tombstones() throws {
         try machine.step(once(at: 5, draft(.put("a", "0"))))
         try machine.step(once(at: 10, draft(.put("a", "1"))))
@@ -78,7 +78,7 @@ struct CollectionTests {
         try machine.step(collect(7))
         #expect(try rows(5) == 3)
         #expect(try machine.at(25, "a") == nil)
-        // As little at a time as can be.
+        // The smallest possible batches.
         #expect(try machine.step(collect(25, limit: 1)) == .done)
         #expect(try machine.at(25, "a") == nil)
         try machine.step(collect(25, from: machine.facts.sweep ?? [], limit: 1))
@@ -88,7 +88,7 @@ struct CollectionTests {
         #expect(try rows(5) == 0)
     }
 
-    @Test("Nothing is told of what was below the safe point, which never goes back")
+    @Test("Reads below the safe point fail, and the safe point never decreases")
     func safePoint() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"))))
         try machine.step(once(at: 20, draft(.put("a", "2"))))
@@ -102,7 +102,7 @@ struct CollectionTests {
         #expect(try machine.at(15, "a") == "1@10")
         let query = ReadQuery.entries([bytes("a")], at: Timestamp(14))
         #expect(try query.evaluate(from: machine) == .tooOld(safePoint: Timestamp(15)))
-        // What a batch has written is seen by a sweep in it.
+        // Garbage collection sees earlier writes of its own batch.
         #expect(
             try machine.steps(once(at: 30, draft(.delete("a"))), collect(40), once(at: 50, draft(.put("c", "1"))))
                 == [committed(30), .done, committed(50)]
@@ -111,7 +111,7 @@ struct CollectionTests {
         #expect(try rows(5) == 0)
     }
 
-    @Test("Records go when all have been told and no step can come any more")
+    @Test("Records are removed once all participants are notified and no step can still arrive")
     func records() throws {
         try machine.step(once(at: 10, deadline: 100, draft(.put("a", "1"))), id: 1)
         try machine.step(prepare(2, primary: "b", deadline: 100, draft(.put("b", "1"))))
@@ -125,19 +125,19 @@ struct CollectionTests {
         try machine.step(collect(0, records: 100))
         #expect(try rows(6) == 5)
         try machine.step(collect(0, records: 101))
-        // That of 2 has not been settled, 3 is not decided.
+        // Transaction 2 is unsettled and 3 is undecided.
         #expect(try rows(6) == 2)
         #expect(try machine.step(decide(2, primary: "b", mustEnd: true)) == committed(20))
         #expect(try machine.step(settle(2, primary: "b")) == .done)
         try machine.step(collect(0, records: 101))
         #expect(try rows(6) == 1)
-        // What they barred is too late now.
+        // The steps that these records barred are now past their deadline.
         #expect(try machine.step(prepare(4, primary: "d", deadline: 100, draft(.put("d", "1")))) == .tooLate)
         #expect(try machine.step(once(at: 50, deadline: 100, draft(.put("a", "2"))), id: 9) == .tooLate)
         #expect(try machine.step(commit(3, primary: "c", at: 90)) == committed(90))
     }
 
-    @Test("Many small sweeps come to the same as a large one", arguments: [1, 2, 3, 7])
+    @Test("Many small garbage collections equal one large one", arguments: [1, 2, 3, 7])
     func pieces(limit: Int) throws {
         let otherFixture = try EngineFixture(.memory)
         let other = try open(otherFixture.engine)
@@ -159,14 +159,14 @@ struct CollectionTests {
         let kept = { (fixture: EngineFixture) in try fixture.engine.contents().filter { (4...8).contains($0.key[9]) } }
         #expect(try kept(fixture) == kept(otherFixture))
         #expect(try rows(5) == 0)
-        // Of the records that of the deletion stays: its deadline is far away.
+        // Only the deletion's record remains, because its deadline is far away.
         #expect(try rows(6) == 1)
     }
 
-    @Test("Sweeps do the same in one batch and in several", arguments: [[0, 0], [5, 9, 9, 9, 9]])
+    @Test("Garbage collection has the same result in one batch and in several", arguments: [[0, 0], [5, 9, 9, 9, 9]])
     func batches(safePoints: [UInt64]) throws {
         let other = try open(EngineFixture(.memory).engine)
-        // All but the last are for a part of what is there.
+        // All but the last cover only part of the data.
         let sweeps = safePoints.enumerated().map { number, safePoint in
             collect(safePoint, limit: number + 1 < safePoints.count ? number + 1 : 1_000)
         }
@@ -181,7 +181,7 @@ struct CollectionTests {
         #expect(try other.checksum() == machine.checksum())
     }
 
-    @Test("Pages go on where they stopped, also over what is not there")
+    @Test("Pages resume at their cursor, even across absent keys")
     func pages() throws {
         for number in 0..<100 { try machine.step(once(at: 10, draft(.put("k\(100 + number)", "\(number)")))) }
         for number in 0..<98 { try machine.step(once(at: 20, draft(.delete("k\(100 + number)")))) }
