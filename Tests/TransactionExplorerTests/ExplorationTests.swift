@@ -7,27 +7,27 @@ struct ExplorationTests {
     /// Small enough for every run; the command visits all of each world.
     private static let budget = 1_500
 
-    @Test("Nothing is wrong in the first states of any world", arguments: TransactionExplorer.entries.map(\.name))
+    @Test("The first states of every world have no violation", arguments: TransactionExplorer.entries.map(\.name))
     func worlds(name: String) throws {
         let report = try #require(TransactionExplorer.explore(name, limit: Self.budget))
         #expect(report.violation == nil, "\(report.path.joined(separator: "\n"))")
         #expect(report.states > 10 && report.ends > 0)
     }
 
-    @Test("An exploration visits as many states whenever it is made")
+    @Test("An exploration always visits the same number of states")
     func isDeterministic() throws {
         let first = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         let second = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         #expect(first.states == second.states && first.transitions == second.transitions && first.depth == second.depth)
     }
 
-    @Test("A limit is kept to and told")
+    @Test("The state limit is enforced and reported")
     func limit() throws {
         let report = try #require(TransactionExplorer.explore("two-writers", limit: 100))
         #expect(report.states == 100 && !report.isComplete)
     }
 
-    @Test("There is no world of a name that is not listed")
+    @Test("An unlisted name has no world")
     func unknownName() { #expect(TransactionExplorer.explore("nowhere") == nil) }
 
     // MARK: The explorer itself
@@ -52,14 +52,14 @@ struct ExplorationTests {
         func violationAtTheEnd() -> String? { left + right == 6 ? nil : "it ends too soon" }
     }
 
-    @Test("Every state is visited once, by whatever way")
+    @Test("Every state is visited once, whichever path reaches it")
     func everyState() {
         let exploration = Exploration(of: Counters(), limit: .max)
         #expect(exploration.states == 16 && exploration.transitions == 24 && exploration.ends == 1)
         #expect(exploration.isComplete && exploration.violation == nil)
     }
 
-    @Test("What is wrong is found, with a way that leads there")
+    @Test("A violation is reported with a path to it")
     func violation() throws {
         let violation = try #require(Exploration(of: Counters(forbidden: 2), limit: .max).violation)
         var world = Counters(forbidden: 2)

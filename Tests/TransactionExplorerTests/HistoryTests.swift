@@ -3,14 +3,14 @@ import Testing
 @testable import KVStore
 @testable import TransactionExplorer
 
-/// Orders of events that went wrong in other stores, or would in this one if it had one rule less. The patches in
-/// `Tests/Mutations/Transactions` take the rules out, one at a time; exploring finds these histories again then.
+/// Event orders that broke other stores, or would break this one if a rule were missing. The patches in
+/// `Tests/Mutations/Transactions` remove one rule each, and exploration then finds these histories.
 @Suite("Transactions: histories")
 struct HistoryTests {
-    @Test("A single read waits for who had his timestamp before it came")
+    @Test("A single read waits for writers that got their timestamps before it arrived")
     func singleReadsWait() throws {
         var scenario = Scenario.singleReads
-        scenario.grain.delaysTimestamps = true
+        scenario.granularity.delaysTimestamps = true
         var script = Script(scenario)
         try script.play(
             """
@@ -28,7 +28,7 @@ struct HistoryTests {
             """
         )
         #expect(script.seen("b", by: "R") == "W")
-        #expect(script.outcome(of: "S") == nil, "V lies before W, and is not applied")
+        #expect(script.outcome(of: "S") == nil, "V is ordered before W, and is not applied")
         try script.play(
             """
             V one round at P1 gets its time
@@ -42,7 +42,7 @@ struct HistoryTests {
         script.finish()
     }
 
-    @Test("Who reads a counter and who adds to it are in each other's way")
+    @Test("Reading a counter conflicts with adding to it")
     func readersAndAdders() throws {
         var script = Script(.counterRead)
         try script.play(
@@ -63,7 +63,7 @@ struct HistoryTests {
         #expect(script.outcome(of: "W") == .failed(.conflict(key: key("c"))), "the younger one gives way")
     }
 
-    @Test("An oracle that was deposed answers nobody, not even who asked before its successor began")
+    @Test("A deposed oracle serves no request, even one from before its successor began")
     func deposedOracle() throws {
         var world = OracleWorld(callers: 2, leaders: 1, resends: 0)
         func play(_ lines: String) throws {
@@ -85,7 +85,7 @@ struct HistoryTests {
             """
         )
         let isStale = world.choices.contains { $0.description == "the deposed oracle's round ends" }
-        #expect(!isStale, "a round that began before it was deposed may serve who asked before")
+        #expect(!isStale, "a round that began before it was deposed may serve earlier requests")
         try play(
             """
             the meta partition applies an entry
@@ -97,7 +97,7 @@ struct HistoryTests {
         #expect(world.violation == nil)
     }
 
-    @Test("What was proposed in another term is refused: somebody may have read above its timestamp")
+    @Test("A proposal from another term is rejected: a read may have occurred above its timestamp")
     func proposedInAnotherTerm() throws {
         var script = Script(.lostLeader)
         try script.play(
@@ -120,7 +120,7 @@ struct HistoryTests {
         #expect(commit > script.start(of: "R") ?? .max)
     }
 
-    @Test("Latches cover what is read")
+    @Test("Latches cover reads")
     func latchesCoverReads() throws {
         var script = Script(.readOneWriteOther)
         try script.play(
@@ -161,7 +161,7 @@ struct HistoryTests {
         #expect(first < second && script.stored("a") == "V" && script.stored("x", at: first) == "V")
     }
 
-    @Test("A copy of what has committed finds that out, however its partition has changed since")
+    @Test("A duplicate of a committed request gets its outcome, however the partition has changed")
     func outcomesSurviveMoves() throws {
         var script = Script(.movedPartition)
         try script.play(
@@ -180,7 +180,7 @@ struct HistoryTests {
         #expect(script.stored("c") == "2")
     }
 
-    @Test("Who is told that nothing has happened was barred from happening")
+    @Test("A transaction reported as having no effect has been barred")
     func barred() throws {
         var script = Script(.unknownOutcome)
         try script.play(
@@ -203,7 +203,7 @@ struct HistoryTests {
         #expect(script.commit(of: "V") != nil && script.stored("c") == "1")
     }
 
-    @Test("What is locked while it is read stays as it is, however many want to write it")
+    @Test("A key read under a lock does not change, however many writers wait")
     func lockedReads() throws {
         var script = Script(
             Scenario("hot", "", [.lockAndAppend("V", to: "a"), .write("W", put("a", "W")), .write("X", put("a", "X"))])
@@ -229,7 +229,7 @@ struct HistoryTests {
         #expect(script.stored("a", at: commit) == "V")
     }
 
-    @Test("Who has read below the safe point commits nothing: what has changed since may be collected")
+    @Test("A transaction that read below the safe point cannot commit: later changes may be garbage-collected")
     func safePoint() throws {
         var script = Script(.collectedTombstone)
         try script.play(
@@ -252,7 +252,7 @@ struct HistoryTests {
         script.finish()
     }
 
-    @Test("What is taken is taken for as long as it is not decided")
+    @Test("A withdrawal stays reserved until it is decided")
     func escrow() throws {
         var script = Script(.escrow)
         try script.play(
@@ -271,7 +271,7 @@ struct HistoryTests {
         #expect(bounded < unbounded && script.stored("c", at: bounded) == "0" && script.stored("c") == "-1")
     }
 
-    @Test("What is pending only makes nobody hear that all is gone")
+    @Test("A pending withdrawal alone causes no sold-out rejection")
     func noFalseRefusal() throws {
         var script = Script(.escrowAbandoned)
         try script.play(
@@ -287,8 +287,8 @@ struct HistoryTests {
         #expect(script.commit(of: "W") != nil && script.stored("c") == "0")
     }
 
-    @Test("What was put in and told can be taken out, wherever its participants are")
-    func toldTopUp() throws {
+    @Test("An acknowledged deposit can be withdrawn, whatever the state of its participants")
+    func acknowledgedTopUp() throws {
         var script = Script(.escrowAfterTopUp)
         try script.play(
             """
@@ -307,7 +307,7 @@ struct HistoryTests {
         #expect(script.commit(of: "W") != nil && script.stored("x") == "0")
     }
 
-    @Test("Who is older and waits at his primary is not ended by who waits for him elsewhere, before his time is over")
+    @Test("An older transaction waiting at its primary is not aborted by waiters elsewhere before it expires")
     func olderWaits() throws {
         var script = Script(.olderWaits)
         try script.play(
@@ -323,7 +323,7 @@ struct HistoryTests {
         #expect(script.commit(of: "V") != nil && script.commit(of: "W") != nil)
     }
 
-    @Test("A range that was validated is held: nobody inserts into it below the commit")
+    @Test("A validated range is locked against inserts below the commit")
     func rangesAreHeld() throws {
         var script = Script(.scanAndInsert)
         try script.play(
@@ -341,7 +341,7 @@ struct HistoryTests {
         #expect(scanner < inserter)
     }
 
-    @Test("What comes late to a counter keeps its bound at its own moment and in every later version")
+    @Test("A late addition keeps its bound at its own timestamp and in every later version")
     func laterVersions() throws {
         var script = Script(.laterVersions)
         try script.play(
@@ -365,7 +365,7 @@ struct HistoryTests {
         #expect(putIn < takenOut && script.stored("c", at: putIn) == "5" && script.stored("c") == "0")
     }
 
-    @Test("A read at a timestamp waits at the leader for who may lie below it")
+    @Test("A read at a timestamp waits at the leader for writers that may commit below it")
     func snapshotsWait() throws {
         var script = Script(.lateApplication)
         try script.play(
@@ -388,7 +388,7 @@ struct HistoryTests {
         script.finish()
     }
 
-    @Test("A new leader admits nobody before it has what its predecessor has prepared")
+    @Test("A new leader admits no step before it has applied its predecessor's prepares")
     func newLeaders() throws {
         var script = Script(.newLeader)
         try script.play(
@@ -402,7 +402,7 @@ struct HistoryTests {
             W one round at P1
             """
         )
-        #expect(!script.isPossible("time for W one round at P1"), "what V has read is held, but not applied here")
+        #expect(!script.isPossible("time for W one round at P1"), "V's reads are locked, but not applied here")
         script.finish()
         #expect(script.commit(of: "V") != nil && script.commit(of: "W") != nil)
     }

@@ -28,8 +28,7 @@ package struct NodeFile {
         let data: Data
     }
 
-    /// What is wrong with a file.
-    struct Fault: Error, CustomStringConvertible { let description: String }
+    struct InvalidFile: Error, CustomStringConvertible { let description: String }
 
     private let configuration: NodeConfiguration
 
@@ -39,11 +38,11 @@ package struct NodeFile {
         var peers: [NodeID: NodeAddress] = [:]
         for (id, text) in settings.cluster.peers {
             guard let id = UInt64(id), let address = NodeAddress(text) else {
-                throw Fault(description: "a peer is wrong")
+                throw InvalidFile(description: "a peer is wrong")
             }
             if id != node.id { peers[NodeID(id)] = address }
         }
-        guard let listen = NodeAddress(node.listen) else { throw Fault(description: "node.listen is no address") }
+        guard let listen = NodeAddress(node.listen) else { throw InvalidFile(description: "node.listen is no address") }
         var configuration = NodeConfiguration(
             node: NodeID(node.id),
             cluster: ClusterID(settings.cluster.id.utf8.reduce(0) { $0 << 8 | UInt128($1) }),
@@ -62,7 +61,7 @@ package struct NodeFile {
 
     package static func text(of path: String) throws -> String {
         guard let data = try? Data(contentsOf: URL(filePath: path)) else {
-            throw Fault(description: "\(path) cannot be read")
+            throw InvalidFile(description: "\(path) cannot be read")
         }
         return String(decoding: data, as: UTF8.self)
     }

@@ -1,18 +1,16 @@
 public import KVStore
 internal import Raft
 
-/// Makes up messages between stores: every kind, with numbers of every length. Nothing in them fits together; all of it
-/// can be written and read.
+/// Generates store messages of every kind, with numbers of every length. They are encodable, but semantically
+/// meaningless.
 public struct RandomMessages<Generator: RandomNumberGenerator> {
     private var random: Generator
 
-    /// Draws from a generator.
     public init(using random: Generator) { self.random = random }
 
     /// How many kinds there are.
     public static var kinds: Int { 26 }
 
-    /// A message of any kind.
     public mutating func next() -> StoreMessage { next(kind: Int.random(in: 1...Self.kinds, using: &random)) }
 
     /// A message of the kind that has this number in the wire format.
@@ -174,7 +172,7 @@ public struct RandomMessages<Generator: RandomNumberGenerator> {
         )
     }
 
-    /// Of any length, the ends of each among them.
+    /// A number of any encoded length, including each length's boundary values.
     private mutating func number() -> UInt64 {
         switch Int.random(in: 0..<8, using: &random) {
         case 0: 0

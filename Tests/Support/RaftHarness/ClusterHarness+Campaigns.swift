@@ -1,11 +1,11 @@
 import Raft
 
-/// How replicas stand for election: pre-votes are answered and counted whatever term they are of, a campaign is given
-/// the time that it needs, and an early one that a later term ends is not left at that.
+/// Checks campaigns: pre-votes of any term get a response and are counted, a campaign gets enough time, and an early
+/// campaign ended by a later term is retried.
 extension ClusterHarness {
-    /// A pre-vote is answered, by whomever and of whatever term: the answer may carry the term without which whoever
-    /// asks can never stand.
-    mutating func judgeAnswers(among messages: [Envelope], _ position: Int) throws(Violation) {
+    /// Every replica responds to pre-votes of any term: the response may carry the term that the candidate needs to
+    /// campaign.
+    mutating func checkResponses(among messages: [Envelope], _ position: Int) throws(Violation) {
         for preVote in known[position].unanswered {
             let isAnswered = messages.contains { envelope in
                 guard case .preVoteReply(let reply) = envelope.message else { return false }
@@ -13,19 +13,19 @@ extension ClusterHarness {
             }
             guard isAnswered else {
                 throw Violation(
-                    description: "pre-vote: \(replicas[position].id) does not answer \(preVote.candidate)"
+                    description: "pre-vote: \(replicas[position].id) does not respond to \(preVote.candidate)"
                 )
             }
         }
         known[position].unanswered.removeAll()
     }
 
-    /// Whoever has a quorum's pre-votes stands, though the voters' terms be behind its own (9.6).
-    mutating func judgePreVotes(
+    /// A replica with a quorum of pre-votes campaigns, even if the voters' terms are lower than its own (9.6).
+    mutating func checkPreVotes(
         _ reply: PreVoteReply,
         from voter: NodeID,
         _ position: Int,
-        _ before: Standing
+        _ before: ReplicaState
     ) throws(Violation) {
         let core = replicas[position].core
         guard before.role == .preCandidate, reply.prospectiveTerm == before.term.next,
@@ -35,12 +35,12 @@ extension ClusterHarness {
         known[position].preVotes = answers
         guard core.role == .preCandidate, core.term == before.term, core.configuration.isVoter(core.id) else { return }
         guard !core.configuration.hasMajorities(where: { $0 == core.id || answers[$0] == true }) else {
-            throw Violation(description: "pre-vote: \(core.id) has a quorum's and does not stand")
+            throw Violation(description: "pre-vote: \(core.id) has a quorum and does not campaign")
         }
     }
 
-    /// What later events have to be judged by.
-    mutating func noteCampaign(_ event: CoreEvent, _ position: Int, _ before: Standing) {
+    /// Records the state needed to check later events.
+    mutating func noteCampaign(_ event: CoreEvent, _ position: Int, _ before: ReplicaState) {
         let core = replicas[position].core
         let isSame = core.term == before.term && core.role == before.role
         if core.role != .preCandidate {
@@ -48,7 +48,7 @@ extension ClusterHarness {
         } else if before.role != .preCandidate {
             known[position].preVotes = [:]
         } else if case .message = event {
-            // A message makes nobody ask anew.
+            // A message never starts a new pre-vote round.
         } else {
             known[position].preVotes = nil
         }
@@ -62,9 +62,9 @@ extension ClusterHarness {
         return envelope.from == core.leader && envelope.term == core.term
     }
 
-    /// A candidate whose early campaign is refused by a later term stands again within a few ticks, unless anything
-    /// else happens to it.
-    private mutating func noteRetry(_ event: CoreEvent, _ position: Int, _ before: Standing) {
+    /// A candidate whose early campaign is rejected by a later term retries within a few ticks, unless another event
+    /// intervenes.
+    private mutating func noteRetry(_ event: CoreEvent, _ position: Int, _ before: ReplicaState) {
         let core = replicas[position].core
         if case .tick = event { return }
         if core.term != before.term || core.vote != before.vote || core.leader != nil || core.role != .follower {
@@ -76,25 +76,25 @@ extension ClusterHarness {
         known[position].retryTicks = mix.options.campaignRetryTicks
     }
 
-    /// A campaign that was begun early is repeated early, but not before votes have had the time to come.
-    mutating func judgePatience(_ position: Int, _ before: Standing) throws(Violation) {
+    /// An early campaign is retried early, but not before the votes have had time to arrive.
+    mutating func checkCampaignTimeout(_ position: Int, _ before: ReplicaState) throws(Violation) {
         let core = replicas[position].core
         if before.role == .candidate { known[position].ticksAsCandidate += 1 }
         if before.role == .candidate, core.role == .preCandidate {
             guard known[position].ticksAsCandidate >= mix.options.electionTicks / 2 else {
-                throw Violation(description: "early campaign: \(core.id) does not wait for the votes that it asks for")
+                throw Violation(description: "early campaign: \(core.id) does not wait for the votes that it requested")
             }
         }
         known[position].earlyTicks = max(0, known[position].earlyTicks - 1)
         guard let ticks = known[position].retryTicks else { return }
         known[position].retryTicks = ticks > 1 && core.role == .follower ? ticks - 1 : nil
-        guard ticks > 1 || core.role != .follower || !mayStand(position) else {
+        guard ticks > 1 || core.role != .follower || !mayCampaign(position) else {
             throw Violation(description: "early campaign: \(core.id) gives up because of a later term")
         }
     }
 
     /// Whether nothing holds a replica back from campaigns.
-    private func mayStand(_ position: Int) -> Bool {
+    private func mayCampaign(_ position: Int) -> Bool {
         let core = replicas[position].core
         let unapplied = checker.lastConfiguration(before: core.committedIndex.next, in: core.termHistory)
         return core.configuration.isVoter(core.id) && !mix.options.usesLeases

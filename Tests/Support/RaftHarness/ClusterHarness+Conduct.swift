@@ -1,7 +1,7 @@
 import Raft
 
-/// Feeds events to cores and judges each by what it may do to a replica. Broken rules of this kind lose no data; they let
-/// replicas disturb a group that is well, or cling to one that is not.
+/// Feeds events to cores and checks each transition. Breaking these rules loses no data, but lets replicas disrupt a
+/// healthy group or cling to a failed one.
 extension ClusterHarness {
     enum CoreEvent {
         case tick
@@ -13,30 +13,30 @@ extension ClusterHarness {
     }
 
     mutating func feed(_ event: CoreEvent, to position: Int) throws(Violation) {
-        let before = Standing(replicas[position].core)
+        let before = ReplicaState(replicas[position].core)
         now += 1
         switch event {
         case .tick:
             replicas[position].core.tick()
-            try judgeTick(position, before)
+            try checkTick(position, before)
         case .campaign:
             replicas[position].core.campaign()
-            try judgeTerm(position, before)
+            try checkTerm(position, before)
         case .message(let envelope):
             replicas[position].core.step(envelope)
-            try judge(envelope, position, before)
+            try checkReceived(envelope, position, before)
         case .connectionLost(let node):
             replicas[position].core.connectionLost(to: node)
-            try judgeConnectionLost(to: node, position, before)
+            try checkConnectionLost(to: node, position, before)
         case .silence(let node):
             replicas[position].core.nodeSilent(node)
             if before.leader == node {
-                // An election time-out without a word from it: every lease has run out.
+                // After an election timeout without a message from that node, every lease has expired.
                 known[position].expectEarlyCampaign(ticks: mix.options.electionTicks)
                 known[position].ticksSinceStart = mix.options.electionTicks
             }
             known[position].silent.insert(node)
-            try judgeTerm(position, before)
+            try checkTerm(position, before)
             let id = replicas[position].id
             guard !replicas[position].core.isQuiet || before.leader != node || node == id else {
                 throw Violation(description: "sleep: \(id) sleeps on while its leader \(node) is silent")
@@ -44,7 +44,7 @@ extension ClusterHarness {
         case .returned(let node):
             replicas[position].core.nodeReturned(node)
             known[position].silent.remove(node)
-            try judgeTerm(position, before)
+            try checkTerm(position, before)
             let core = replicas[position].core
             let isMember = node != core.id && core.configuration.contains(node)
             guard core.role != .leader || !core.isQuiet || !isMember else {
@@ -59,15 +59,15 @@ extension ClusterHarness {
 
     // MARK: Elections
 
-    /// Nobody enters a term by itself: others have granted their pre-votes first (9.6).
-    private func judgeTerm(_ position: Int, _ before: Standing) throws(Violation) {
+    /// A replica starts a term only after others have granted their pre-votes (9.6).
+    private func checkTerm(_ position: Int, _ before: ReplicaState) throws(Violation) {
         guard replicas[position].core.term == before.term || before.isOnlyVoter else {
-            throw Violation(description: "pre-vote: \(replicas[position].id) enters a term without asking")
+            throw Violation(description: "pre-vote: \(replicas[position].id) enters a term without a pre-vote")
         }
     }
 
     /// Whether a replica has to protect its leader from the candidate: it leads, or has heard its leader (4.2.3).
-    private func protectsLeader(_ position: Int, _ before: Standing, from candidate: NodeID) -> Bool {
+    private func protectsLeader(_ position: Int, _ before: ReplicaState, from candidate: NodeID) -> Bool {
         // It may have granted a lease before it started.
         if mix.options.usesLeases, known[position].ticksSinceStart < mix.options.electionTicks { return true }
         guard let leader = before.leader, leader != candidate else { return false }
@@ -76,7 +76,8 @@ extension ClusterHarness {
         return before.isQuiet || ticks < mix.options.electionTicks
     }
 
-    private mutating func judge(_ envelope: Envelope, _ position: Int, _ before: Standing) throws(Violation) {
+    private mutating func checkReceived(_ envelope: Envelope, _ position: Int, _ before: ReplicaState) throws(Violation)
+    {
         let id = replicas[position].id
         let core = replicas[position].core
         switch envelope.message {
@@ -88,14 +89,14 @@ extension ClusterHarness {
                 core.role == .leader || core.committedIndex >= request.committed.index
                     || core.termHistory.term(at: request.committed.index) != request.committed.term
             else {
-                throw Violation(description: "pre-vote: \(id) does not learn from one what is committed")
+                throw Violation(description: "pre-vote: \(id) does not learn the commit index from one")
             }
             let isRefused = known[position].isRefused[envelope.from] ?? true
             known[position].isRefused[envelope.from] =
                 isRefused && protectsLeader(position, before, from: envelope.from)
             known[position].unanswered.append(PreVote(candidate: envelope.from, term: request.prospectiveTerm))
         case .preVoteReply(let reply):
-            try judgePreVotes(reply, from: envelope.from, position, before)
+            try checkPreVotes(reply, from: envelope.from, position, before)
         case .voteRequest(let request) where !request.isTransfer:
             guard core.term == before.term || !protectsLeader(position, before, from: envelope.from) else {
                 throw Violation(description: "disruption: \(id) leaves a leader that it hears for a candidate")
@@ -115,11 +116,11 @@ extension ClusterHarness {
         known[position].heard[envelope.from] = known[position].ticksLeading
     }
 
-    /// Whoever hears its leader is awake, unless it is told to sleep by a leader whose node it believes to be alive.
+    /// A message from the leader wakes a replica, unless it is an order to sleep from a node believed to be alive.
     private mutating func hears(_ envelope: Envelope, _ position: Int) throws(Violation) {
         let core = replicas[position].core
         guard core.leader == envelope.from, core.term == envelope.term else { return }
-        // What comes from a node that is silent is old.
+        // A message from a silent node is stale.
         known[position].ticksSinceLeader = known[position].silent.contains(envelope.from) ? nil : 0
         switch envelope.message {
         case .quiesce(let order):
@@ -139,13 +140,13 @@ extension ClusterHarness {
         }
     }
 
-    /// Where leaders answer reads by lease, a broken connection proves nothing and hastens nothing.
-    private mutating func judgeConnectionLost(
+    /// With lease reads, a broken connection proves nothing and must not speed up an election.
+    private mutating func checkConnectionLost(
         to node: NodeID,
         _ position: Int,
-        _ before: Standing
+        _ before: ReplicaState
     ) throws(Violation) {
-        try judgeTerm(position, before)
+        try checkTerm(position, before)
         guard before.role != .leader, before.leader == node else { return }
         guard mix.options.usesLeases else {
             known[position].expectEarlyCampaign(ticks: mix.options.electionTicks)
@@ -158,15 +159,15 @@ extension ClusterHarness {
 
     // MARK: Leaders
 
-    private mutating func judgeTick(_ position: Int, _ before: Standing) throws(Violation) {
-        try judgeTerm(position, before)
+    private mutating func checkTick(_ position: Int, _ before: ReplicaState) throws(Violation) {
+        try checkTerm(position, before)
         if before.isQuiet { return }
-        try judgePatience(position, before)
+        try checkCampaignTimeout(position, before)
         known[position].ticksSinceStart += 1
         known[position].ticksSinceLeader = known[position].ticksSinceLeader.map { $0 + 1 }
         let core = replicas[position].core
         guard core.role == .leader else { return }
-        if core.isQuiet { return try judgeSleep(position) }
+        if core.isQuiet { return try checkSleep(position) }
         known[position].ticksLeading += 1
         let watch = known[position]
         let patience = 2 * mix.options.electionTicks
@@ -178,8 +179,8 @@ extension ClusterHarness {
         }
     }
 
-    /// A leader goes to sleep when whoever is not known to be silent has everything.
-    private func judgeSleep(_ position: Int) throws(Violation) {
+    /// A leader sleeps only when every member not known to be silent has caught up.
+    private func checkSleep(_ position: Int) throws(Violation) {
         let core = replicas[position].core
         let last = core.termHistory.last
         for member in core.configuration.members where !known[position].silent.contains(member) {
@@ -190,13 +191,13 @@ extension ClusterHarness {
         }
     }
 
-    /// What a leader says in the name of a rule that only it can keep.
-    func judgeSent(_ envelope: Envelope, _ position: Int) throws(Violation) {
+    /// Checks a leader's outgoing messages against the rules that only the leader can enforce.
+    func checkSent(_ envelope: Envelope, _ position: Int) throws(Violation) {
         switch envelope.message {
         case .preVoteReply(let reply) where reply.isGranted && known[position].isRefused[envelope.to] == true:
             throw Violation(description: "disruption: \(envelope.from) hears its leader and grants a pre-vote")
         case .campaignNow:
-            try judgeHandover(envelope, position)
+            try checkHandover(envelope, position)
         case .append(let request):
             let core = replicas[position].core
             guard core.role == .leader, core.term == envelope.term else { return }
@@ -211,21 +212,23 @@ extension ClusterHarness {
         }
     }
 
-    /// A leader asks its successor to campaign only once the successor has its whole log (3.10).
-    private func judgeHandover(_ envelope: Envelope, _ position: Int) throws(Violation) {
+    /// A leader orders its successor to campaign only once the successor has its whole log (3.10).
+    private func checkHandover(_ envelope: Envelope, _ position: Int) throws(Violation) {
         let core = replicas[position].core
         guard core.role == .leader, core.term == envelope.term, let transfer = known[position].transfer,
             transfer.target == envelope.to, let target = self.position(of: envelope.to),
             replicas[target].core.term <= core.term
         else { return }
         guard replicas[target].disk.lastIndex >= transfer.end else {
-            throw Violation(description: "transfer: \(envelope.from) asks \(envelope.to) before it has caught up")
+            throw Violation(
+                description: "transfer: \(envelope.from) hands over to \(envelope.to) before it has caught up"
+            )
         }
     }
 
-    /// A leader is one by the votes of a quorum, and commits what a quorum has stored of its own term (3.4, 3.6.2): told
-    /// from what everybody has sent and stored. Judged after each event, against what was known before it.
-    func judgeLeader(_ position: Int) throws(Violation) {
+    /// A leader has a quorum's votes, and commits only entries of its term that a quorum has stored (3.4, 3.6.2).
+    /// Checked after each event, against the messages and writes observed before it.
+    func checkLeader(_ position: Int) throws(Violation) {
         let core = replicas[position].core
         guard core.role == .leader else { return }
         guard known[position].role == .leader, known[position].term == core.term else {
@@ -250,22 +253,22 @@ extension ClusterHarness {
         }
     }
 
-    /// A leader answers its own read once a quorum has heard it since the read began (6.4).
-    func judgeRead(_ read: PendingRead, _ position: Int) throws(Violation) {
+    /// A leader serves its own read only after a quorum has heard from it since the read began (6.4).
+    func checkRead(_ read: PendingRead, _ position: Int) throws(Violation) {
         let configuration = replicas[position].core.configuration
         guard read.isAtLeader, read.configuration == configuration else { return }
         let isConfirmed = configuration.hasMajorities { voter in
             voter == read.replica || checker.lastHeartbeat(of: read.term, heardBy: voter) >= read.began
         }
         guard isConfirmed else {
-            throw Violation(description: "linearizability: \(read.replica) answers a read that no quorum has confirmed")
+            throw Violation(description: "linearizability: \(read.replica) serves a read that no quorum has confirmed")
         }
     }
 
     // MARK: Configurations
 
-    /// Members that are gone are not needed any more: a majority of those who are left remembers that they are gone.
-    func judgeSettlement(of configuration: Configuration, _ position: Int) throws(Violation) {
+    /// Removed members are no longer needed: a majority of the remaining ones has persisted their removal.
+    func checkSettlement(of configuration: Configuration, _ position: Int) throws(Violation) {
         let core = replicas[position].core
         // Learners were never needed.
         guard let index = checker.index(ofLeavingJointFor: configuration) else { return }
@@ -279,9 +282,9 @@ extension ClusterHarness {
         }
     }
 
-    /// One change of the members at a time, by a leader that knows what is committed (4.1, 4.3); and whoever stores a
-    /// configuration stores that the one before it is committed.
-    mutating func judgeConfigurations(in request: PersistRequest, _ position: Int) throws(Violation) {
+    /// One membership change at a time, by a leader that knows the commit index (4.1, 4.3). A replica that stores a
+    /// configuration also stores that the previous one is committed.
+    mutating func checkConfigurations(in request: PersistRequest, _ position: Int) throws(Violation) {
         let core = replicas[position].core
         for entry in request.entries {
             guard case .configuration(let configuration) = entry.payload else { continue }
@@ -300,14 +303,14 @@ extension ClusterHarness {
             }
             guard isOwn else { continue }
             guard core.termHistory.term(at: core.appliedIndex) == core.term else {
-                throw Violation(description: "\(core.id) changes the members before it knows what is committed")
+                throw Violation(description: "\(core.id) changes the members before it knows the commit index")
             }
-            if configuration.isJoint { try judgePromotions(to: configuration, at: entry.index, core) }
+            if configuration.isJoint { try checkPromotions(to: configuration, at: entry.index, core) }
         }
     }
 
-    /// Learners that are promoted by themselves lack no more than was allowed (4.2.1).
-    private func judgePromotions(
+    /// Automatically promoted learners lag by no more than the allowed amount (4.2.1).
+    private func checkPromotions(
         to configuration: Configuration,
         at index: LogIndex,
         _ leader: RaftCore
@@ -324,8 +327,8 @@ extension ClusterHarness {
 }
 
 extension Configuration {
-    /// Whether a majority of the voters satisfies the condition, and one of the outgoing voters if there are any: told
-    /// without the core's own notion of a quorum.
+    /// Whether a majority of the voters, and of any outgoing voters, satisfies the condition. Independent of the core's
+    /// quorum code.
     func hasMajorities(where condition: (NodeID) -> Bool) -> Bool {
         [voters, outgoingVoters].allSatisfy { half in half.isEmpty || half.count(where: condition) > half.count / 2 }
     }

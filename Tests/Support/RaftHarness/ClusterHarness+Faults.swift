@@ -1,6 +1,6 @@
 import Raft
 
-/// Crashes, partitions, changes of the members, and what the runtime reports about other nodes.
+/// Crashes, partitions, membership changes, and the runtime's reports about other nodes.
 extension ClusterHarness {
     mutating func crash() throws(Violation) {
         guard let position = victim() else { return }
@@ -22,7 +22,7 @@ extension ClusterHarness {
         }
     }
 
-    /// A replica that runs, the leader if the mix is after leaders.
+    /// A running replica; the leader if the fault mix targets leaders.
     mutating func victim() -> Int? {
         if chance(mix.aimPercent), let leader = anyReplica(where: { $0.isUp && $0.core.role == .leader }) {
             return leader
@@ -40,7 +40,7 @@ extension ClusterHarness {
         timeline.record { "\(replicas[position].id) restarts with a log to \(replicas[position].disk.lastIndex)" }
         replicas[position].restart(seed: random.next())
         let id = replicas[position].id
-        // It may be back before its silence was noticed; that it has started anew is noticed all the same.
+        // The node may return before its silence is detected, but its restart is always detected.
         let isSwift = chance(50)
         if isSwift { coverage.count(.unnoticedRestart) }
         for other in replicas.indices where other != position && replicas[other].isUp {
@@ -95,7 +95,7 @@ extension ClusterHarness {
                 replicas[position].returns.append(cut.from)
             }
         }
-        // A process that goes on takes what its clients ask before it looks at what has arrived.
+        // A resumed process handles client requests before the messages that have arrived.
         if let stopped, let position = position(of: stopped), replicas[position].isUp, chance(50) {
             try read(position)
         }
@@ -103,7 +103,7 @@ extension ClusterHarness {
         timeline.record { "all cuts heal" }
     }
 
-    /// What has waited for a link comes before all else.
+    /// Messages held on a link are delivered first.
     mutating func openLinks() {
         cuts.removeAll()
         stopped = nil
@@ -118,7 +118,7 @@ extension ClusterHarness {
         try reportNodes(position)
     }
 
-    /// Reports what the runtime has seen of other nodes, in the order in which it was.
+    /// Reports the runtime's observations of other nodes, in order.
     mutating func reportNodes(_ position: Int) throws(Violation) {
         for id in replicas[position].silences {
             try feed(.silence(id), to: position)
@@ -172,7 +172,7 @@ extension ClusterHarness {
         try finish(position)
     }
 
-    /// Destroys replicas that were removed, as soon as a leader says that nobody needs them.
+    /// Destroys removed replicas as soon as a leader reports that they are not needed.
     mutating func destroyRemoved() {
         guard let id = destroyable.popLast(), let position = position(of: id) else { return }
         coverage.count(.memberDestroyed)

@@ -1,9 +1,8 @@
 import Raft
 
-/// The second half of every run: faults stop, and the cluster must heal itself. Then it must do, well as it is, what a
-/// group that is well does.
+/// The second half of every run: faults stop, and the cluster must recover and then behave like a healthy group.
 extension ClusterHarness {
-    /// Rounds, of a tick for everybody and the delivery of everything, within which all must be well.
+    /// The cluster must recover within this many rounds. A round ticks every replica and delivers every message.
     static let roundLimit = 600
 
     mutating func converge() throws(Violation) {
@@ -14,7 +13,7 @@ extension ClusterHarness {
         }
         for position in replicas.indices { try reportNodes(position) }
         timeline.record { "faults end" }
-        try untilWell("a leader emerges and everything commits")
+        try untilHealthy("a leader emerges and everything commits")
         try serve()
         if chance(30) { try giveUpReads() }
         if chance(50) {
@@ -22,7 +21,7 @@ extension ClusterHarness {
             if chance(50) { try wakeForLostProposal() } else { try restartSleepingLeader() }
         }
         if chance(25) { try overtakeStalledLeader() }
-        if chance(50) { try standAgainAfterLaterTerm() }
+        if chance(50) { try campaignAgainAfterLaterTerm() }
         if chance(40) { try resistDisruption() }
         if chance(40) { try handOver() }
         if chance(25) { try changeWhileHandingOver() }
@@ -31,30 +30,30 @@ extension ClusterHarness {
         try checkReads()
     }
 
-    // MARK: What a group that is well does
+    // MARK: Behaviour of a healthy group
 
-    /// A proposal commits and a read is answered.
+    /// A proposal commits and a read is served.
     mutating func serve() throws(Violation) {
         guard let leader = healthyLeader else { return }
         let before = checker.committed
         try proposeOne(leader)
         lastRead += 1
         let token = ReadToken(lastRead)
-        // Reads from before may still wait for their round, as many as are admitted.
+        // Earlier reads may still wait for their round and fill the admission limit.
         var isAdmitted = false
         for _ in 0..<Self.roundLimit where !isAdmitted {
             isAdmitted = (try? replicas[leader].core.requestRead(token)) != nil
             if isAdmitted { admitted(token, leader) }
-            try finish(leader, mayGather: false)
+            try finish(leader, mayBatch: false)
             try runRound()
         }
         guard isAdmitted else { throw Violation(description: "liveness: the leader admits no read") }
-        try untilWell("a proposal commits and a read is answered") { harness in
+        try untilHealthy("a proposal commits and a read is served") { harness in
             harness.checker.committed > before && harness.reads[token] == nil
         }
     }
 
-    /// A group that may sleep falls asleep when it is left alone, as a whole, and stays asleep.
+    /// If sleep is enabled, all replicas of an idle group fall asleep and stay asleep.
     private mutating func fallAsleep() throws(Violation) {
         guard let quiesceTicks = mix.options.quiesceTicks else { return }
         for _ in 0..<(4 * quiesceTicks + 20) { try runRound() }
@@ -76,7 +75,7 @@ extension ClusterHarness {
         let term = replicas[leader].core.term
         timeline.record { "\(replicas[position].id) disturbs" }
         try feed(.campaign, to: position)
-        try finish(position, mayGather: false)
+        try finish(position, mayBatch: false)
         for _ in 0..<mix.options.electionTicks { try runRound() }
         guard healthyLeader == leader, replicas[leader].core.term == term else {
             throw Violation(
@@ -85,7 +84,7 @@ extension ClusterHarness {
         }
     }
 
-    /// Leadership goes where it is asked to go, with a proposal still on its way there (3.10).
+    /// A leadership transfer succeeds while a proposal is still in flight to the target (3.10).
     private mutating func handOver() throws(Violation) {
         guard let leader = healthyLeader, let successor = anyVoter(but: leader) else { return }
         try proposeOne(leader)
@@ -95,17 +94,16 @@ extension ClusterHarness {
         }
         // A lost order is repeated with the next heartbeat.
         if mix.options.electionTicks > 2 * mix.options.heartbeatTicks + 1, chance(50) { ordersToLose = 1 }
-        try finish(leader, mayGather: false)
+        try finish(leader, mayBatch: false)
         for _ in 0..<mix.options.electionTicks { try runRound() }
         ordersToLose = 0
         guard replicas[successor].core.role == .leader else {
             throw Violation(description: "transfer: \(replicas[successor].id) does not become leader")
         }
-        try untilWell("the successor is followed")
+        try untilHealthy("the successor is followed")
     }
 
-    /// A voter that is dead is made a learner while leadership is to go to it: the transfer comes to nothing, the change
-    /// does not (4.3).
+    /// A dead voter is demoted while it is a transfer's target. The transfer fails and the change succeeds (4.3).
     private mutating func changeWhileHandingOver() throws(Violation) {
         guard let leader = healthyLeader, let dead = anyVoter(but: leader),
             replicas[leader].core.configuration.voters.count >= 3
@@ -116,15 +114,14 @@ extension ClusterHarness {
         guard (try? replicas[leader].core.proposeMembership(MembershipChange([.demote(id)]))) != nil,
             (try? replicas[leader].core.transferLeadership(to: id)) != nil
         else { throw Violation(description: "liveness: a healthy leader refuses a change or a transfer") }
-        try finish(leader, mayGather: false)
-        try untilWell("a voter is demoted without it") { !$0.replicas[leader].core.configuration.isVoter(id) }
+        try finish(leader, mayBatch: false)
+        try untilHealthy("a voter is demoted without it") { !$0.replicas[leader].core.configuration.isVoter(id) }
         try restart(dead)
         for position in replicas.indices { try reportNodes(position) }
-        try untilWell("\(id) finds its place again")
+        try untilHealthy("\(id) finds its place again")
     }
 
-    /// The loss of one replica, asleep or not, leader or not, stops nobody for longer than a failover; and it finds its
-    /// place again.
+    /// Losing any one replica, asleep or awake, stalls the group for at most one failover, and the replica rejoins.
     private mutating func survive() throws(Violation) {
         if chance(50) { for _ in 0..<20 { try runRound() } }
         guard let leader = healthyLeader, let other = anyVoter(but: leader),
@@ -138,45 +135,45 @@ extension ClusterHarness {
         let isNoticedAtOnce = chance(50)
         for position in others where isNoticedAtOnce {
             try feed(.connectionLost(id), to: position)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
         }
-        // A broken connection makes up for the time-out, but for leases.
+        // A broken connection replaces the timeout, except with leases.
         if isNoticedAtOnce, victim == leader, !mix.options.usesLeases,
             others.allSatisfy({ replicas[$0].core.role == .follower })
         {
-            throw Violation(description: "failover: nobody campaigns though \(id) was seen to die")
+            throw Violation(description: "failover: no replica campaigns though \(id) was seen to die")
         }
         for _ in 0..<mix.options.electionTicks { try runRound() }
         for position in others {
             try feed(.silence(id), to: position)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
             try deliverLateOrder(of: id, to: position)
         }
-        try untilWell("the others go on without \(id)")
+        try untilHealthy("the others go on without \(id)")
         guard let successor = healthyLeader else { return }
         let before = checker.committed
         try proposeOne(successor)
-        try untilWell("a proposal commits without \(id)") { $0.checker.committed > before }
+        try untilHealthy("a proposal commits without \(id)") { $0.checker.committed > before }
         if chance(50) { for _ in 0..<20 { try runRound() } }
         try restart(victim)
         for position in replicas.indices { try reportNodes(position) }
-        try untilWell("\(id) finds its place again")
+        try untilHealthy("\(id) finds its place again")
     }
 
-    /// An order to sleep that a dead node has sent arrives at last, or again.
+    /// Delivers a late or duplicate order to sleep from a dead node.
     private mutating func deliverLateOrder(of leader: NodeID, to position: Int) throws(Violation) {
         guard let order = lastOrders[replicas[position].id], order.from == leader else { return }
         coverage.count(.lateOrder)
         try deliver(order)
     }
 
-    /// Whoever leads asks itself, so that no message about the read can be lost: there must be an outcome.
+    /// A read at the leader depends on no forwarded message, so it must have an outcome.
     private func checkReads() throws(Violation) {
         for (token, read) in reads where read.isAtLeader {
             guard let position = position(of: read.replica),
                 replicas[position].incarnation == read.incarnation, replicas[position].isUp
             else { continue }
-            throw Violation(description: "liveness: \(read.replica) never answers its read \(token.rawValue)")
+            throw Violation(description: "liveness: \(read.replica) never serves its read \(token.rawValue)")
         }
     }
 
@@ -187,7 +184,7 @@ extension ClusterHarness {
         } catch {
             throw Violation(description: "liveness: the leader refuses a proposal: \(error)")
         }
-        try finish(leader, mayGather: false)
+        try finish(leader, mayBatch: false)
     }
 
     mutating func anyVoter(but leader: Int) -> Int? {
@@ -198,7 +195,7 @@ extension ClusterHarness {
 
     // MARK: Rounds
 
-    mutating func untilWell(
+    mutating func untilHealthy(
         _ goal: String,
         also isDone: (ClusterHarness) -> Bool = { _ in true }
     ) throws(Violation) {
@@ -214,7 +211,7 @@ extension ClusterHarness {
     mutating func runRound() throws(Violation) {
         for position in replicas.indices where replicas[position].isUp {
             try feed(.tick, to: position)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
         }
         for _ in 0..<4 where !isSettled { try settle() }
     }
@@ -243,14 +240,14 @@ extension ClusterHarness {
     mutating func work(_ position: Int) throws(Violation) {
         if !replicas[position].writes.isEmpty, !stalledDisks.contains(replicas[position].id) {
             replicas[position].sync(replicas[position].writes.count)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
         }
-        while !replicas[position].logReads.isEmpty { try answerLogRead(position) }
+        while !replicas[position].logReads.isEmpty { try completeLogRead(position) }
         if replicas[position].applying != nil {
             try apply(position, count: .max)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
         }
-        if replicas[position].hasUntakenEffects { try finish(position, mayGather: false) }
+        if replicas[position].hasUntakenEffects { try finish(position, mayBatch: false) }
     }
 
     private var survivingLeader: Int? {
@@ -259,7 +256,7 @@ extension ClusterHarness {
         return running.first { replicas[$0].core.role == .leader && replicas[$0].core.term == newestTerm }
     }
 
-    /// The leader of a cluster in which nothing is left to do for any replica that runs; nil while something is.
+    /// The leader, if no running replica has pending work.
     var healthyLeader: Int? {
         guard let leader = survivingLeader else { return nil }
         let core = replicas[leader].core

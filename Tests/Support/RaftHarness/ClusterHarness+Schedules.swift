@@ -1,42 +1,42 @@
 import Raft
 
-/// Courses of events that chance alone would take too long to find: each is possible, and some rule of the core is there
-/// for nothing else. They begin and end with a group that is well.
+/// Event sequences that random search would take too long to find. Each is the sole reason for some rule of the core.
+/// They begin and end with a healthy group.
 extension ClusterHarness {
-    /// Reads go on after clients have given up on all that waited, in as many rounds as may be on their way.
+    /// Reads continue after clients cancel all reads of the maximum number of rounds in flight.
     mutating func giveUpReads() throws(Violation) {
         guard let leader = healthyLeader else { return }
         for _ in 0..<2 {
             let token = ReadToken(lastRead + 1)
-            try read(leader, mayGather: false)
+            try read(leader, mayBatch: false)
             try cancelRead(token)
         }
-        // The answers come while nobody waits.
+        // The responses arrive while no read is waiting.
         try runRound()
         try serve()
     }
 
-    /// A sleeping leader that takes a proposal is awake for it: what is lost on its way is sent again.
+    /// A proposal wakes a sleeping leader, which resends it if it is lost.
     mutating func wakeForLostProposal() throws(Violation) {
         guard let leader = healthyLeader else { return }
         let before = checker.committed
         try proposeOne(leader)
         network.removeAll()
-        try untilWell("a proposal commits though its appends were lost") { $0.checker.committed > before }
+        try untilHealthy("a proposal commits though its appends were lost") { $0.checker.committed > before }
     }
 
-    /// The process of a sleeping group's leader starts anew, before anybody has missed it.
+    /// A sleeping group's leader restarts before its absence is detected.
     mutating func restartSleepingLeader() throws(Violation) {
         guard let leader = healthyLeader, replicas[leader].core.isQuiet else { return }
         timeline.record { "\(replicas[leader].id) dies asleep" }
         replicas[leader].crash(keepingWrites: replicas[leader].writes.count)
         try restart(leader)
         for position in replicas.indices { try reportNodes(position) }
-        try untilWell("a sleeping group goes on after its leader has started anew")
+        try untilHealthy("a sleeping group goes on after its leader has started anew")
     }
 
-    /// A leader is cut off with writes that its disk has not finished; the others commit other entries, and less of
-    /// them, and cut their logs. It is sent a snapshot, and only then do its writes end.
+    /// A leader is isolated with unfinished writes. The others commit fewer, different entries and compact their logs.
+    /// Its writes complete only after it is sent a snapshot.
     mutating func overtakeStalledLeader() throws(Violation) {
         guard let leader = healthyLeader, replicas[leader].core.configuration.voters.count >= 3 else { return }
         let id = replicas[leader].id
@@ -47,11 +47,11 @@ extension ClusterHarness {
         for _ in 0..<12 {
             lastCommand += 1
             _ = try? replicas[leader].core.propose([[UInt8(truncatingIfNeeded: lastCommand)]])
-            try finish(leader, mayGather: false)
+            try finish(leader, mayBatch: false)
         }
         for position in replicas.indices where position != leader && replicas[position].isUp {
             try feed(.silence(id), to: position)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
         }
         for _ in 0..<(4 * mix.options.electionTicks) { try runRound() }
         for position in replicas.indices where position != leader && replicas[position].isUp {
@@ -63,11 +63,11 @@ extension ClusterHarness {
         for position in replicas.indices { try reportNodes(position) }
         for _ in 0..<mix.options.electionTicks { try runRound() }
         stalledDisks.removeAll()
-        try untilWell("\(id) finds its place again, with a slow disk")
+        try untilHealthy("\(id) finds its place again, with a slow disk")
     }
 
-    /// All see the leader die, but a voter of a later term tells so only when votes are asked for.
-    mutating func standAgainAfterLaterTerm() throws(Violation) {
+    /// All replicas see the leader die, but one voter reveals its later term only when its vote is requested.
+    mutating func campaignAgainAfterLaterTerm() throws(Violation) {
         guard let leader = healthyLeader, !mix.options.usesLeases,
             replicas[leader].core.configuration.voters.count >= 5, let ahead = anyVoter(but: leader)
         else { return }
@@ -81,10 +81,10 @@ extension ClusterHarness {
         replicas[leader].crash(keepingWrites: replicas[leader].writes.count)
         for position in replicas.indices where position != ahead && replicas[position].isUp {
             try feed(.connectionLost(id), to: position)
-            try finish(position, mayGather: false)
+            try finish(position, mayBatch: false)
         }
         for _ in 0..<mix.options.electionTicks {
-            // The first word of the later term is the answer to a vote.
+            // The later term first appears in a vote response.
             network.removeAll { envelope in
                 guard envelope.from == late || envelope.to == late else { return false }
                 if case .voteRequest = envelope.message { return false }
@@ -95,11 +95,11 @@ extension ClusterHarness {
         }
         try restart(leader)
         for position in replicas.indices { try reportNodes(position) }
-        try untilWell("\(id) and \(late) find their places again")
+        try untilHealthy("\(id) and \(late) find their places again")
     }
 
-    /// A leader sends a snapshot to a follower that two appends are on their way to, in the wrong order: the snapshot
-    /// arrives where its last entry is already, with another one behind it, and neither known to be committed.
+    /// A leader sends a snapshot while two reordered appends are in flight. When it arrives, the follower already has
+    /// its last entry and one more, neither known to be committed.
     mutating func installLateSnapshot() throws(Violation) {
         guard let leader = healthyLeader, let late = anyVoter(but: leader),
             replicas[leader].core.configuration.voters.count >= 3
@@ -109,13 +109,13 @@ extension ClusterHarness {
         network.removeAll()
         let first = try appendsOfOne(leader)
         let second = try appendsOfOne(leader)
-        // The first commits without the late one, the second reaches nobody yet.
-        try answer(first.filter { $0.to != id })
+        // The first commits without the late follower; the second is not delivered yet.
+        try exchange(first.filter { $0.to != id })
         replicas[leader].flushState()
         replicas[leader].compact(through: replicas[leader].disk.flushed.index)
         network.removeAll()
-        // It lacks what comes before the second, and its leader no longer has that.
-        try answer(second.filter { $0.to == id })
+        // The follower lacks the entry before the second, which its leader has compacted.
+        try exchange(second.filter { $0.to == id })
         let snapshot = snapshots.last { $0.to == id }
         snapshots.removeAll()
         network.removeAll()
@@ -128,7 +128,7 @@ extension ClusterHarness {
             try move(snapshot, fails: false)
             try work(leader)
         }
-        try untilWell("\(id) goes on after a late snapshot")
+        try untilHealthy("\(id) goes on after a late snapshot")
     }
 
     /// Proposes one command, and takes the appends of it from the network.
@@ -141,8 +141,8 @@ extension ClusterHarness {
         }
     }
 
-    /// Delivers messages, has their receivers do what is to be done, and delivers the answers.
-    private mutating func answer(_ envelopes: [Envelope]) throws(Violation) {
+    /// Delivers messages, lets the receivers process them, and delivers the responses.
+    private mutating func exchange(_ envelopes: [Envelope]) throws(Violation) {
         for envelope in envelopes {
             try deliver(envelope)
             if let position = position(of: envelope.to), replicas[position].isUp { try work(position) }

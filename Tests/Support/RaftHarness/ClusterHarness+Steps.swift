@@ -1,6 +1,6 @@
 import Raft
 
-/// The events of a run, one a step.
+/// The events of a run, one per step.
 extension ClusterHarness {
     mutating func step(_ kind: FaultMix.StepKind) throws(Violation) {
         switch kind {
@@ -43,17 +43,17 @@ extension ClusterHarness {
     private mutating func tick() throws(Violation) {
         let stopped = stopped
         guard let position = anyReplica(where: { $0.isUp && $0.id != stopped }) else { return }
-        try judgeIdleTick(position)
+        try checkIdleTick(position)
         try feed(.tick, to: position)
         try finish(position)
     }
 
-    /// A runtime asks for no effects after a tick that has none, as the core says.
-    private func judgeIdleTick(_ position: Int) throws(Violation) {
+    /// A runtime takes no effects after a tick for which the core reports none.
+    private func checkIdleTick(_ position: Int) throws(Violation) {
         var core = replicas[position].core
         guard !replicas[position].hasUntakenEffects, !core.tick(inStepWith: now) else { return }
         guard core.takeEffects().isEmpty else {
-            throw Violation(description: "\(core.id) has effects after a tick, and has said that there are none")
+            throw Violation(description: "\(core.id) has effects after a tick, but reported none")
         }
     }
 
@@ -66,7 +66,7 @@ extension ClusterHarness {
             return try deliver(archive[number(archive.count)])
         }
         guard !network.isEmpty else { return }
-        // Mostly in order, as connections are; often enough not.
+        // Mostly in order, like a connection, but often reordered.
         let position = chance(30) ? number(network.count) : number(min(network.count, 4))
         let envelope = network.remove(at: position)
         if chance(mix.duplicatePercent) { network.append(envelope) }
@@ -90,7 +90,7 @@ extension ClusterHarness {
             replicas[position].core.wantsSnapshot(install.metadata),
             replicas[position].staged[install.metadata] == nil
         {
-            // The runtime has no such bytes: the leader's runtime is told.
+            // The snapshot's bytes are missing, so the leader's runtime is notified.
             coverage.count(.snapshotFailed)
             guard let leader = self.position(of: envelope.from), replicas[leader].isUp else { return }
             replicas[leader].core.snapshotFailed(to: envelope.to)
@@ -173,7 +173,7 @@ extension ClusterHarness {
         try finish(position)
     }
 
-    /// A disk finishes nothing for a while; what was handed to it is neither done nor lost.
+    /// Stalls a disk for a while. Its pending writes are neither completed nor lost.
     private mutating func stallDisk() {
         guard let position = victim() else { return }
         coverage.count(.stalledDisk)
@@ -206,10 +206,10 @@ extension ClusterHarness {
 
     private mutating func readLog() throws(Violation) {
         guard let position = anyReplica(where: { $0.isUp && !$0.logReads.isEmpty }) else { return }
-        try answerLogRead(position)
+        try completeLogRead(position)
     }
 
-    mutating func answerLogRead(_ position: Int) throws(Violation) {
+    mutating func completeLogRead(_ position: Int) throws(Violation) {
         let read = replicas[position].logReads.removeFirst()
         coverage.count(.coldRead)
         let entries = read.entries ?? replicas[position].disk.entries(answering: read.request)
@@ -259,7 +259,7 @@ extension ClusterHarness {
 
     private mutating func propose(_ commands: [[UInt8]], at position: Int) throws(Violation) {
         let core = replicas[position].core
-        // What was not taken yet cannot be counted.
+        // Effects that have not been taken yet cannot be counted.
         let waiting =
             replicas[position].hasUntakenEffects
             ? 0 : checker.sizeBytes(after: core.committedIndex, in: core.termHistory)
@@ -287,14 +287,14 @@ extension ClusterHarness {
         try read(position)
     }
 
-    mutating func read(_ position: Int, mayGather: Bool = true) throws(Violation) {
+    mutating func read(_ position: Int, mayBatch: Bool = true) throws(Violation) {
         lastRead += 1
         let token = ReadToken(lastRead)
         if (try? replicas[position].core.requestRead(token)) != nil { admitted(token, position) }
-        try finish(position, mayGather: mayGather)
+        try finish(position, mayBatch: mayBatch)
     }
 
-    /// A client gives up on a read, wherever that is.
+    /// A client cancels a read, at any stage.
     private mutating func cancelRead() throws(Violation) {
         let tokens = reads.keys.sorted { $0.rawValue < $1.rawValue }
         guard !tokens.isEmpty else { return }
@@ -311,7 +311,7 @@ extension ClusterHarness {
         try finish(position)
     }
 
-    /// Notes a read that a replica has taken, and what it has to see.
+    /// Records an admitted read and the index that it must observe.
     mutating func admitted(_ token: ReadToken, _ position: Int) {
         let replica = replicas[position]
         reads[token] = PendingRead(

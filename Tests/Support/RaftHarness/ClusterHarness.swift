@@ -1,25 +1,24 @@
 import Raft
 
-/// A cluster whose every event a seed decides: messages lost, doubled, late and out of order, partitions, crashes that
-/// lose what was not written, restarts, slow disks, snapshots, transfers and changes of the members. After each event
-/// the checker looks at what it did.
+/// A cluster driven by a seed: lost, duplicate, late and reordered messages, partitions, crashes that lose unsynced
+/// writes, restarts, slow disks, snapshots, transfers and membership changes. The checker runs after each event.
 struct ClusterHarness {
     static let partition = PartitionID(7)
 
     let mix: FaultMix
-    /// Whether messages are taken while the other effects gather.
+    /// Whether messages are taken while the other effects accumulate.
     let takesMessagesEarly: Bool
     var random: SeededGenerator
     var replicas: [SimulatedReplica] = []
     var network: [Envelope] = []
-    /// Old messages, to be delivered again when nobody expects them.
+    /// Old messages, kept for redelivery at random times.
     var archive: [Envelope] = []
     /// Pairs that cannot hear each other, as (sender, receiver).
     var cuts: [(from: NodeID, to: NodeID)] = []
-    /// Whether what is sent over a cut link waits for it to heal, instead of being lost.
+    /// Whether messages on a cut link wait for it to heal instead of being lost.
     var isClogging = false
     var clogged: [Envelope] = []
-    /// A replica whose process is stopped, as by SIGSTOP: no time passes for it, what is sent to it waits.
+    /// A replica paused as by SIGSTOP: it gets no ticks, and messages to it wait.
     var stopped: NodeID?
     /// Replicas whose disks finish no write for now.
     var stalledDisks: Set<NodeID> = []
@@ -27,11 +26,10 @@ struct ClusterHarness {
     var lastOrders: [NodeID: Envelope] = [:]
     var snapshots: [SnapshotTransfer] = []
     var reads: [ReadToken: PendingRead] = [:]
-    /// Reads that their clients have given up.
     var cancelledReads: Set<ReadToken> = []
-    /// Who was asked to vote by a change of the members, not by having caught up.
+    /// Members promoted by an explicit membership change, not by catching up.
     var requestedPromotions: Set<NodeID> = []
-    /// Removed members whose replicas are needed for nothing any more, as a leader has told.
+    /// Removed members that a leader has reported as no longer needed.
     var destroyable: [NodeID] = []
     var checker = SafetyChecker()
     var coverage = Coverage()
@@ -43,7 +41,7 @@ struct ClusterHarness {
     var lastRead: UInt64 = 0
     var lastCommand: UInt64 = 0
     var nextID: UInt64
-    /// What the checker knew of each replica after the event before.
+    /// Each replica's observed state after the previous event.
     var known: [ReplicaWatch] = []
     private let totalWeight: Int
 
@@ -58,13 +56,13 @@ struct ClusterHarness {
     struct PendingRead {
         let replica: NodeID
         let incarnation: Int
-        /// Whether a leader asked itself: then no message can be lost, and there must be an outcome.
+        /// Whether the read was made at the leader. No message can be lost then, so there must be an outcome.
         let isAtLeader: Bool
         let term: Term
         let configuration: Configuration
-        /// When.
+        /// The value of `now` when the read began.
         let began: Int
-        /// What had been committed when the read began.
+        /// The commit index when the read began.
         let needed: LogIndex
     }
 
@@ -113,11 +111,11 @@ struct ClusterHarness {
 
     // MARK: After each event
 
-    /// Takes a replica's effects, unless they are left to gather, and checks what the event has done.
-    mutating func finish(_ position: Int, mayGather: Bool = true) throws(Violation) {
+    /// Takes a replica's effects, unless they are left to accumulate, and checks the event's result.
+    mutating func finish(_ position: Int, mayBatch: Bool = true) throws(Violation) {
         try check(position)
         guard replicas[position].isUp else { return }
-        if mayGather, chance(mix.gatherPercent) {
+        if mayBatch, chance(mix.batchPercent) {
             replicas[position].hasUntakenEffects = true
             if takesMessagesEarly { try takeMessages(position) }
             return
@@ -143,7 +141,7 @@ struct ClusterHarness {
         for outcome in effects.reads { try observe(outcome, position) }
     }
 
-    /// As a runtime does that waits for its disk: a leader's entries leave before their write has begun.
+    /// Like a runtime that waits for its disk, sends a leader's entries before their write has begun.
     private mutating func takeMessages(_ position: Int) throws(Violation) {
         let messages = replicas[position].core.takeMessages()
         if messages.isEmpty { return }
@@ -156,7 +154,7 @@ struct ClusterHarness {
     private mutating func send(_ messages: [Envelope], _ position: Int) throws(Violation) {
         for envelope in messages {
             try checker.sees(envelope, disk: replicas[position].disk)
-            try judgeSent(envelope, position)
+            try checkSent(envelope, position)
             timeline.record { "\(envelope.from) sends \(envelope)" }
             if case .voteRequest(let request) = envelope.message, request.isTransfer {
                 coverage.count(.transferCampaign)
@@ -164,7 +162,7 @@ struct ClusterHarness {
             if case .quiesce = envelope.message { lastOrders[envelope.to] = envelope }
             network.append(envelope)
         }
-        try judgeAnswers(among: messages, position)
+        try checkResponses(among: messages, position)
         known[position].isRefused.removeAll()
     }
 
@@ -209,10 +207,10 @@ struct ClusterHarness {
             throw Violation(description: "\(id) writes \(first.position) behind nothing")
         }
         try checker.sees(request.entries, after: LogPosition(term: previousTerm, index: first.index.previous))
-        try judgeConfigurations(in: request, position)
+        try checkConfigurations(in: request, position)
         if first.index <= known[position].lastWritten {
             coverage.count(.truncation)
-            // Leader append-only: a leader never replaces what it has written in its own term.
+            // Leader append-only: a leader never replaces entries written in its own term.
             let isLeading = replicas[position].core.role == .leader && known[position].role == .leader
             if isLeading, replicas[position].core.term == known[position].term {
                 throw Violation(description: "leader append-only: \(id) replaces its \(first.index)")
@@ -227,7 +225,7 @@ struct ClusterHarness {
         switch notice {
         case .becameLeader(let term):
             coverage.count(.election)
-            // The role may have gone again while effects gathered; the log is then another one already.
+            // The replica may have lost the role while effects accumulated, and its log may have changed.
             guard replicas[position].core.term == term, replicas[position].core.role == .leader else { return }
             let stored = replicas[position].disk.hardState
             guard stored.term > term || (stored.term == term && stored.vote == id) else {
@@ -241,7 +239,7 @@ struct ClusterHarness {
         case .steppedDown, .leaderChanged: break
         case .configurationSettled(let configuration):
             coverage.count(.settlement)
-            try judgeSettlement(of: configuration, position)
+            try checkSettlement(of: configuration, position)
             for id in configuration.retired where !destroyable.contains(id) { destroyable.append(id) }
         case .retiredMemberHeard: coverage.count(.retiredHeard)
         case .quiesced: coverage.count(.sleep)
@@ -264,21 +262,21 @@ struct ClusterHarness {
             coverage.count(.readFailed)
         case .ready(let token, let index):
             guard !cancelledReads.contains(token) else {
-                throw Violation(description: "reads: \(replica.id) answers a read that was given up")
+                throw Violation(description: "reads: \(replica.id) serves a cancelled read")
             }
             guard let read = reads.removeValue(forKey: token) else { return }
-            try judgeRead(read, position)
+            try checkRead(read, position)
             guard index >= read.needed, replica.state.index >= index else {
                 throw Violation(
                     description:
-                        "linearizability: \(replica.id) at \(replica.state.index) answers a read at \(index) that must see \(read.needed)"
+                        "linearizability: \(replica.id) at \(replica.state.index) serves a read at \(index) that must see \(read.needed)"
                 )
             }
             coverage.count(replica.core.role == .leader ? .readServed : .followerReadServed)
         }
     }
 
-    /// What must be true of a replica after any event.
+    /// Checks the invariants that hold after every event.
     private mutating func check(_ position: Int) throws(Violation) {
         let replica = replicas[position]
         guard replica.isUp else { return }
@@ -312,17 +310,17 @@ struct ClusterHarness {
             throw Violation(description: "\(replica.id): term goes back to \(replica.core.term)")
         }
         try checkRole(position)
-        try judgeLeader(position)
+        try checkLeader(position)
         try checkDurability(position)
         known[position].commit = commit
         known[position].term = replica.core.term
         known[position].role = replica.core.role
     }
 
-    /// What a replica takes for durable is on its disk: this very entry, not another one of its index.
+    /// The entry that a replica considers durable is on its disk, and not just another entry at that index.
     private func checkDurability(_ position: Int) throws(Violation) {
         let durable = replicas[position].core.durableIndex
-        // While a snapshot is being installed, nothing of its log is.
+        // No log entry is durable while a snapshot is being installed.
         guard durable > replicas[position].core.termHistory.base.index else { return }
         guard let term = replicas[position].core.termHistory.term(at: durable),
             replicas[position].disk.holds(durable, of: term)

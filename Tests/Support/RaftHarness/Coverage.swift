@@ -1,7 +1,5 @@
-/// What a run, or a campaign of runs, has made happen. A campaign in which something never happened proves nothing
-/// about it.
+/// Event counts of a run or campaign. A campaign proves nothing about an event that never occurred.
 public struct Coverage: Hashable, Sendable {
-    /// What is counted.
     public enum Event: Int, CaseIterable, Sendable {
         case election
         case commit
@@ -41,10 +39,9 @@ public struct Coverage: Hashable, Sendable {
 
     private var counts = [Int](repeating: 0, count: Event.allCases.count)
 
-    /// How often it happened.
     public subscript(event: Event) -> Int { counts[event.rawValue] }
 
-    /// What has not happened at all.
+    /// Events that never occurred.
     public var missing: [Event] { Event.allCases.filter { self[$0] == 0 } }
 
     mutating func count(_ event: Event, _ times: Int = 1) { counts[event.rawValue] += times }

@@ -1,7 +1,7 @@
 import Raft
 
-/// What one run is made of. Every seed draws its own mix, so that rare faults are common in some runs and absent in
-/// others, and combinations meet that nobody would have written down.
+/// The parameters of one run. Every seed draws its own mix, so that rare faults are common in some runs and absent in
+/// others, and unplanned combinations occur.
 struct FaultMix {
     let voters: Int
     let lossPercent: Int
@@ -10,11 +10,11 @@ struct FaultMix {
     let garbagePercent: Int
     /// Weights of the kinds of steps; zero leaves a kind out.
     let weights: [(kind: StepKind, weight: Int)]
-    /// Whether effects are taken after each event or left to gather.
-    let gatherPercent: Int
-    /// How often a crash or a lonely replica is the leader's, not anybody's.
+    /// How often effects accumulate instead of being taken after each event.
+    let batchPercent: Int
+    /// How often a crash or an isolation targets the leader instead of a random replica.
     let aimPercent: Int
-    /// How often a cut link keeps what is sent over it until it heals.
+    /// How often a cut link holds its messages until it heals.
     let clogPercent: Int
     let options: RaftOptions
 
@@ -47,14 +47,14 @@ struct FaultMix {
     init(random: inout SeededGenerator) {
         func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &random) < percent }
         func pick(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
-        // One leader after the other, none for long: logs part, and old entries meet new ones.
+        // Many short-lived leaders, so that logs diverge and old entries meet new ones.
         let isContest = chance(25)
         voters = isContest ? [3, 5][pick(0...1)] : [1, 2, 3, 3, 3, 3, 4, 5, 5][pick(0...8)]
         lossPercent = chance(60) ? pick(1...20) : 0
         duplicatePercent = chance(60) ? pick(1...20) : 0
         staleReplayPercent = chance(40) ? pick(1...5) : 0
         garbagePercent = chance(30) ? pick(1...4) : 0
-        gatherPercent = chance(50) ? pick(5...60) : 0
+        batchPercent = chance(50) ? pick(5...60) : 0
         let changesMembers = chance(60)
         let crashes = chance(75) || isContest
         let partitions = chance(60)

@@ -1,17 +1,14 @@
 import Raft
 
-/// One run of the harness: a seed, and what came of it.
+/// One run of the harness: a seed and its result.
 public struct RaftRun: Sendable {
-    /// Decides everything.
     public let seed: UInt64
-    /// What it has made happen.
     public let coverage: Coverage
-    /// What did not hold, if anything.
     public let violation: Violation?
     /// The events before the end, when they were recorded.
     public let timeline: [String]
 
-    /// Runs a cluster for `steps` events with faults, then without any until it is well again.
+    /// Runs a cluster for `steps` events with faults, then without faults until it has recovered.
     public init(seed: UInt64, steps: Int, isRecording: Bool = false) {
         var harness = ClusterHarness(seed: seed, isRecording: isRecording)
         var violation: Violation?
@@ -33,15 +30,14 @@ public struct RaftRun: Sendable {
 
 /// Many runs, on all cores.
 public struct RaftCampaign: Sendable {
-    /// How many runs were made.
     public private(set) var runs = 0
-    /// What they have made happen, together.
+    /// The combined coverage of all runs.
     public private(set) var coverage = Coverage()
     /// The runs that failed, ascending by seed.
     public private(set) var failures: [RaftRun] = []
 
-    /// Runs every seed, `workers` at a time. `announce` hears of every run that begins, `progress` of every run that
-    /// ends; returning false stops the rest.
+    /// Runs every seed, `workers` at a time. Calls `announce` when a run begins and `progress` when it ends; returning
+    /// false stops the rest.
     public init(
         seeds: ClosedRange<UInt64>,
         steps: Int,

@@ -1,13 +1,13 @@
 import Raft
 
-/// What was seen of one replica up to the event before: enough to judge what the next one does to it.
+/// Observations of one replica up to the previous event, used to check the next one.
 struct ReplicaWatch {
     var commit = LogIndex.zero
     var term = Term.zero
     var role = RaftCore.Role.follower
     var lastWritten = LogIndex.zero
     var configuration = Configuration(voters: [])
-    /// The configuration that a notice told of last.
+    /// The most recently reported configuration.
     var adopted = Configuration(voters: [])
     var incarnation = 0
     var isQuiet = false
@@ -16,13 +16,13 @@ struct ReplicaWatch {
     /// its process was said to have died.
     var ticksSinceLeader: Int?
     var ticksSinceStart = 0
-    /// Nodes that it was told to be silent.
+    /// Nodes reported to it as silent.
     var silent: Set<NodeID> = []
-    /// Who has asked for a pre-vote since effects were last taken, and whether it had to be refused each time.
+    /// Pre-vote candidates since effects were last taken, and whether every request of theirs had to be rejected.
     var isRefused: [NodeID: Bool] = [:]
-    /// Pre-votes that it was asked for since then, and owes an answer.
+    /// Pre-vote requests since then that still need a response.
     var unanswered: [PreVote] = []
-    /// Who has granted or refused its pre-vote first since it asked; nil when it may have asked anew.
+    /// Each voter's first response in this pre-vote round; nil if a new round may have begun.
     var preVotes: [NodeID: Bool]?
     /// Ticks that it has been a candidate for.
     var ticksAsCandidate = 0
@@ -34,16 +34,16 @@ struct ReplicaWatch {
     /// heard last.
     var ticksLeading = 0
     var heard: [NodeID: Int] = [:]
-    /// Whom a leader hands over to, and where its log ended when that began.
+    /// A transfer's target, and the leader's last index when it began.
     var transfer: (target: NodeID, end: LogIndex)?
 
-    /// Sleep ends as if everybody had just been heard.
+    /// Waking counts as having just heard from every member.
     mutating func wake() {
         ticksSinceLeader = ticksSinceLeader.map { _ in 0 }
         trustQuorum()
     }
 
-    /// It was heard that the leader's process has died.
+    /// Called when the leader's process is reported dead.
     mutating func expectEarlyCampaign(ticks: Int) {
         ticksSinceLeader = nil
         earlyTicks = ticks
@@ -55,14 +55,14 @@ struct ReplicaWatch {
     }
 }
 
-/// A pre-vote that somebody has asked for.
+/// A pre-vote request.
 struct PreVote: Hashable {
     let candidate: NodeID
     let term: Term
 }
 
 /// A replica as it was right before an event.
-struct Standing {
+struct ReplicaState {
     let term: Term
     let vote: NodeID?
     let role: RaftCore.Role

@@ -2,12 +2,12 @@ import Raft
 
 /// A property of Raft that did not hold.
 public struct Violation: Error, Hashable, Sendable, CustomStringConvertible {
-    /// Which property, and who broke it how.
+    /// Which property was violated, by which replica, and how.
     public let description: String
 }
 
-/// Sees everything that happens in a cluster and knows what must never happen (thesis, figure 3.2, and what clients rely
-/// on). It looks at each event once, so it can look at every one.
+/// Checks a cluster's events against the safety properties (thesis, figure 3.2) and the guarantees to clients. It is
+/// incremental, so it can afford to check every event.
 struct SafetyChecker {
     private struct Version: Hashable {
         let term: Term
@@ -26,17 +26,17 @@ struct SafetyChecker {
         let term: Term
     }
 
-    /// Every version of the entry at each index that was ever written by anybody.
+    /// Every version of the entry at each index that any replica has written.
     private var versions: [[Version]] = []
     /// The terms of all committed entries; the first is index 1's.
     private var committedTerms: [Term] = []
     /// The term in which the first replica knew each of them to be committed.
     private var knownSince: [Term] = []
-    /// The state machine's fingerprint after each index; the first is index 1's, zero until somebody applied it.
+    /// The state machine's fingerprint after each index, from index 1; zero until a replica has applied it.
     private var fingerprints: [UInt64] = []
-    /// Every configuration entry that was ever written by anybody.
+    /// Every configuration entry that any replica has written.
     private var configurations: [(position: LogPosition, configuration: Configuration)] = []
-    /// Ids that the committed configurations have let go.
+    /// Ids removed by committed configurations.
     private var retired: Set<NodeID> = []
     /// When each replica last heard a heartbeat of each term.
     private var heartbeats: [Hearing: Int] = [:]
@@ -87,7 +87,7 @@ struct SafetyChecker {
         }
     }
 
-    /// State-machine safety, as soon as it can be seen: nobody commits another entry at an index.
+    /// State-machine safety, checked as early as possible: replicas never commit different entries at an index.
     mutating func sees(
         commit: LogIndex,
         after known: LogIndex,
@@ -120,7 +120,7 @@ struct SafetyChecker {
         }
     }
 
-    /// An id that was let go never comes back.
+    /// A removed id never returns.
     private mutating func sees(committed position: LogPosition) throws(Violation) {
         guard let (_, configuration) = configurations.first(where: { $0.position == position }) else { return }
         if let id = configuration.members.first(where: retired.contains) {
@@ -164,7 +164,7 @@ struct SafetyChecker {
         return last
     }
 
-    /// Payload bytes of a log's entries behind `index`, as far as they were written.
+    /// Payload bytes of a log's written entries after `index`.
     func sizeBytes(after index: LogIndex, in log: TermHistory) -> Int {
         var sum = 0
         for slot in Int(index.rawValue)..<max(Int(index.rawValue), Int(log.lastIndex.rawValue)) {
@@ -174,7 +174,7 @@ struct SafetyChecker {
         return sum
     }
 
-    /// State-machine safety: whoever applies an index has applied the same history.
+    /// State-machine safety: all replicas that apply an index have applied the same history.
     mutating func sees(_ state: StateMachine, appliedBy id: NodeID) throws(Violation) {
         let slot = Int(state.index.rawValue) - 1
         while fingerprints.count <= slot { fingerprints.append(0) }
@@ -184,7 +184,7 @@ struct SafetyChecker {
         }
     }
 
-    /// Promises that leave a replica are kept by its disk, and no vote is given twice.
+    /// A replica's promises are durable before they are sent, and it never votes twice.
     mutating func sees(_ envelope: Envelope, disk: SimulatedDisk) throws(Violation) {
         switch envelope.message {
         case .voteRequest:

@@ -31,8 +31,7 @@ extension EntryPayload {
     }
 }
 
-/// What a replica finds again after a crash: the log up to the last write that became durable, and the state machine as
-/// it was last flushed.
+/// The state that survives a crash: the log up to the last durable write, and the last flushed state machine.
 struct SimulatedDisk {
     var hardState = HardState.initial
     var base = LogPosition.origin
@@ -55,7 +54,7 @@ struct SimulatedDisk {
         entries.append(contentsOf: request.entries)
     }
 
-    /// Whether the entry of that term is here, or covered by what is.
+    /// Whether the entry of that term is stored or covered by the compacted prefix.
     func holds(_ index: LogIndex, of term: Term) -> Bool {
         if index <= base.index { return true }
         return index <= lastIndex && entries[index.distance(from: base.index) - 1].term == term
@@ -85,7 +84,6 @@ struct SimulatedDisk {
         return Array(wanted.prefix(max(1, fitting.count)))
     }
 
-    /// What a restarting replica begins with.
     var restored: RestoredState {
         var runs: [TermHistory.Run] = []
         var configurations: [RestoredState.ConfigurationEntry] = []

@@ -1,6 +1,6 @@
 import Raft
 
-/// A core with the runtime that the core's contract asks for, cut into the smallest steps that a crash can come between.
+/// A core with the runtime that its contract requires, split into the smallest steps that a crash can separate.
 struct SimulatedReplica {
     let id: NodeID
     let options: RaftOptions
@@ -24,7 +24,7 @@ struct SimulatedReplica {
     var returns: [NodeID] = []
     var hasUntakenEffects = false
 
-    /// Entries wanted from the log, and what was there already when they were wanted, if it was read at once.
+    /// A log read request, with its result if it was read immediately.
     struct LogRead {
         let request: LogReadRequest
         let entries: [Entry]?
@@ -44,7 +44,7 @@ struct SimulatedReplica {
         )
     }
 
-    /// Loses everything that was not durable. Of the writes on their way a prefix may have made it.
+    /// Loses all state that is not durable. A prefix of the writes in flight may survive.
     mutating func crash(keepingWrites count: Int) {
         for request in writes.prefix(count) { write(request) }
         isUp = false

@@ -1,4 +1,4 @@
-/// The last events of a run, kept only while somebody wants to read them: a failing seed is run again for it.
+/// The last events of a run. Recorded only on demand, by rerunning a failing seed.
 struct Timeline {
     let isRecording: Bool
     private(set) var lines: [String] = []

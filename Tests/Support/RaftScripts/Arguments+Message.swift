@@ -104,7 +104,7 @@ extension Arguments {
         return entries
     }
 
-    /// Splits at ", ": the commas inside a configuration have no space behind them.
+    /// Splits at ", ": commas inside a configuration are not followed by a space.
     private static func split(_ text: String) -> [String] {
         var items = [""]
         var previous: Character = " "

@@ -1,13 +1,12 @@
-/// Where two texts differ, line by line, for people.
+/// A readable line diff of two texts.
 ///
-/// Equal lines at both ends are left out but for a few; what lies between is shown as removed and added.
+/// The common prefix and suffix are trimmed to a few lines of context. The rest is shown as removed and added.
 public struct LineDifference: CustomStringConvertible {
     private let lines: [String]
 
     /// True when the texts are equal.
     public var isEmpty: Bool { lines.isEmpty }
 
-    /// Compares what a file says with what should be there.
     public init(expected: String, actual: String, context: Int = 2) {
         let old = expected.split(separator: "\n", omittingEmptySubsequences: false)
         let new = actual.split(separator: "\n", omittingEmptySubsequences: false)

@@ -1,6 +1,6 @@
 import Raft
 
-/// What of a node survives a crash: its log and what its state machine has applied.
+/// A node's durable state: its log and its state machine.
 struct Disk {
     var hardState = HardState.initial
     /// The last entry that the log no longer holds.
@@ -10,7 +10,7 @@ struct Disk {
 
     init(initial configuration: Configuration) { machine = StateMachine(configuration: configuration) }
 
-    /// One atomic write. `installed` is the state machine that the request's snapshot stands for.
+    /// One atomic write. `installed` is the state machine of the request's snapshot.
     mutating func write(_ request: PersistRequest, installed: StateMachine?) {
         hardState = request.hardState
         if let snapshot = request.snapshot, let installed {
@@ -43,7 +43,6 @@ struct Disk {
         entries.removeAll { $0.index <= index }
     }
 
-    /// What a replica starts from after a crash.
     var restored: RestoredState {
         var history: [TermHistory.Run] = []
         for entry in entries where entry.term != history.last?.term {
@@ -63,7 +62,7 @@ struct Disk {
     }
 }
 
-/// A state machine that remembers the commands it was given. What it applies is durable at once.
+/// A state machine that records its commands. Applying one is immediately durable.
 struct StateMachine: Hashable {
     var applied = LogIndex.zero
     var configuration: Configuration
@@ -71,7 +70,7 @@ struct StateMachine: Hashable {
 
     init(configuration: Configuration) { self.configuration = configuration }
 
-    /// What an injected snapshot stands for: its commands are not known.
+    /// The state of an injected snapshot, whose commands are unknown.
     init(at snapshot: SnapshotMetadata) {
         applied = snapshot.position.index
         configuration = snapshot.configuration

@@ -1,6 +1,6 @@
 import Raft
 
-/// The commands. `Tests/RaftTests/Scripts/README.md` describes them for those who write scripts.
+/// The script commands, documented in `Tests/RaftTests/Scripts/README.md`.
 extension Interpreter {
     mutating func perform(_ arguments: inout Arguments) throws(CommandError) {
         let command = try arguments.word("a command")
@@ -134,7 +134,7 @@ extension Interpreter {
         if case .failure(let refusal) = outcome { say("\(id) refuses the transfer: \(refusal.text)") }
     }
 
-    /// `read 1 7 8`: reads with these names, asked together.
+    /// `read 1 7 8`: reads with these names, submitted together.
     private mutating func read(_ id: NodeID, _ arguments: inout Arguments) throws(CommandError) {
         repeat {
             let token = ReadToken(UInt64(try arguments.number("a read")))

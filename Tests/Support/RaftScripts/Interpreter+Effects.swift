@@ -1,6 +1,6 @@
 import Raft
 
-/// Does what replicas ask for: sends their messages at once, and lets everything else wait for a command.
+/// Handles replicas' effects. Messages are sent immediately; all other effects wait for a command.
 extension Interpreter {
     mutating func takeEffects(_ id: NodeID) throws(CommandError) {
         touched.remove(id)
@@ -13,7 +13,7 @@ extension Interpreter {
             node.logReads += effects.logReads
             node.snapshots += effects.snapshots
         }
-        // That a leader follows itself is said by its becoming one.
+        // Becoming leader already implies this change.
         for notice in effects.notices where notice != .leaderChanged(id) {
             say("\(id) \(notice.text)", .notice)
             if case .becameLeader(let term) = notice { witness(leader: id, of: term) }
@@ -34,7 +34,7 @@ extension Interpreter {
 
     // MARK: Disk
 
-    /// Writes the oldest request to disk, without telling the replica.
+    /// Writes the oldest request to disk without notifying the replica.
     mutating func writeNext(_ id: NodeID) throws(CommandError) {
         guard let request = try node(id).unwritten.first else { throw CommandError("node \(id) has nothing to write") }
         let installed = request.snapshot.map { snapshots[$0.position] ?? StateMachine(at: $0) }
@@ -45,7 +45,7 @@ extension Interpreter {
         }
     }
 
-    /// Tells the replica that writes up to this one are durable.
+    /// Notifies the replica that writes up to this one are durable.
     mutating func report(_ id: NodeID, through write: PersistID) throws(CommandError) {
         try update(id) { $0.unreported.removeAll { $0 <= write } }
         try feed(id) { $0.persisted(through: write) }

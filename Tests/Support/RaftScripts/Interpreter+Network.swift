@@ -1,8 +1,8 @@
 import Raft
 
-/// Messages on their way.
+/// Messages in flight.
 extension Interpreter {
-    /// A message leaves. What is cut, or for somebody who is down, is lost at once.
+    /// Sends a message. It is lost immediately if its link is cut or its recipient is down.
     mutating func post(_ envelope: Envelope) {
         let isLost = cuts.contains { $0.matches(envelope) } || !isRunning(envelope.to)
         let importance: Importance = envelope.message.isRoutine ? .routine : .detail
@@ -18,12 +18,11 @@ extension Interpreter {
         return envelope.text { incarnation in (known.firstIndex(of: incarnation) ?? known.count) + 1 }
     }
 
-    /// The random half of a read's name, from the number that stands for it in scripts.
+    /// The random half of a read's id, from its number in scripts.
     func incarnation(_ number: Int) -> UInt64 {
         incarnations.indices.contains(number - 1) ? incarnations[number - 1] : 0
     }
 
-    /// A message arrives.
     mutating func arrive(_ envelope: Envelope, at id: NodeID) throws(CommandError) {
         let before = try core(id).rejections
         try feed(id) { $0.step(envelope) }
@@ -51,7 +50,7 @@ extension Interpreter {
         return picked
     }
 
-    /// What is cut now does not arrive any more.
+    /// Messages in flight on these links are lost too.
     mutating func cut(_ links: [Link]) {
         cuts += links
         loseMessages { envelope in links.contains { $0.matches(envelope) } }

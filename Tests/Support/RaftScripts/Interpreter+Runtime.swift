@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands for what lies between replicas: the network.
+/// Network commands.
 extension Interpreter {
     mutating func performOnNetwork(_ command: String, _ arguments: inout Arguments) throws(CommandError) {
         switch command {

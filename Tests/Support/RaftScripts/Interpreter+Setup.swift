@@ -2,14 +2,14 @@ import Raft
 
 /// Commands that make nodes, and end and start their processes.
 extension Interpreter {
-    /// `nodes 3 …`: nodes 1 to 3, voters unless said otherwise.
+    /// `nodes 3 …`: nodes 1 to 3, voters by default.
     mutating func makeNodes(_ arguments: inout Arguments) throws(CommandError) {
         let count = try arguments.number("how many")
         let ids = (0..<count).map { NodeID(UInt64($0 + 1)) }
         try make(ids, voters: ids, &arguments)
     }
 
-    /// `node 4 …`: one node that starts from the first nodes' configuration, unless said otherwise.
+    /// `node 4 …`: one node, by default with the first nodes' configuration.
     mutating func makeNode(_ arguments: inout Arguments) throws(CommandError) {
         try make([try arguments.node()], voters: [], &arguments)
     }
@@ -38,7 +38,7 @@ extension Interpreter {
         loseMessages { $0.to == id }
     }
 
-    /// `restart 1`: starts from what the disk remembers.
+    /// `restart 1`: starts from the state on disk.
     mutating func restart(_ arguments: inout Arguments) throws(CommandError) {
         let id = try arguments.node()
         guard try node(id).core == nil else { throw CommandError("node \(id) is running") }

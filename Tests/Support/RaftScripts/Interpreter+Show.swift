@@ -1,6 +1,6 @@
 import Raft
 
-/// Commands that only look.
+/// Read-only commands.
 extension Interpreter {
     mutating func show(_ what: String, _ arguments: inout Arguments) throws(CommandError) {
         if what == "messages" {
@@ -30,7 +30,7 @@ extension Interpreter {
         }
     }
 
-    /// What is on disk, and behind a bar what was handed out to be written.
+    /// The entries on disk, then a bar and the pending writes.
     private static func log(of node: Node) -> String {
         var text = node.disk.base == .origin ? "" : "base \(node.disk.base) "
         text += node.disk.entries.text

@@ -1,9 +1,9 @@
 import Raft
 
-/// Runs commands: holds the replicas, does what they ask for when told to, and says what happens.
+/// Runs commands: owns the replicas, performs their effects on command, and prints the events.
 ///
-/// A command is one batch: whatever it feeds to a replica is fed first, then the replica's effects are taken. With
-/// `feed` before it, the effects stay inside until a `take`.
+/// A command is one batch: it first feeds all its input to a replica, then takes the effects. With the prefix `feed`,
+/// the effects stay in the replica until a `take`.
 struct Interpreter {
     static let partition = PartitionID(1)
 
@@ -14,9 +14,9 @@ struct Interpreter {
     var cuts: [Link] = []
     /// Messages here stay on their way: only an explicit `deliver` moves them.
     var holds: [Link] = []
-    /// What snapshots contain, by position: equal on all replicas.
+    /// Snapshot contents by position, equal on all replicas.
     var snapshots: [LogPosition: StateMachine] = [:]
-    /// What every replica must find at an index that it applies.
+    /// The entry that every replica must apply at each index.
     var decided: [LogIndex: Entry] = [:]
     /// The leader of each term; there is at most one.
     var leaders: [Term: NodeID] = [:]
@@ -29,12 +29,11 @@ struct Interpreter {
     private var lines: [Line] = []
     var verbosity = Verbosity.all
 
-    /// How much of what happens is said.
     enum Verbosity {
         case all
-        /// Everything but heartbeats without a round of reads, and the answers to them.
+        /// Everything except heartbeats without a read round, and their responses.
         case withoutRoutine
-        /// What changes who leads and who belongs to the group.
+        /// Only leadership and membership changes.
         case notices
     }
 
@@ -43,12 +42,11 @@ struct Interpreter {
         let importance: Importance
     }
 
-    /// How much a line matters.
     enum Importance {
         case routine
         case detail
         case notice
-        /// A broken promise: always said.
+        /// Always printed.
         case violation
     }
 

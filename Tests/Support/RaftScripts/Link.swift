@@ -2,9 +2,9 @@ import Raft
 
 /// Which messages a command means: `1→2`, `*→2 append`, `1→* heartbeat append`.
 struct Link: Hashable {
-    /// Nil: anybody.
+    /// Nil matches any node.
     let from: NodeID?
-    /// Nil: anybody.
+    /// Nil matches any node.
     let to: NodeID?
     /// Empty: of any kind.
     var kinds: [String] = []
@@ -16,7 +16,7 @@ struct Link: Hashable {
 }
 
 extension Arguments {
-    /// `1→2`, where `*` stands for any node.
+    /// `1→2`, where `*` matches any node.
     mutating func link() throws(CommandError) -> Link {
         let word = try word("a link")
         let ends = word.split(separator: "→")

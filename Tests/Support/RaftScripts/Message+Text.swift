@@ -8,7 +8,6 @@ extension Message {
         "heartbeat-reply", "stale-term", "install", "campaign-now", "read", "read-reply", "quiesce", "wake-request",
     ]
 
-    /// What it is.
     var kind: String {
         switch self {
         case .preVoteRequest: "prevote"
@@ -30,7 +29,7 @@ extension Message {
         }
     }
 
-    /// True for what a leader and its followers exchange while nothing happens.
+    /// True for messages that an idle group exchanges.
     var isRoutine: Bool {
         switch self {
         case .heartbeat(let heartbeat): heartbeat.readRound == .none
@@ -39,8 +38,7 @@ extension Message {
         }
     }
 
-    /// What it says, behind kind and term. A replica draws the first half of a read's name at random: `incarnation`
-    /// gives it a number that people can read.
+    /// The fields after kind and term. `incarnation` maps the random half of a read's id to a readable number.
     func details(incarnation: (UInt64) -> Int) -> String {
         switch self {
         case .preVoteRequest(let request):

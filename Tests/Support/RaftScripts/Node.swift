@@ -1,6 +1,6 @@
 import Raft
 
-/// A replica with the small runtime around it: everything that it was asked to do waits here until a command does it.
+/// A replica with a minimal runtime. Its effects wait here until a command performs them.
 struct Node {
     let id: NodeID
     let options: RaftOptions
@@ -21,7 +21,7 @@ struct Node {
     /// Parts that `stabilize` leaves alone.
     var stalled: Set<Part> = []
 
-    /// What a runtime does for a replica.
+    /// The services that a runtime provides to a replica.
     enum Part: String, CaseIterable {
         case disk
         case machine
@@ -49,7 +49,7 @@ struct Node {
     /// Writes that the replica still waits for.
     var incompleteWrites: [PersistID] { unreported + unwritten.map(\.id) }
 
-    /// Ends the process: what is not on disk is gone.
+    /// Kills the process. Only the disk survives.
     mutating func crash() {
         core = nil
         unwritten = []

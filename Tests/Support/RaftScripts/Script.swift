@@ -15,9 +15,9 @@ public struct Script: Hashable, Sendable {
         case command(Command)
     }
 
-    /// A command and what it prints.
+    /// A command and its output.
     struct Command: Hashable, Sendable {
-        /// Where it stands in the file, from 1.
+        /// The line number, from 1.
         let line: Int
         let text: String
         var output: [String]
@@ -29,14 +29,11 @@ public struct Script: Hashable, Sendable {
     public struct Failure: Error, Hashable, Sendable, CustomStringConvertible {
         /// The line of the file, from 1.
         public let line: Int
-        /// What is wrong there.
         public let reason: String
 
-        /// The line and the reason, for people.
         public var description: String { "line \(line): \(reason)" }
     }
 
-    /// Reads a script.
     public init(parsing text: String) throws(Failure) {
         items = []
         var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

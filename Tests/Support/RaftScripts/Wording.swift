@@ -132,7 +132,7 @@ extension RaftCore.ReadRefusal {
 }
 
 extension RaftStatus {
-    /// One line; what is not there is left out.
+    /// One line, without absent fields.
     var text: String {
         var text = "\(role == .preCandidate ? "pre-candidate" : words(role)) term \(term)"
         if let leader, role != .leader { text += " leader \(leader)" }

@@ -2,32 +2,31 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// A log that has been applied, as a place in the tree of all logs that were ever applied.
+/// A log that has been applied, as a node in the tree of all logs that were ever applied.
 ///
 ///     setup ─┬─ W1 at 5 ─┬─ W2 at 6
 ///            │           └─ no-op
 ///            └─ W2 at 5 ─── …
 ///
-/// What a log comes to depends on its entries alone. So each is applied once in the whole exploration, on a copy of what
-/// the log before it came to, and worlds share the result. It is never changed.
+/// A log's state depends on its entries alone. So each is applied once in the whole exploration, on a copy of its
+/// parent's state, and worlds share the result. It is never changed.
 final class AppliedLog {
     /// Names the log.
     let number: Int
-    /// What it has come to.
     let machine: StateMachine
-    /// What its last entry came to; nil for a no-op, and for a command of which nobody remembers anything.
+    /// The last entry's outcome; nil for a no-op or a command outside the deduplication window.
     let outcome: TransactionOutcome?
-    /// What went wrong while it was applied.
-    let trouble: String?
+    /// The error from applying it, if any.
+    let errorMessage: String?
     private let engine: MemoryEngine
     private let parent: AppliedLog?
     private let entry: Entry?
-    private let grove: Grove
+    private let shared: SharedState
     private var children: [Entry: AppliedLog] = [:]
     private var replayed: String??
 
-    /// What the logs of one exploration share.
-    private final class Grove {
+    /// State shared by the logs of one exploration.
+    private final class SharedState {
         let partition: PartitionID
         let disk = MemoryDisk()
         var count = 0
@@ -39,20 +38,20 @@ final class AppliedLog {
 
     /// The empty log of a partition.
     convenience init(of partition: PartitionID) {
-        let grove = Grove(partition)
-        self.init(grove, engine: Self.engine(grove), parent: nil, entry: nil)
+        let shared = SharedState(partition)
+        self.init(shared, engine: Self.engine(shared), parent: nil, entry: nil)
     }
 
-    private init(_ grove: Grove, engine: MemoryEngine, parent: AppliedLog?, entry: Entry?) {
-        grove.count += 1
-        number = grove.count
-        self.grove = grove
+    private init(_ shared: SharedState, engine: MemoryEngine, parent: AppliedLog?, entry: Entry?) {
+        shared.count += 1
+        number = shared.count
+        self.shared = shared
         self.engine = engine
         self.parent = parent
         self.entry = entry
-        machine = Self.machine(grove.partition, engine)
+        machine = Self.machine(shared.partition, engine)
         guard let entry else {
-            (outcome, trouble) = (nil, nil)
+            (outcome, errorMessage) = (nil, nil)
             return
         }
         do {
@@ -62,14 +61,14 @@ final class AppliedLog {
             } else {
                 outcome = nil
             }
-            trouble = nil
+            errorMessage = nil
         } catch {
-            (outcome, trouble) = (nil, "an entry cannot be applied: \(error)")
+            (outcome, errorMessage) = (nil, "an entry cannot be applied: \(error)")
         }
     }
 
-    private static func engine(_ grove: Grove) -> MemoryEngine {
-        do { return try MemoryEngine(grove.disk, directory: "\(grove.count + 1)") } catch {
+    private static func engine(_ shared: SharedState) -> MemoryEngine {
+        do { return try MemoryEngine(shared.disk, directory: "\(shared.count + 1)") } catch {
             preconditionFailure("an engine in memory cannot be opened: \(error)")
         }
     }
@@ -80,7 +79,7 @@ final class AppliedLog {
         }
     }
 
-    /// What a leader sees of it.
+    /// A leader's view of the applied state.
     var contents: AppliedContents { AppliedContents(machine: machine) }
 
     var position: LogPosition { machine.state.position }
@@ -95,15 +94,15 @@ final class AppliedLog {
     func appending(_ payload: EntryPayload, in term: Term) -> AppliedLog {
         let entry = Entry(index: position.index.next, term: term, payload: payload)
         if let known = children[entry] { return known }
-        do { try engine.checkpoint(into: "\(grove.count + 1)") } catch {
+        do { try engine.checkpoint(into: "\(shared.count + 1)") } catch {
             preconditionFailure("an engine in memory cannot be copied: \(error)")
         }
-        let child = AppliedLog(grove, engine: Self.engine(grove), parent: self, entry: entry)
+        let child = AppliedLog(shared, engine: Self.engine(shared), parent: self, entry: entry)
         children[entry] = child
         return child
     }
 
-    /// Applies the whole log once more, all at once, and tells how another replica would differ.
+    /// Replays the whole log in one batch, as another replica might, and describes any difference.
     func differenceOnReplay() -> String? {
         if let replayed { return replayed }
         var entries: [Entry] = []
@@ -114,7 +113,7 @@ final class AppliedLog {
         }
         let difference: String?
         do {
-            let other = Self.machine(grove.partition, try MemoryEngine(MemoryDisk(), directory: "replay"))
+            let other = Self.machine(shared.partition, try MemoryEngine(MemoryDisk(), directory: "replay"))
             _ = try other.apply(entries.reversed())
             let isEqual = try other.checksum() == machine.checksum()
             difference = isEqual ? nil : "replicas differ that have applied the same log in different batches"

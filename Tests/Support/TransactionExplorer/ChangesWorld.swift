@@ -2,18 +2,18 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// The change feed of a partition whose commits are applied in any order, and a follower who reads on and on.
+/// The change feed of a partition whose commits are applied in any order, and a consumer that keeps reading.
 ///
-/// Looked for: an answer that lacks a commit, although all commits up to its end were applied when it was asked for.
+/// Detects a response that lacks a commit, although all commits up to its end were applied when it was requested.
 struct ChangesWorld: ExplorableWorld {
     private var feed = ChangeFeed()
     /// Commits that have their timestamps, from 1 on, and whether they are applied.
     private var isApplied: [Bool]
-    /// Up to where the follower has read.
+    /// The consumer's position.
     private var cursor: UInt64 = 0
-    /// What he has asked for; nil while he does not wait.
+    /// The end of the pending request; nil if there is none.
     private var asked: UInt64?
-    /// What the scan under way has found: it shows the state at its beginning.
+    /// The result of the running scan, which reflects the state at its start.
     private var scanned: [UInt64]?
     private(set) var violation: String?
 
@@ -100,17 +100,17 @@ struct ChangesWorld: ExplorableWorld {
 
     private mutating func read(_ list: ChangeList) {
         guard let through = asked else {
-            violation = "the follower is answered twice"
+            violation = "the consumer gets two responses"
             return
         }
         asked = nil
         let end = list.through.rawValue
         guard end > cursor, end <= through else {
-            violation = "the answer ends at \(end), after \(cursor) and up to \(through) were asked for"
+            violation = "the response ends at \(end), after \(cursor) and up to \(through) were requested"
             return
         }
         let found = list.writes.map(\.timestamp.rawValue)
-        if found != Array(cursor + 1...end) { violation = "the answer after \(cursor) and up to \(end) has \(found)" }
+        if found != Array(cursor + 1...end) { violation = "the response after \(cursor) and up to \(end) has \(found)" }
         cursor = end
     }
 

@@ -2,27 +2,27 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// A client, and how far it has come with its ``Plan``.
+/// A client and its progress through its ``Plan``.
 struct Client: Hashable {
     let plan: Plan
     var stage = Stage.waiting
     /// Counts its attempts, from 1.
     var trial = 0
     var attempt = TransactionAttempt(id: TransactionID(0), age: TransactionAge(milliseconds: 0, tieBreak: 0))
-    /// What it has read in this attempt.
+    /// The reads of this attempt.
     var start: Timestamp?
     var seen: [Seen] = []
     var pages: [Page] = []
-    /// What it has asked to be committed in its last attempt.
+    /// The draft submitted in the last attempt.
     var draft: TransactionDraft?
 
-    /// A key and what it had.
+    /// A key and the entry read from it.
     struct Seen: Hashable {
         let key: [UInt8]
         let content: StoredEntry.Content?
     }
 
-    /// A range and what was in it.
+    /// A range and the entries read from it.
     struct Page: Hashable {
         let range: KeyRange
         let entries: [Seen]
@@ -31,21 +31,21 @@ struct Client: Hashable {
     enum Stage: Hashable {
         /// For another client to end.
         case waiting
-        /// The key with this place in the plan.
+        /// The key at this index of the plan.
         case locking(Int)
         case readingLocked(Int)
         case fetchingStart
-        /// So many answers are missing.
+        /// The number of outstanding responses.
         case reading(Int)
         case committing
         case done(Outcome)
-        /// It does nothing any more, and nobody is told anything.
+        /// The client has stopped and gets no outcome.
         case crashed
     }
 
-    /// What the client was told.
+    /// The outcome reported to the client.
     enum Outcome: Hashable {
-        /// What it has read was so.
+        /// A read-only plan has completed.
         case read
         case committed(Timestamp)
         case failed(TransactionError)
@@ -64,7 +64,7 @@ struct Client: Hashable {
         if case .done(let outcome) = stage { outcome } else { nil }
     }
 
-    /// What this attempt asks for, all that it has read being as it was seen.
+    /// This attempt's draft, conditional on its reads.
     var wanted: TransactionDraft {
         var draft = TransactionDraft(
             start: plan.reads.isEmpty && plan.ranges.isEmpty ? nil : start,
@@ -82,22 +82,22 @@ struct Client: Hashable {
     }
 }
 
-/// A request that its sender has not given up; see the store's own sending of requests.
+/// A request that its sender still retries, as the store does.
 struct Envelope: Hashable {
-    /// Tells who wants what of whom; there is no other of that name.
+    /// A unique name made of sender, request and recipient.
     let name: String
     let sender: Sender
     let site: Int
     let request: PartitionRequest
-    /// Counts the copies. Only the last one's answer is listened to.
+    /// Counts the copies. Only the last one's response is accepted.
     var trial = 1
-    /// No copy was sent of which nobody has told what became of it.
+    /// True if no copy has an unknown outcome.
     var isCertain = true
 
     enum Sender: Hashable {
         /// A client's attempt.
         case client(Int, trial: Int)
-        /// A leader that asks about a transaction that is in the way at a key.
+        /// A leader that queries a transaction blocking a key.
         case leader(site: Int, term: Term, about: TransactionID, key: [UInt8])
     }
 }
@@ -110,14 +110,14 @@ struct Copy: Hashable {
     let request: PartitionRequest
 }
 
-/// Somebody who waits for a timestamp.
-struct Want: Hashable {
+/// A pending request for a timestamp.
+struct TimestampWaiter: Hashable {
     let name: String
-    let who: Who
+    let requester: Requester
     /// The timestamp, if it is minted and on its way.
     var minted: Timestamp?
 
-    enum Who: Hashable {
+    enum Requester: Hashable {
         case client(Int, trial: Int)
         case coordinator(Int, trial: Int)
         case leader(site: Int, term: Term, number: UInt64)

@@ -1,43 +1,42 @@
-/// A closed world that moves by choices and by nothing else: a copy that takes the same choices comes to the same state.
+/// A closed, deterministic world: copies that take the same choices reach the same state.
 protocol ExplorableWorld {
     associatedtype Choice: Hashable, CustomStringConvertible
 
-    /// What may happen next, in an order that depends on the state alone.
+    /// The enabled events, in an order that depends only on the state.
     var choices: [Choice] { get }
 
-    /// Lets something happen.
     mutating func take(_ choice: Choice)
 
     /// Equal for worlds that will behave alike from here on.
     var fingerprint: Int { get }
 
-    /// What is wrong here already, if anything is.
+    /// The violation in the current state, if any.
     var violation: String? { get }
 
-    /// True where nothing is on its way any more: only what is out of the ordinary may happen from here.
+    /// True if nothing is in flight, so that only faults can follow.
     var isQuiet: Bool { get }
 
-    /// What is wrong with the end that this quiet world comes to without further disturbance.
+    /// The violation in the final state that this quiet world reaches without further faults.
     func violationAtTheEnd() -> String?
 }
 
-/// Visits every state that a world can come to, each once, depth first.
+/// Visits every state that a world can reach, each once, depth first.
 ///
 ///     world ──▶ for each choice: a copy takes it ──▶ seen before? ──▶ violation? ──▶ and so on
 ///
-/// Nothing is left out but what was seen: a state is known again by its fingerprint, so that two orders of independent
-/// events are followed on once.
+/// Only visited states are pruned. A state is recognized by its fingerprint, so that two orders of independent events
+/// are explored further only once.
 struct Exploration<World: ExplorableWorld> {
     private(set) var states = 0
     private(set) var transitions = 0
-    /// Quiet states, whose ends were looked at.
+    /// The number of quiet states whose final states were checked.
     private(set) var ends = 0
     private(set) var depth = 0
     private(set) var violation: Violation?
     /// False if the limit came first.
     private(set) var isComplete = true
 
-    /// What is wrong, and how it came about.
+    /// A violation and the path to it.
     struct Violation {
         let rule: String
         let path: [World.Choice]
@@ -52,7 +51,7 @@ struct Exploration<World: ExplorableWorld> {
     private var seen: Set<Int> = []
     private var stack: [Frame] = []
 
-    /// Explores from a world on, until something is wrong or `limit` states have been visited.
+    /// Explores until it finds a violation or has visited `limit` states.
     init(of world: World, limit: Int) {
         visit(world)
         while violation == nil, let frame = stack.last {

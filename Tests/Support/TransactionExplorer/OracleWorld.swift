@@ -2,40 +2,40 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// The oracle, the leaders that it has had, and the desks of two nodes that ask it.
+/// The oracle, its successive leaders, and the timestamp batchers of two nodes.
 ///
-/// Looked for: a caller who is given a timestamp that is not above all that were given to anybody before he asked.
+/// Detects a timestamp that is not above all those returned before it was requested.
 struct OracleWorld: ExplorableWorld {
-    /// What lies in the meta partition's log below the entries that are not committed.
+    /// The committed prefix of the meta partition's log.
     private var log: AppliedLog
     private var pending: [Reservation] = []
-    private var leader: Seat
-    /// Deposed, without knowing it; the reservation limit it knows is what its own replica has applied.
-    private var deposed: Seat?
-    private var desks: [TimestampBatcher<UInt64>]
-    private var copies: [Question] = []
+    private var leader: OracleLeader
+    /// A deposed leader that does not know it yet. It sees the reservation limit that its own replica has applied.
+    private var deposed: OracleLeader?
+    private var batchers: [TimestampBatcher<UInt64>]
+    private var copies: [BatchRequest] = []
     private var callers: [Caller]
     private var given: [Timestamp] = []
-    /// How many of the desks' nodes have voted for every leader.
-    private let votingDesks: Int
+    /// How many of the batchers' nodes have voted for every leader.
+    private let votingBatchers: Int
     private var leadersLeft: Int
     private var resendsLeft: Int
     private(set) var violation: String?
 
-    private struct Seat: Hashable {
+    private struct OracleLeader: Hashable {
         var oracle: TimestampOracle
-        /// What its replica has applied: at its beginning, or when it was deposed.
+        /// Its replica's applied log, as of its election or deposition.
         var applied: AppliedLog
         var isConfirming = false
-        /// Whether the round under way began before another led. What the other nodes have said then may still arrive.
+        /// Whether the current round began before the successor's election. Responses from then may still arrive.
         var hasOldRound = false
-        /// Whether the oracle's no-op is applied, as far as the seat knows.
+        /// Whether this leader knows that its no-op is applied.
         var hasCaughtUp = false
-        /// Which question a request of the oracle is.
-        var questions: [UInt64: Question] = [:]
+        /// The batch requests by the oracle's request number.
+        var batchRequests: [UInt64: BatchRequest] = [:]
         var lastRequest: UInt64 = 0
 
-        static func == (a: Seat, b: Seat) -> Bool { a.hashValue == b.hashValue }
+        static func == (a: OracleLeader, b: OracleLeader) -> Bool { a.hashValue == b.hashValue }
 
         func hash(into hasher: inout Hasher) {
             // Its lists have an order, so that equal oracles read alike.
@@ -44,7 +44,7 @@ struct OracleWorld: ExplorableWorld {
             hasher.combine(isConfirming)
             hasher.combine(hasOldRound)
             hasher.combine(hasCaughtUp)
-            hasher.combine(questions)
+            hasher.combine(batchRequests)
         }
     }
 
@@ -54,67 +54,69 @@ struct OracleWorld: ExplorableWorld {
         let term: Term
     }
 
-    struct Question: Hashable {
-        let desk: Int
+    struct BatchRequest: Hashable {
+        let batcher: Int
         let batch: UInt64
         let count: Int
         let trial: Int
-        /// In which the desk's node was when it first asked.
+        /// The term of the batcher's node at the first attempt.
         let term: Term
 
         /// The next copy of it.
-        var again: Question { Question(desk: desk, batch: batch, count: count, trial: trial + 1, term: term) }
+        var again: BatchRequest {
+            BatchRequest(batcher: batcher, batch: batch, count: count, trial: trial + 1, term: term)
+        }
     }
 
     private struct Caller: Hashable {
-        let desk: Int
+        let batcher: Int
         var hasAsked = false
-        /// The greatest timestamp that was given when he asked.
+        /// The greatest timestamp returned before this caller's request.
         var above = Timestamp.zero
         var timestamp: Timestamp?
     }
 
     enum Choice: Hashable, CustomStringConvertible {
         case want(Int)
-        case send(desk: Int)
-        case deliver(Question, toDeposed: Bool)
+        case send(batcher: Int)
+        case deliver(BatchRequest, toDeposed: Bool)
         case roundEnds(isDeposed: Bool)
         case oldRoundEnds
         case apply
         case changeLeader(keeping: Int)
         case endDeposed
-        case resend(Question)
+        case resend(BatchRequest)
 
         var description: String {
             switch self {
             case .want(let caller): "caller \(caller + 1) wants a timestamp"
-            case .send(let desk): "desk \(desk + 1) asks"
-            case .deliver(let question, let toDeposed):
-                "question \(question.batch) of desk \(question.desk + 1)\(question.trial > 1 ? " again" : "")"
+            case .send(let batcher): "desk \(batcher + 1) asks"
+            case .deliver(let batchRequest, let toDeposed):
+                "question \(batchRequest.batch) of desk \(batchRequest.batcher + 1)\(batchRequest.trial > 1 ? " again" : "")"
                     + " comes to the \(toDeposed ? "deposed " : "")oracle"
             case .roundEnds(let isDeposed): isDeposed ? "the deposed oracle's round ends" : "the round ends"
             case .oldRoundEnds: "the deposed oracle is told that it led"
             case .apply: "the meta partition applies an entry"
             case .changeLeader(let keeping): "another leads the meta partition, keeping \(keeping)"
             case .endDeposed: "the deposed oracle learns of it"
-            case .resend(let question): "desk \(question.desk + 1) asks \(question.batch) again"
+            case .resend(let batchRequest): "desk \(batchRequest.batcher + 1) asks \(batchRequest.batch) again"
             }
         }
     }
 
     private static let now = MonotonicTime(nanoseconds: 5_000_000_000)
 
-    init(callers: Int, leaders: Int, resends: Int, votingDesks: Int = 2) {
-        self.votingDesks = votingDesks
+    init(callers: Int, leaders: Int, resends: Int, votingBatchers: Int = 2) {
+        self.votingBatchers = votingBatchers
         log = AppliedLog(of: PartitionID(9)).appending(.noop, in: Term(1))
-        leader = Seat(oracle: TimestampOracle(term: Term(1), voters: 3), applied: log, hasCaughtUp: true)
-        desks = [TimestampBatcher<UInt64>(), TimestampBatcher<UInt64>()]
-        self.callers = (0..<callers).map { Caller(desk: $0 % 2) }
+        leader = OracleLeader(oracle: TimestampOracle(term: Term(1), voters: 3), applied: log, hasCaughtUp: true)
+        batchers = [TimestampBatcher<UInt64>(), TimestampBatcher<UInt64>()]
+        self.callers = (0..<callers).map { Caller(batcher: $0 % 2) }
         leadersLeft = leaders
         resendsLeft = resends
     }
 
-    /// The same once the first caller has his timestamp, so that the oracle has more to give.
+    /// The world after the first caller is served, so that the oracle has a reserved window.
     var afterFirstCaller: OracleWorld {
         var world = self
         world.take(.want(0))
@@ -138,7 +140,9 @@ struct OracleWorld: ExplorableWorld {
             if deposed.isConfirming, deposed.hasOldRound { choices.append(.oldRoundEnds) }
         }
         for caller in callers.indices where !callers[caller].hasAsked { choices.append(.want(caller)) }
-        for desk in desks.indices where desks[desk].hasQueuedCallers { choices.append(.send(desk: desk)) }
+        for batcher in batchers.indices where batchers[batcher].hasQueuedCallers {
+            choices.append(.send(batcher: batcher))
+        }
         for copy in copies {
             choices.append(.deliver(copy, toDeposed: false))
             if deposed != nil, copy.trial == 1 { choices.append(.deliver(copy, toDeposed: true)) }
@@ -162,65 +166,67 @@ struct OracleWorld: ExplorableWorld {
         case .want(let caller):
             callers[caller].hasAsked = true
             callers[caller].above = given.max() ?? .zero
-            desks[callers[caller].desk].want(UInt64(caller))
-        case .send(let desk):
-            guard let question = desks[desk].send() else { return }
-            // A desk whose node has voted for whoever leads now can say so. Others have not heard of him.
+            batchers[callers[caller].batcher].want(UInt64(caller))
+        case .send(let batcher):
+            guard let batchRequest = batchers[batcher].send() else { return }
+            // A batcher whose node voted for the current leader can report that term. The others do not know it.
             copies.append(
-                Question(
-                    desk: desk,
-                    batch: question.batch,
-                    count: question.count,
+                BatchRequest(
+                    batcher: batcher,
+                    batch: batchRequest.batch,
+                    count: batchRequest.count,
                     trial: 1,
-                    term: desk < votingDesks ? leader.oracle.term : Term(0)
+                    term: batcher < votingBatchers ? leader.oracle.term : Term(0)
                 )
             )
-        case .deliver(let question, let toDeposed):
-            copies.removeAll { $0 == question }
-            deliver(question, toDeposed: toDeposed)
+        case .deliver(let batchRequest, let toDeposed):
+            copies.removeAll { $0 == batchRequest }
+            deliver(batchRequest, toDeposed: toDeposed)
         case .roundEnds(let isDeposed): endRound(isDeposed: isDeposed)
         case .oldRoundEnds: endOldRound()
         case .apply: apply()
         case .changeLeader(let keeping): changeLeader(keeping: keeping)
         case .endDeposed: endDeposed()
-        case .resend(let question):
+        case .resend(let batchRequest):
             resendsLeft -= 1
-            copies.append(question.again)
+            copies.append(batchRequest.again)
         }
-        copies.sort { ($0.desk, $0.batch, $0.trial) < ($1.desk, $1.batch, $1.trial) }
+        copies.sort { ($0.batcher, $0.batch, $0.trial) < ($1.batcher, $1.batch, $1.trial) }
     }
 
     // MARK: Events
 
-    private mutating func with(_ isDeposed: Bool, _ body: (inout Seat) -> [TimestampOracle.Action]) {
-        guard var seat = isDeposed ? deposed : leader else { return }
-        let actions = body(&seat)
-        var answers: [(Question, Timestamp)] = []
+    private mutating func with(_ isDeposed: Bool, _ body: (inout OracleLeader) -> [TimestampOracle.Action]) {
+        guard var oracleLeader = isDeposed ? deposed : leader else { return }
+        let actions = body(&oracleLeader)
+        var answers: [(BatchRequest, Timestamp)] = []
         for action in actions {
             switch action {
-            case .confirm: seat.isConfirming = true
+            case .confirm: oracleLeader.isConfirming = true
             case .reserve(let below):
-                // What a deposed leader proposes is never committed.
-                if !isDeposed { pending.append(Reservation(below: below, term: seat.oracle.term)) }
+                // A deposed leader's proposals never commit.
+                if !isDeposed { pending.append(Reservation(below: below, term: oracleLeader.oracle.term)) }
             case .respond(let number, let first):
-                if let question = seat.questions.removeValue(forKey: number) { answers.append((question, first)) }
+                if let batchRequest = oracleLeader.batchRequests.removeValue(forKey: number) {
+                    answers.append((batchRequest, first))
+                }
             }
         }
-        if isDeposed { deposed = seat } else { leader = seat }
-        for (question, first) in answers { answer(question, first) }
+        if isDeposed { deposed = oracleLeader } else { leader = oracleLeader }
+        for (batchRequest, first) in answers { answer(batchRequest, first) }
     }
 
-    private mutating func deliver(_ question: Question, toDeposed: Bool) {
-        with(toDeposed) { seat in
-            seat.lastRequest += 1
-            seat.questions[seat.lastRequest] = question
-            return seat.oracle.receive(
-                seat.lastRequest,
-                count: question.count,
-                from: NodeID(UInt64(question.desk + 1)),
+    private mutating func deliver(_ batchRequest: BatchRequest, toDeposed: Bool) {
+        with(toDeposed) { oracleLeader in
+            oracleLeader.lastRequest += 1
+            oracleLeader.batchRequests[oracleLeader.lastRequest] = batchRequest
+            return oracleLeader.oracle.receive(
+                oracleLeader.lastRequest,
+                count: batchRequest.count,
+                from: NodeID(UInt64(batchRequest.batcher + 1)),
                 clock: 1,
                 hasTime: true,
-                isConfirmed: question.term == seat.oracle.term,
+                isConfirmed: batchRequest.term == oracleLeader.oracle.term,
                 now: Self.now
             )
         }
@@ -229,26 +235,31 @@ struct OracleWorld: ExplorableWorld {
     private mutating func endRound(isDeposed: Bool) {
         guard isDeposed else {
             let reserved = log.contents.reservedTimestamps
-            return with(false) { seat in
-                seat.isConfirming = false
-                return seat.oracle.roundEnded(reserved: reserved, now: Self.now)
+            return with(false) { oracleLeader in
+                oracleLeader.isConfirming = false
+                return oracleLeader.oracle.roundEnded(reserved: reserved, now: Self.now)
             }
         }
-        var turnedDown: [Question] = []
-        with(true) { seat in
-            seat.isConfirming = false
-            seat.hasOldRound = false
-            turnedDown = seat.oracle.roundFailed().compactMap { seat.questions.removeValue(forKey: $0) }
+        var turnedDown: [BatchRequest] = []
+        with(true) { oracleLeader in
+            oracleLeader.isConfirming = false
+            oracleLeader.hasOldRound = false
+            turnedDown = oracleLeader.oracle.roundFailed().compactMap {
+                oracleLeader.batchRequests.removeValue(forKey: $0)
+            }
             return []
         }
-        for question in turnedDown { turnDown(question) }
+        for batchRequest in turnedDown { turnDown(batchRequest) }
     }
 
     private mutating func endOldRound() {
-        with(true) { seat in
-            seat.isConfirming = false
-            seat.hasOldRound = false
-            return seat.oracle.roundEnded(reserved: seat.applied.contents.reservedTimestamps, now: Self.now)
+        with(true) { oracleLeader in
+            oracleLeader.isConfirming = false
+            oracleLeader.hasOldRound = false
+            return oracleLeader.oracle.roundEnded(
+                reserved: oracleLeader.applied.contents.reservedTimestamps,
+                now: Self.now
+            )
         }
     }
 
@@ -260,8 +271,8 @@ struct OracleWorld: ExplorableWorld {
             return
         }
         log = log.appending(TransactionWorld.payload(.reserveTimestamps(below: below)), in: entry.term)
-        if let trouble = log.trouble { violation = trouble }
-        // Who has proposed it hears that it is applied, even if he was deposed meanwhile and does not know.
+        if let errorMessage = log.errorMessage { violation = errorMessage }
+        // The proposer learns that it is applied, even if it has unknowingly been deposed.
         for isDeposed in [false, true] where (isDeposed ? deposed : leader)?.oracle.term == entry.term {
             with(isDeposed) { $0.oracle.reserved(below: below, now: Self.now) }
         }
@@ -274,24 +285,24 @@ struct OracleWorld: ExplorableWorld {
         deposed?.hasOldRound = leader.isConfirming && leader.hasCaughtUp
         let term = leader.oracle.term.next
         pending = Array(pending.prefix(keeping)) + [Reservation(below: nil, term: term)]
-        leader = Seat(oracle: TimestampOracle(term: term, voters: 3), applied: log)
+        leader = OracleLeader(oracle: TimestampOracle(term: term, voters: 3), applied: log)
     }
 
     private mutating func endDeposed() {
         guard let ended = deposed else { return }
         deposed = nil
-        for number in ended.questions.keys.sorted() {
-            if let question = ended.questions[number] { turnDown(question) }
+        for number in ended.batchRequests.keys.sorted() {
+            if let batchRequest = ended.batchRequests[number] { turnDown(batchRequest) }
         }
     }
 
-    private mutating func turnDown(_ question: Question) {
-        copies.append(question.again)
-        copies.sort { ($0.desk, $0.batch, $0.trial) < ($1.desk, $1.batch, $1.trial) }
+    private mutating func turnDown(_ batchRequest: BatchRequest) {
+        copies.append(batchRequest.again)
+        copies.sort { ($0.batcher, $0.batch, $0.trial) < ($1.batcher, $1.batch, $1.trial) }
     }
 
-    private mutating func answer(_ question: Question, _ first: Timestamp) {
-        for given in desks[question.desk].given(first, to: question.batch) {
+    private mutating func answer(_ batchRequest: BatchRequest, _ first: Timestamp) {
+        for given in batchers[batchRequest.batcher].given(first, to: batchRequest.batch) {
             let caller = Int(given.caller)
             if given.timestamp <= callers[caller].above {
                 violation =
@@ -315,7 +326,7 @@ struct OracleWorld: ExplorableWorld {
         hasher.combine(pending)
         hasher.combine(leader)
         hasher.combine(deposed)
-        for desk in desks { hasher.combine("\(desk)") }
+        for batcher in batchers { hasher.combine("\(batcher)") }
         hasher.combine(copies)
         hasher.combine(callers)
         hasher.combine(given.max())

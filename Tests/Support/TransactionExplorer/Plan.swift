@@ -2,7 +2,7 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// What a client of a scenario does, once.
+/// The transaction that a scenario's client runs once.
 struct Plan: Hashable {
     var name: String
     /// Locked and read, one after the other, before everything else.
@@ -11,23 +11,23 @@ struct Plan: Hashable {
     var reads: [[UInt8]] = []
     /// Scanned at the start.
     var ranges: [KeyRange] = []
-    /// Keys out of `locks` and `reads` to whose value the client's name is added: a list of those who were there.
+    /// Keys from `locks` and `reads` to which the client's name is appended, so that the value lists its writers.
     var appends: [[UInt8]] = []
     var checks: [TransactionDraft.Check] = []
     var changes: [TransactionDraft.Change] = []
-    /// A single read of the latest, in place of all this.
+    /// A single read of the latest version, instead of the above.
     var latest: [UInt8]?
-    /// Begins when this one has been answered.
+    /// Begins after this client has its outcome.
     var after: Int?
-    /// How often it is begun anew, under a new name, after it was told that nothing has happened.
+    /// How often it retries under a new id after a rejection.
     var retries = 0
     /// Until when it may commit.
     var deadline = Timestamp(milliseconds: 1_000)
 
-    /// True if it changes or asks nothing, and so ends when it has read.
+    /// True if it has no changes or checks, and so ends after reading.
     var isRead: Bool { latest != nil || (changes.isEmpty && checks.isEmpty && appends.isEmpty && locks.isEmpty) }
 
-    /// What is appended.
+    /// The appended bytes.
     var mark: [UInt8] { Array(name.utf8) }
 
     init(_ name: String) { self.name = name }
@@ -101,10 +101,8 @@ struct Plan: Hashable {
     }
 }
 
-/// The bytes of a key that is written as text.
 func key(_ text: String) -> [UInt8] { Array(text.utf8) }
 
-/// Gives a key a value.
 func put(_ text: String, _ value: String) -> TransactionDraft.Change {
     TransactionDraft.Change(key: key(text), .put(Array(value.utf8)))
 }
@@ -114,7 +112,6 @@ func insert(_ text: String, _ value: String) -> TransactionDraft.Change {
     TransactionDraft.Change(key: key(text), .insert(Array(value.utf8)))
 }
 
-/// Takes a key's value away.
 func delete(_ text: String) -> TransactionDraft.Change { TransactionDraft.Change(key: key(text), .delete) }
 
 /// Adds to a counter.

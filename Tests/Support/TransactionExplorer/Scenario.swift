@@ -2,22 +2,22 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// A small world to be explored: who wants what, what lies there before, and what may go wrong how often.
+/// A small world to explore: client plans, initial data and fault budgets.
 struct Scenario {
     let name: String
-    /// What it is about, in a line.
+    /// A one-line description.
     let about: String
     var plans: [Plan]
-    /// What is committed before it begins.
+    /// Committed before the scenario begins.
     var initial: [TransactionDraft.Change] = []
     var faults = Faults()
-    var grain = Grain()
+    var granularity = Granularity()
     /// When everything has arrived nothing is held any more, without any time passing.
     var leavesNothing = false
-    /// Clients that commit whatever happens: nobody is older.
+    /// Clients that must always commit, because no transaction is older.
     var oldest: [String] = []
 
-    /// How often what may happen that is out of the ordinary.
+    /// The maximum count of each fault.
     struct Faults: Hashable {
         /// Another leader for each of the two partitions.
         var leaders = [0, 0]
@@ -27,31 +27,31 @@ struct Scenario {
         var lag = 0
         /// An entry that was lost with its leader is proposed once more, as it is, by the next.
         var reproposals = 0
-        /// A request is sent again, nobody knowing what became of it.
+        /// A request with an unknown outcome is resent.
         var resends = 0
-        /// A sender gives up, nobody knowing what becomes of the copies.
+        /// A sender gives up while its copies' outcomes are unknown.
         var surrenders = 0
         /// A client's node dies.
         var crashes = 0
-        /// So much time passes that transactions under way are over.
+        /// Enough time passes for running transactions to expire.
         var lapses = 0
         /// Some ticks pass, and nothing expires.
-        var moments = 0
-        /// Versions that nobody may ask for any more are removed, in the first partition.
+        var pauses = 0
+        /// Garbage collection in the first partition.
         var collections = 0
         /// The first partition's epoch grows.
         var moves = 0
     }
 
-    /// Which events are told apart. What is not delayed happens at once, with what causes it.
-    struct Grain: Hashable {
+    /// Which events are separate choices. An event that is not delayed happens together with its cause.
+    struct Granularity: Hashable {
         /// Between proposing an entry and applying it.
         var delaysApplying = true
-        /// Between a read's arrival and the proof that it was the leader who took it in.
+        /// Between a read's arrival and the confirmation of leadership.
         var delaysConfirming = true
-        /// Between minting a leader's timestamp and giving it to him.
+        /// Between minting a leader's timestamp and delivering it.
         var delaysTimestamps = false
-        /// Between a commit that is told and the arrival of what other partitions are told about it.
+        /// Between acknowledging a commit and resolving it at the other partitions.
         var delaysResolving = true
     }
 
@@ -65,12 +65,12 @@ struct Scenario {
     var world: TransactionWorld { TransactionWorld(self) }
 }
 
-/// Where keys lie: below `m` in the first partition, the others in the second.
+/// Keys below `m` belong to the first partition, the others to the second.
 struct FixedRouting: PartitionRouting {
     static let partitions = [PartitionID(1), PartitionID(2)]
     static let ranges = [KeyRange([], key("m")), KeyRange(key("m"), key("~"))]
 
-    /// The first partition's epoch, as far as who routes knows.
+    /// The first partition's epoch as known to the sender.
     let epoch: UInt64
 
     func descriptor(of key: [UInt8]) -> PartitionDescriptor? { descriptor(Self.site(of: key)) }

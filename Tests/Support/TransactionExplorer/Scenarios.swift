@@ -2,8 +2,7 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// The small worlds that are explored. Each is bounded by its plans, its faults and its grain; what it takes is in
-/// `transaction-explorer list`.
+/// The explored worlds. Each is bounded by its plans, faults and granularity; see `transaction-explorer list`.
 extension Scenario {
     static var all: [Scenario] {
         [
@@ -17,12 +16,12 @@ extension Scenario {
 
     static func named(_ name: String) -> Scenario? { all.first { $0.name == name } }
 
-    /// The grain for worlds in which it does not matter how long a log takes.
-    private static var coarse: Grain {
-        var grain = Grain()
-        grain.delaysApplying = false
-        grain.delaysConfirming = false
-        return grain
+    /// For worlds in which log latency does not matter.
+    private static var coarse: Granularity {
+        var granularity = Granularity()
+        granularity.delaysApplying = false
+        granularity.delaysConfirming = false
+        return granularity
     }
 
     private static func make(
@@ -46,22 +45,22 @@ extension Scenario {
             ]
         ) {
             $0.oldest = ["V"]
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
     static var olderWaits: Scenario {
         make(
             "older-waits",
-            "an older one waits for a younger one at its primary, and somebody waits for it elsewhere",
+            "an older one waits for a younger one at its primary, and a third waits for it elsewhere",
             [
                 .write("V", put("a", "V"), put("x", "V")), .write("U", put("a", "U"), put("y", "U")),
                 .write("W", put("x", "W")),
             ]
         ) {
-            $0.faults.moments = 1
+            $0.faults.pauses = 1
             $0.oldest = ["V"]
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -85,7 +84,7 @@ extension Scenario {
                 .latest("S", of: "a").following(2), .snapshot("T", of: "a", "x"),
             ]
         ) {
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysConfirming = false
         }
     }
 
@@ -95,7 +94,7 @@ extension Scenario {
             "a snapshot while a write has its timestamp and is not applied, and a latest read behind it",
             [.write("W", put("a", "W")), .snapshot("R", of: "a"), .latest("S", of: "a").following(1)]
         ) {
-            $0.grain.delaysTimestamps = true
+            $0.granularity.delaysTimestamps = true
         }
     }
 
@@ -105,64 +104,64 @@ extension Scenario {
             "two clients append to one key, and try again when the other came between",
             [.append("V", to: "a").retrying(), .append("W", to: "a").retrying(), .latest("R", of: "a")]
         ) {
-            $0.grain.delaysApplying = false
+            $0.granularity.delaysApplying = false
         }
     }
 
     static var readOneWriteOther: Scenario {
         make(
             "read-one-write-other",
-            "who reads one key and writes another, with a writer of the first, whose timestamp comes late",
+            "one reads one key and writes another, with a writer of the first, whose timestamp comes late",
             [
                 .write("V", put("b", "V")).reading("a"), .write("W", put("a", "W")),
                 .snapshot("R", of: "a", "b").following(0),
             ]
         ) {
-            $0.grain.delaysTimestamps = true
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysTimestamps = true
+            $0.granularity.delaysConfirming = false
         }
     }
 
     static var writeSkew: Scenario {
         make(
             "write-skew",
-            "each reads what the other writes, in two partitions",
+            "each reads the key that the other writes, in two partitions",
             [.write("V", put("x", "V")).reading("a"), .write("W", put("a", "W")).reading("x")]
         ) {
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysConfirming = false
         }
     }
 
     static var counterRead: Scenario {
         make(
             "counter-read",
-            "one reads a counter and writes a key; the other asks that the key is absent and adds to the counter",
+            "one reads a counter and writes a key; the other checks that the key is absent and adds to the counter",
             [
                 .write("V", put("x", "V")).reading("c"), .write("W", add(1, to: "c")).checking("x", .isAbsent),
             ]
         ) {
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysConfirming = false
         }
     }
 
     static var escrow: Scenario {
         make(
             "escrow",
-            "five are left: one takes five, and puts something elsewhere; one takes one without asking; one reads",
+            "five are left: one takes five, and puts something elsewhere; one takes one without a floor; one reads",
             [
                 .write("V", add(-5, to: "c", floor: 0), put("x", "V")), .write("W", add(-1, to: "c")),
                 .snapshot("R", of: "c", "x"),
             ]
         ) {
             $0.initial = [add(5, to: "c")]
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysConfirming = false
         }
     }
 
     static var escrowAfterTopUp: Scenario {
         make(
             "escrow-after-top-up",
-            "one puts five in, in two partitions; when that was told, one takes five out",
+            "one puts five in, in two partitions; after the acknowledgement, one takes five out",
             [
                 .write("V", add(5, to: "x"), put("a", "V")),
                 .write("W", add(-5, to: "x", floor: 0)).following(0),
@@ -181,21 +180,21 @@ extension Scenario {
             $0.initial = [add(5, to: "c")]
             $0.faults.crashes = 1
             $0.faults.lapses = 1
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
     static var laterVersions: Scenario {
         make(
             "later-versions",
-            "nothing is left: five are put in with something elsewhere, five are taken out by one who has his time already",
+            "nothing is left: five are put in with something elsewhere, five are taken out with an early timestamp",
             [
                 .write("V", add(5, to: "c"), put("x", "V")), .write("W", add(-5, to: "c", floor: 0)),
                 .snapshot("R", of: "c"),
             ]
         ) {
-            $0.grain.delaysTimestamps = true
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysTimestamps = true
+            $0.granularity.delaysConfirming = false
             $0.initial = [add(0, to: "c")]
         }
     }
@@ -209,7 +208,7 @@ extension Scenario {
                 .write("W", add(1, to: "c", ceiling: 1), insert("y", "W")), .snapshot("R", of: "c", "x", "y"),
             ]
         ) {
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -222,7 +221,7 @@ extension Scenario {
                 .snapshot("R", of: "b", "x"),
             ]
         ) {
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -236,24 +235,24 @@ extension Scenario {
             ]
         ) {
             $0.initial = [put("a", "0"), put("x", "0")]
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
     static var lockingReaders: Scenario {
         make(
             "locking-readers",
-            "two who lock what they read, in opposite orders",
+            "two lock their reads, in opposite orders",
             [.lockAndAppend("V", to: "a", "x").retrying(), .lockAndAppend("W", to: "x", "a").retrying()]
         ) {
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
     static var unknownOutcome: Scenario {
         make(
             "unknown-outcome",
-            "one adds in one round and does not hear of it; whatever he is told that nothing has happened, he tries again",
+            "one adds in one round and loses the response; it retries after any rejection",
             [.write("V", add(1, to: "c")).retrying(), .latest("R", of: "d")]
         ) {
             $0.faults.resends = 1
@@ -265,7 +264,7 @@ extension Scenario {
     static var unknownCommit: Scenario {
         make(
             "unknown-commit",
-            "one adds in two partitions and does not hear of the commit; what he is told has not happened he tries again",
+            "one adds in two partitions and loses the commit's response; it retries after any rejection",
             [.write("V", add(1, to: "c"), put("x", "V")).retrying()]
         ) {
             $0.faults.surrenders = 1
@@ -281,7 +280,7 @@ extension Scenario {
         ) {
             $0.faults.leaders = [1, 0]
             $0.faults.reproposals = 1
-            $0.grain.delaysTimestamps = true
+            $0.granularity.delaysTimestamps = true
         }
     }
 
@@ -293,8 +292,8 @@ extension Scenario {
         ) {
             $0.faults.leaders = [1, 0]
             $0.faults.lag = 1
-            $0.grain.delaysTimestamps = true
-            $0.grain.delaysConfirming = false
+            $0.granularity.delaysTimestamps = true
+            $0.granularity.delaysConfirming = false
         }
     }
 
@@ -320,7 +319,7 @@ extension Scenario {
         ) {
             $0.faults.crashes = 1
             $0.faults.lapses = 1
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -333,7 +332,7 @@ extension Scenario {
             $0.initial = [put("x", "0")]
             $0.faults.resends = 2
             $0.leavesNothing = true
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -346,7 +345,7 @@ extension Scenario {
             $0.initial = [put("a", "0")]
             $0.faults.resends = 2
             $0.leavesNothing = true
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -360,7 +359,7 @@ extension Scenario {
             $0.faults.collections = 1
             $0.faults.lapses = 1
             for plan in $0.plans.indices { $0.plans[plan].deadline = Timestamp(milliseconds: 2) }
-            $0.grain = coarse
+            $0.granularity = coarse
         }
     }
 
@@ -370,7 +369,7 @@ extension Scenario {
             "the partition's epoch grows while a transaction of one round and one of two partitions are under way",
             [.write("V", add(1, to: "c")).retrying(), .write("W", add(1, to: "c"), put("x", "W")).retrying()]
         ) {
-            $0.grain.delaysResolving = false
+            $0.granularity.delaysResolving = false
             $0.faults.moves = 1
             $0.faults.resends = 1
         }
@@ -379,7 +378,7 @@ extension Scenario {
     static var collectedTombstone: Scenario {
         make(
             "collected-tombstone",
-            "one reads a key and writes it later; meanwhile it is deleted, and what tells of that is collected",
+            "one reads a key and writes it later; meanwhile it is deleted, and the tombstone is garbage-collected",
             [.append("V", to: "a"), .write("W", delete("a"))]
         ) {
             $0.initial = [put("a", "0")]

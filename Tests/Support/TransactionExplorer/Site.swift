@@ -2,7 +2,7 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// A partition: what is committed, what its leader has proposed, and who believes to lead it.
+/// A partition: its committed log, its pending proposals, and its current and deposed leaders.
 ///
 ///     applied ……………│ proposed, not committed
 ///                  └─ the next entry is committed and applied in one step
@@ -10,29 +10,29 @@ struct Site {
     let partition: PartitionID
     let range: KeyRange
     var applied: AppliedLog
-    /// What was applied when everything began.
+    /// The initial applied log.
     let setUp: AppliedLog
     var pending: [Pending] = []
-    /// Proposals that were lost with their leader, which somebody may propose once more as they are.
+    /// Proposals lost with their leader, which may be proposed again unchanged.
     var lost: [Pending] = []
     var leader: Leader
-    /// A leader that was deposed and does not know it. It sees what was applied when it was deposed.
+    /// A deposed leader that does not know it yet. It sees the state as of its deposition.
     var deposed: Leader?
 
     /// An entry that may come to be committed.
     struct Pending: Hashable {
         let payload: EntryPayload
         let term: Term
-        /// Whose it is, while the leader lasts that has proposed it.
+        /// The request's number, while the proposing leader lasts.
         let number: UInt64?
         /// For the timeline.
         let text: String
     }
 
-    /// Whether the leader knows what was committed before its time, and so may answer reads.
+    /// Whether the leader has applied its predecessors' commits, and so may serve reads.
     var hasCaughtUp: Bool { !pending.contains { $0.number == nil } }
 
-    /// Another replica is to lead, which has not applied the last of what is committed: whether there is so much.
+    /// Whether enough entries are committed for a new leader to lag by this many.
     func canLag(by entries: Int) -> Bool {
         var log = applied
         for _ in 0..<entries {
@@ -42,7 +42,7 @@ struct Site {
         return true
     }
 
-    /// What was applied last is so no more: it is committed, and comes again.
+    /// Un-applies the last entries. They stay committed and will be applied again.
     mutating func lag(by entries: Int) {
         for _ in 0..<entries {
             guard let (before, entry) = applied.last else { return }
@@ -53,7 +53,7 @@ struct Site {
     }
 }
 
-/// A leader with what its node keeps for it.
+/// A leader and its node's bookkeeping.
 struct Leader {
     var participant: Participant
     let applied: AppliedLog?
@@ -61,7 +61,7 @@ struct Leader {
     var replies: [UInt64: Reply] = [:]
     /// Reads that wait for their confirmation, in the order of their numbers.
     var confirming: [UInt64] = []
-    /// Who holds latches, in the order in which they were taken, and who queues.
+    /// Latch holders in acquisition order, and queued requests.
     private(set) var latched: [UInt64] = []
     private(set) var queued: [UInt64] = []
 
@@ -75,14 +75,14 @@ struct Leader {
         self.applied = applied
     }
 
-    /// What a number stands for, whatever order requests came in.
+    /// A label for a request number that does not depend on arrival order.
     func label(_ number: UInt64) -> String {
         if number == Participant.start { return "the new leader" }
         let number = participant.aliases[number] ?? number
         return replies[number].map { $0.trial > 1 ? "\($0.name) again" : $0.name } ?? "own"
     }
 
-    /// Keeps in mind in which order latches were taken: it tells whom those wait for who come later.
+    /// Records the order of latch acquisition, which determines the holder that later requests wait for.
     mutating func noteLatches() {
         let numbers = participant.requests.keys.sorted()
         latched.removeAll { !participant.latches.holds($0) }
@@ -95,7 +95,7 @@ struct Leader {
 extension Leader: Hashable {
     static func == (a: Leader, b: Leader) -> Bool { a.hashValue == b.hashValue }
 
-    /// Requests by their names and in the order of their numbers, so that what has been answered leaves no trace.
+    /// Hashes requests by name, in number order, so that completed ones leave no trace.
     func hash(into hasher: inout Hasher) {
         hasher.combine(participant.term)
         hasher.combine(participant.greatestSeen)

@@ -3,34 +3,32 @@
 public enum TransactionExplorer {
     /// A world that can be explored.
     public struct Entry: Sendable {
-        /// Its name.
         public let name: String
-        /// What it is about.
+        /// A one-line description.
         public let about: String
     }
 
-    /// What an exploration has come to.
+    /// The result of an exploration.
     public struct Report: Sendable {
         /// States that were visited, each once.
         public let states: Int
         /// Choices that were taken.
         public let transitions: Int
-        /// States in which nothing was on its way any more, and whose ends were judged.
+        /// Quiet states whose final states were checked.
         public let ends: Int
         /// The longest chain of choices without a state that was seen before.
         public let depth: Int
         /// False if the limit came before the end.
         public let isComplete: Bool
-        /// What was violated; nil if nothing was.
         public let violation: String?
-        /// How it came about, a choice an element.
+        /// The choices that lead to the violation.
         public let path: [String]
     }
 
     /// The worlds, in the order in which `run all` explores them.
     public static var entries: [Entry] {
         Scenario.all.map { Entry(name: $0.name, about: $0.about) } + [
-            Entry(name: oracle, about: "two nodes ask an oracle that loses its leadership without knowing it"),
+            Entry(name: oracle, about: "two nodes query an oracle that loses its leadership without knowing it"),
             Entry(name: oracleAtWork, about: "the same after its first timestamp, and one of the nodes has not voted"),
             Entry(name: changes, about: "a follower reads changes while commits are applied out of order"),
         ]
@@ -48,7 +46,7 @@ public enum TransactionExplorer {
             return report(Exploration(of: OracleWorld(callers: 3, leaders: 1, resends: 0), limit: limit))
         }
         if name == oracleAtWork {
-            let world = OracleWorld(callers: 4, leaders: 1, resends: 0, votingDesks: 1).afterFirstCaller
+            let world = OracleWorld(callers: 4, leaders: 1, resends: 0, votingBatchers: 1).afterFirstCaller
             return report(Exploration(of: world, limit: limit))
         }
         if name == changes { return report(Exploration(of: ChangesWorld(commits: 6), limit: limit)) }

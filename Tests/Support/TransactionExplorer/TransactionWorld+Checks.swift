@@ -2,16 +2,16 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// What must be so.
+/// Invariants.
 extension TransactionWorld {
-    /// Looks whether counters are within the loosest of the bounds that their additions name, at every timestamp there
-    /// was. What is applied holds them whatever becomes of what is pending.
-    func troubleOnReading(_ site: Int) -> String? {
-        if facts.bounded.isEmpty { return nil }
+    /// Checks that counters are within their additions' loosest bounds at every timestamp. The applied state must
+    /// satisfy them whatever the outcome of pending additions.
+    func boundsViolation(_ site: Int) -> String? {
+        if scenarioMetadata.bounded.isEmpty { return nil }
         let contents = contents(site, isDeposed: false)
-        for key in facts.bounded where FixedRouting.site(of: key) == site {
-            let floor = facts.floors[key]
-            let ceiling = facts.ceilings[key]
+        for key in scenarioMetadata.bounded where FixedRouting.site(of: key) == site {
+            let floor = scenarioMetadata.floors[key]
+            let ceiling = scenarioMetadata.ceilings[key]
             for rawValue in 4...lastTimestamp.rawValue {
                 guard case .entries(let entries) = contents.read([key], at: Timestamp(rawValue)),
                     case .counter(let value)?? = entries.first.map({ $0?.content })
@@ -23,7 +23,7 @@ extension TransactionWorld {
         return nil
     }
 
-    /// Lets everything come to its end, and looks at what clients were told, what lies there, and what is left over.
+    /// Runs to completion, then checks the clients' outcomes, the stored data and any leftovers.
     func violationAtTheEnd() -> String? {
         var world = self
         world.faults = Scenario.Faults()
@@ -31,44 +31,44 @@ extension TransactionWorld {
         if let violation = world.violation { return violation }
         for client in world.clients where scenario.oldest.contains(client.plan.name) {
             if case .committed? = client.outcome { continue }
-            return "\(client.plan.name) does not commit, and nobody is older"
+            return "\(client.plan.name) does not commit, although it is the oldest"
         }
         for site in world.sites.indices {
             if let difference = world.sites[site].applied.differenceOnReplay() { return difference }
         }
-        return Judgement(of: world).violation
+        return HistoryChecker(of: world).violation
     }
 
-    /// Lets everything come to its end, without judging it.
-    mutating func comeToAnEnd() {
+    /// Runs to completion without checking.
+    mutating func runToCompletion() {
         faults = Scenario.Faults()
         _ = drain()
     }
 
     private mutating func drain() -> String? {
-        for round in 0..<Self.mostRounds {
-            for _ in 0..<Self.mostSteps {
+        for round in 0..<Self.maxRounds {
+            for _ in 0..<Self.maxSteps {
                 guard violation == nil, let choice = ordinaryChoices.first else { break }
                 take(choice)
             }
             if violation != nil { return nil }
             guard let left = leftOver else { return nil }
-            if scenario.leavesNothing { return "only time will tell: \(left)" }
-            if round == Self.mostRounds - 1 { return "it does not come to an end: \(left)" }
+            if scenario.leavesNothing { return "unfinished until a timeout: \(left)" }
+            if round == Self.maxRounds - 1 { return "it does not come to an end: \(left)" }
             if round < Self.roundsInTime { tick() } else { lapse() }
         }
         return nil
     }
 
-    private static let mostSteps = 1_000
-    private static let mostRounds = 20
-    /// Those who wait give way to each other before anything expires.
+    private static let maxSteps = 1_000
+    private static let maxRounds = 20
+    /// Waiters yield to each other before anything expires.
     private static let roundsInTime = 4
 
-    /// What is not over yet.
+    /// Describes any unfinished work.
     private var leftOver: String? {
         if let client = clients.first(where: { !$0.isOver && $0.stage != .waiting }) {
-            return "\(client.plan.name) waits for its answer"
+            return "\(client.plan.name) waits for its response"
         }
         if let choice = ordinaryChoices.first { return "\(choice)" }
         for site in sites.indices {
@@ -78,7 +78,7 @@ extension TransactionWorld {
             }
             let participant = sites[site].leader.participant
             guard participant.isIdle, participant.latches.isEmpty, participant.queue.isEmpty else {
-                return "somebody waits at P\(site + 1)'s leader"
+                return "a request waits at P\(site + 1)'s leader"
             }
         }
         return nil

@@ -3,11 +3,11 @@ internal import Raft
 @testable internal import KVStore
 
 extension TransactionWorld {
-    /// What may happen. The description is how scripts and timelines name it.
+    /// A possible event. Its description is its name in scripts and timelines.
     enum Choice: Hashable, CustomStringConvertible {
         case deliver(Copy, toDeposed: Bool)
-        case mint(Want)
-        case hand(Want)
+        case mint(TimestampWaiter)
+        case hand(TimestampWaiter)
         case confirm(Int, UInt64, isDeposed: Bool, label: String)
         case apply(Int, text: String)
         case resend(String)
@@ -54,7 +54,7 @@ extension TransactionWorld {
         return ordinary + rest
     }
 
-    /// What happens where nothing goes wrong, sooner or later.
+    /// Events that eventually happen without faults.
     var ordinaryChoices: [Choice] {
         var choices: [Choice] = []
         for site in sites.indices {
@@ -75,13 +75,13 @@ extension TransactionWorld {
         for want in wants { choices.append(want.minted == nil ? .mint(want) : .hand(want)) }
         for copy in copies {
             choices.append(.deliver(copy, toDeposed: false))
-            // Who was turned down by one asks the other the next time.
+            // A request rejected by one leader is retried at the other.
             if sites[copy.site].deposed != nil, copy.trial == 1 { choices.append(.deliver(copy, toDeposed: true)) }
         }
         return choices
     }
 
-    /// What may go wrong yet, where it matters.
+    /// The remaining faults, in states where they matter.
     private var extraordinaryChoices: [Choice] {
         var choices: [Choice] = []
         if faults.resends > 0 || faults.surrenders > 0 {
@@ -105,7 +105,7 @@ extension TransactionWorld {
             }
         }
         if faults.lapses > 0 { choices.append(.lapse) }
-        if faults.moments > 0 { choices.append(.pause) }
+        if faults.pauses > 0 { choices.append(.pause) }
         if faults.reproposals > 0 {
             for site in sites.indices { choices += sites[site].lost.map { .repropose(site, $0) } }
         }
@@ -136,7 +136,7 @@ extension TransactionWorld {
             lapse()
         case .repropose(let site, let pending): repropose(pending, at: site)
         case .pause:
-            faults.moments -= 1
+            faults.pauses -= 1
             tick()
         case .collect: collect()
         case .move: move()
@@ -144,13 +144,13 @@ extension TransactionWorld {
         settle()
     }
 
-    /// What is not told apart from its cause happens now.
+    /// Runs the events that are not separate choices.
     private mutating func settle() {
-        let grain = scenario.grain
+        let granularity = scenario.granularity
         while violation == nil {
-            if !grain.delaysApplying, let site = sites.firstIndex(where: { !$0.pending.isEmpty }) {
+            if !granularity.delaysApplying, let site = sites.firstIndex(where: { !$0.pending.isEmpty }) {
                 apply(site)
-            } else if !grain.delaysConfirming,
+            } else if !granularity.delaysConfirming,
                 let site = sites.firstIndex(where: { $0.hasCaughtUp && !$0.leader.confirming.isEmpty })
             {
                 confirm(site, sites[site].leader.confirming[0], isDeposed: false)
@@ -162,18 +162,18 @@ extension TransactionWorld {
         }
     }
 
-    /// Nobody can tell when a record is closed, and, where that is not asked, when a commit is passed on.
+    /// The timing of closing a record is unobservable. So is that of resolving a commit, unless the scenario delays it.
     private func isImmediate(_ copy: Copy) -> Bool {
         switch copy.request {
         case .settle: true
-        case .resolve: !scenario.grain.delaysResolving
+        case .resolve: !scenario.granularity.delaysResolving
         default: false
         }
     }
 }
 
 extension PartitionRequest {
-    /// True for what a client waits for, and so may be in doubt about.
+    /// True for requests that a client waits for, and whose outcome can therefore be in doubt.
     fileprivate var isTried: Bool {
         switch self {
         case .commitOnce, .prepare, .commit, .decide: true

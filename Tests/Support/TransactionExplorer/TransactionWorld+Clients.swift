@@ -2,7 +2,7 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// What clients and their coordinators do.
+/// Clients and their coordinators.
 extension TransactionWorld {
     /// Begins an attempt.
     mutating func begin(_ client: Int) {
@@ -18,7 +18,7 @@ extension TransactionWorld {
         goOn(client)
     }
 
-    /// Does what comes next in a client's plan.
+    /// Runs the next step of a client's plan.
     private mutating func goOn(_ client: Int) {
         let plan = clients[client].plan
         let label = label(client)
@@ -62,7 +62,7 @@ extension TransactionWorld {
 
     private func sender(_ client: Int) -> Envelope.Sender { .client(client, trial: clients[client].trial) }
 
-    /// Who begins anew has looked again where everything lies.
+    /// A retry uses refreshed routing.
     private func routing(_ client: Int) -> FixedRouting {
         FixedRouting(epoch: clients[client].trial > 1 && faults.moves < scenario.faults.moves ? 2 : 1)
     }
@@ -85,8 +85,8 @@ extension TransactionWorld {
             }
         }
         clients[client].stage = .reading(requests.count)
-        for (site, word, request) in requests {
-            send("\(label(client)) \(word)", from: sender(client), to: site, request)
+        for (site, shortName, request) in requests {
+            send("\(label(client)) \(shortName)", from: sender(client), to: site, request)
         }
     }
 
@@ -115,7 +115,7 @@ extension TransactionWorld {
         }
     }
 
-    /// Lets something happen to a coordinator, and does what it wants done.
+    /// Feeds an event to a coordinator and performs its actions.
     mutating func coordinate(_ client: Int, _ trial: Int, _ event: (inout Coordinator) -> [Coordinator.Action]) {
         guard let place = coordinators.firstIndex(where: { $0.client == client && $0.trial == trial }) else { return }
         let actions = event(&coordinators[place].coordinator)
@@ -124,26 +124,31 @@ extension TransactionWorld {
             switch action {
             case .send(let partition, let request):
                 let site = FixedRouting.site(partition)
-                send("\(label) \(request.word) P\(site + 1)", from: .client(client, trial: trial), to: site, request)
+                send(
+                    "\(label) \(request.shortName) P\(site + 1)",
+                    from: .client(client, trial: trial),
+                    to: site,
+                    request
+                )
             case .fetchTimestamp:
                 want("\(label) to commit", .coordinator(client, trial: trial))
             case .finish(let answer):
-                tell(client, trial: trial, answer)
+                reportOutcome(client, trial: trial, answer)
             case .end:
                 coordinators.removeAll { $0.client == client && $0.trial == trial }
             }
         }
     }
 
-    private mutating func tell(_ client: Int, trial: Int, _ answer: Coordinator.Outcome) {
+    private mutating func reportOutcome(_ client: Int, trial: Int, _ answer: Coordinator.Outcome) {
         guard clients[client].trial == trial, clients[client].stage == .committing else {
-            violation = "\(clients[client].plan.name) is answered twice"
+            violation = "\(clients[client].plan.name) gets two responses"
             return
         }
         switch answer {
         case .committed(let timestamp): end(client, .committed(timestamp))
         case .failed(let error):
-            // Whoever is told that nothing has happened, and nothing will, may try again under a new name.
+            // After a definite rejection the client may retry under a new id.
             if error.invitesRetry, trial <= clients[client].plan.retries { return begin(client) }
             end(client, .failed(error))
         }
@@ -161,22 +166,22 @@ extension TransactionWorld {
 
     mutating func crash(_ client: Int) {
         faults.crashes -= 1
-        // Copies of its requests may do their work later, with nobody left to whom they belong.
+        // Copies of its requests may still take effect after the client is gone.
         noteBegin(client)
         clients[client].stage = .crashed
         coordinators.removeAll { $0.client == client }
         envelopes.removeAll { if case .client(client, _) = $0.sender { true } else { false } }
         wants.removeAll { want in
-            switch want.who {
+            switch want.requester {
             case .client(client, _), .coordinator(client, _): true
             default: false
             }
         }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    mutating func clientAnswered(_ client: Int, trial: Int, _ envelope: Envelope, _ response: PartitionResponse) {
+    mutating func clientReceived(_ client: Int, trial: Int, _ envelope: Envelope, _ response: PartitionResponse) {
         let isCertain = envelope.isCertain
         let partition = sites[envelope.site].partition
         guard clients[client].trial == trial else {
@@ -239,7 +244,7 @@ extension TransactionWorld {
         end(client, .failed(error))
     }
 
-    /// Lets go what was locked.
+    /// Releases the client's locks.
     private mutating func abandon(_ client: Int) {
         let attempt = clients[client].attempt
         guard let primary = attempt.primary else { return }
@@ -254,7 +259,7 @@ extension TransactionWorld {
 }
 
 extension TransactionError {
-    /// What an answer that is none says to who has read.
+    /// Maps a failed partition response to the reader's error.
     init(read response: PartitionResponse, _ key: [UInt8]) {
         switch response {
         case .tooOld, .outcome(.tooOld): self = .snapshotTooOld
@@ -264,7 +269,7 @@ extension TransactionError {
         }
     }
 
-    /// True where the store says that nothing has happened and that another attempt may succeed.
+    /// True if the transaction had no effect and a retry may succeed.
     var invitesRetry: Bool {
         switch self {
         case .conflict, .noLeader, .overloaded, .snapshotTooOld: true
@@ -275,7 +280,7 @@ extension TransactionError {
 
 extension PartitionRequest {
     /// For the timeline.
-    fileprivate var word: String {
+    fileprivate var shortName: String {
         switch self {
         case .timestamps: "asks the time of"
         case .read: "reads at"

@@ -2,9 +2,9 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// Messages and what leaders do with them.
+/// Message delivery and its handling by leaders.
 extension TransactionWorld {
-    /// Asks a partition's leader until there is an answer.
+    /// Retries at a partition's leader until there is a response.
     mutating func send(_ name: String, from sender: Envelope.Sender, to site: Int, _ request: PartitionRequest) {
         guard !envelopes.contains(where: { $0.name == name }) else { return }
         let envelope = Envelope(name: name, sender: sender, site: site, request: request)
@@ -48,7 +48,7 @@ extension TransactionWorld {
         carryOut(site, isDeposed: isDeposed)
     }
 
-    /// Lets something happen to a leader, and does what it wants done.
+    /// Feeds an event to a leader and performs its actions.
     mutating func happen(
         at site: Int,
         isDeposed: Bool = false,
@@ -87,14 +87,14 @@ extension TransactionWorld {
                 sites[site].leader.confirming.append(number)
             }
         case .fetchTimestamp(let number):
-            let who = Want.Who.leader(site: site, term: leader.participant.term, number: number)
-            want("\(leader.label(number))\(isDeposed ? ", deposed" : "")", who)
+            let requester = TimestampWaiter.Requester.leader(site: site, term: leader.participant.term, number: number)
+            want("\(leader.label(number))\(isDeposed ? ", deposed" : "")", requester)
         case .propose(let number, let proposal):
-            // What a deposed leader proposes is never committed.
+            // A deposed leader's proposals never commit.
             guard !isDeposed else { return }
             let payload = Self.payload(proposal.command, identity: proposal.identity)
             let term = leader.participant.term
-            let text = leader.label(number) == "own" ? proposal.command.word : leader.label(number)
+            let text = leader.label(number) == "own" ? proposal.command.shortName : leader.label(number)
             sites[site].pending.append(Site.Pending(payload: payload, term: term, number: number, text: text))
         case .ask(let holder, let key):
             let home = FixedRouting.site(of: holder.primary)
@@ -114,7 +114,7 @@ extension TransactionWorld {
         }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
     private mutating func answer(_ reply: Leader.Reply, _ response: PartitionResponse) {
         guard let place = envelopes.firstIndex(where: { $0.name == reply.name && $0.trial == reply.trial }) else {
@@ -134,7 +134,7 @@ extension TransactionWorld {
         launch(envelopes[place])
     }
 
-    /// A sender's time is over.
+    /// A sender times out.
     mutating func surrender(_ name: String) {
         guard let place = envelopes.firstIndex(where: { $0.name == name }) else { return }
         var envelope = envelopes.remove(at: place)
@@ -145,7 +145,7 @@ extension TransactionWorld {
     private mutating func answered(_ envelope: Envelope, _ response: PartitionResponse) {
         switch envelope.sender {
         case .client(let client, let trial):
-            clientAnswered(client, trial: trial, envelope, response)
+            clientReceived(client, trial: trial, envelope, response)
         case .leader(let site, let term, let id, let key):
             guard case .outcome(let outcome) = response else { return }
             for isDeposed in [false, true] where leader(site, isDeposed: isDeposed)?.participant.term == term {
@@ -159,24 +159,24 @@ extension TransactionWorld {
 
     // MARK: Timestamps
 
-    mutating func want(_ name: String, _ who: Want.Who) {
-        let want = Want(name: name, who: who)
+    mutating func want(_ name: String, _ requester: TimestampWaiter.Requester) {
+        let want = TimestampWaiter(name: name, requester: requester)
         wants.insert(want, at: wants.firstIndex { $0.name > name } ?? wants.count)
     }
 
-    mutating func mint(_ want: Want) {
+    mutating func mint(_ want: TimestampWaiter) {
         guard let place = wants.firstIndex(of: want) else { return }
         lastTimestamp = lastTimestamp.next
         wants[place].minted = lastTimestamp
-        if case .client(let client, _) = want.who { noteBegin(client) }
-        if case .leader = want.who, scenario.grain.delaysTimestamps { return }
+        if case .client(let client, _) = want.requester { noteBegin(client) }
+        if case .leader = want.requester, scenario.granularity.delaysTimestamps { return }
         hand(wants[place])
     }
 
-    mutating func hand(_ want: Want) {
+    mutating func hand(_ want: TimestampWaiter) {
         guard let place = wants.firstIndex(of: want), let timestamp = want.minted else { return }
         wants.remove(at: place)
-        switch want.who {
+        switch want.requester {
         case .client(let client, let trial): clientFetched(client, trial: trial, timestamp)
         case .coordinator(let client, let trial): coordinate(client, trial) { $0.fetched(timestamp) }
         case .leader(let site, let term, let number):
@@ -191,7 +191,7 @@ extension TransactionWorld {
 
 extension TransactionCommand {
     /// For the timeline.
-    var word: String {
+    var shortName: String {
         switch self {
         case .commitOnce: "one round"
         case .prepare: "prepare"

@@ -2,7 +2,7 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// What happens to partitions: entries, leaders, time.
+/// Partition events: entries, leader changes and time.
 extension TransactionWorld {
     /// Commits and applies the next entry.
     mutating func apply(_ site: Int) {
@@ -10,7 +10,7 @@ extension TransactionWorld {
         let pending = sites[site].pending.removeFirst()
         let log = sites[site].applied.appending(pending.payload, in: pending.term)
         sites[site].applied = log
-        if let trouble = log.trouble ?? troubleOnReading(site) { violation = "P\(site + 1): \(trouble)" }
+        if let errorMessage = log.errorMessage ?? boundsViolation(site) { violation = "P\(site + 1): \(errorMessage)" }
         guard let number = pending.number, pending.term == sites[site].leader.participant.term else { return }
         happen(at: site) { participant, now, contents in
             if let outcome = log.outcome {
@@ -61,9 +61,9 @@ extension TransactionWorld {
         }
     }
 
-    /// A deposed leader learns that it leads no more, and tells everybody.
+    /// A deposed leader learns of its deposition and notifies all callers.
     mutating func endDeposed(_ site: Int) {
-        // Before that it hears that nobody can tell what becomes of what it has proposed.
+        // It first learns that the outcomes of its proposals are unknown.
         let requests = sites[site].deposed?.participant.requests ?? [:]
         for number in requests.keys.sorted() {
             guard case .proposed = requests[number]?.stage else { continue }
@@ -84,17 +84,17 @@ extension TransactionWorld {
         }
         let term = deposed.participant.term
         wants.removeAll { want in
-            if case .leader(site, term, _) = want.who { true } else { false }
+            if case .leader(site, term, _) = want.requester { true } else { false }
         }
     }
 
-    /// So much time passes that what is held has expired, and that those who wait look around.
+    /// Advances time until intents have expired and waiters poll.
     mutating func lapse() {
         moment.cluster = moment.cluster.advanced(by: .milliseconds(3))
         tick()
     }
 
-    /// Some ticks pass: those who wait look around.
+    /// Advances a few ticks, so that waiters poll.
     mutating func tick() {
         for ticks in [1, 10] {
             moment.tick += ticks
@@ -108,7 +108,7 @@ extension TransactionWorld {
         }
     }
 
-    /// The next leader's node proposes what was lost, as it is.
+    /// The next leader's node proposes a lost entry again, unchanged.
     mutating func repropose(_ pending: Site.Pending, at site: Int) {
         faults.reproposals -= 1
         sites[site].lost = []
@@ -117,7 +117,7 @@ extension TransactionWorld {
         sites[site].pending.append(again)
     }
 
-    /// Nobody may ask for anything from before now any more, in the first partition.
+    /// Advances the first partition's safe point to now.
     mutating func collect() {
         faults.collections -= 1
         lastTimestamp = lastTimestamp.next
@@ -135,7 +135,9 @@ extension TransactionWorld {
 
     private mutating func propose(_ step: TransactionCommand, at site: Int) {
         let term = sites[site].leader.participant.term
-        // Numbers begin at 1: nobody waits for this one.
-        sites[site].pending.append(Site.Pending(payload: Self.payload(step), term: term, number: 0, text: step.word))
+        // Request numbers begin at 1, so no caller waits for this one.
+        sites[site].pending.append(
+            Site.Pending(payload: Self.payload(step), term: term, number: 0, text: step.shortName)
+        )
     }
 }

@@ -2,21 +2,21 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// Two partitions, some clients with their coordinators, and a network that keeps messages for as long as it likes.
+/// Two partitions, some clients with their coordinators, and a network that keeps messages arbitrarily long.
 ///
 ///     clients ─▶ coordinators ─▶ envelopes ─▶ copies in flight ─▶ leaders ─▶ proposed ─▶ applied
 ///                    ▲                                               │
-///                    └────────────── answers, at once ◀──────────────┘
+///                    └────────────── responses, at once ◀────────────┘
 ///
-/// Coordinators, participants, state machines and engine are those of the store. What is simple here: an entry is
-/// committed and applied in one step, and timestamps are minted by counting. That an oracle comes to the same is
-/// explored in ``OracleWorld``.
+/// Coordinators, participants, state machines and engine are those of the store. Simplifications: an entry is committed
+/// and applied in one step, and timestamps are minted by counting. The oracle's equivalence is explored in
+/// ``OracleWorld``.
 ///
-/// **Fewer states, nothing lost.** An answer travels at once: that it took longer would show in no order of other events
-/// but that in which the client begins something else, and plans begin what comes later as late as they like. A client
-/// counts as having begun when the first thing happens for it. A lost message is one that comes after everything else.
+/// **Fewer states, nothing lost.** Responses arrive immediately: a delay would only postpone the client's next request,
+/// and plans can already start that arbitrarily late. A client counts as having begun when the first thing happens for
+/// it. A lost message is one that comes after everything else.
 struct TransactionWorld: ExplorableWorld {
-    let facts: ScenarioFacts
+    let scenarioMetadata: ScenarioMetadata
     var faults: Scenario.Faults
     var sites: [Site]
     var clients: [Client]
@@ -25,11 +25,11 @@ struct TransactionWorld: ExplorableWorld {
     /// In the order of their names, each of these.
     var envelopes: [Envelope] = []
     var copies: [Copy] = []
-    var wants: [Want] = []
+    var wants: [TimestampWaiter] = []
     var lastTimestamp: Timestamp
-    /// Not zero, which says that nobody knows the time yet.
+    /// Not zero, which means that the time is unknown.
     var moment = NodeTime(tick: 0, cluster: Timestamp(1))
-    /// When clients have begun and been answered, in the order in which that happened.
+    /// The clients' starts and completions, in order.
     var history: [HistoryEvent] = []
     var violation: String?
 
@@ -50,7 +50,7 @@ struct TransactionWorld: ExplorableWorld {
     static let timeToLive = Duration.milliseconds(1)
 
     init(_ scenario: Scenario) {
-        facts = ScenarioFacts(scenario)
+        scenarioMetadata = ScenarioMetadata(scenario)
         faults = scenario.faults
         clients = scenario.plans.map { Client($0) }
         lastTimestamp = Timestamp(4)
@@ -61,7 +61,7 @@ struct TransactionWorld: ExplorableWorld {
             log = log.appending(Self.payload(.describe(routing.descriptor(site))), in: Self.startTerm)
             let own = scenario.initial.filter { FixedRouting.site(of: $0.key) == site }
             if !own.isEmpty { log = log.appending(Self.initialPayload(own, epoch: 1), in: Self.startTerm) }
-            if let trouble = log.trouble { violation = trouble }
+            if let errorMessage = log.errorMessage { violation = errorMessage }
             sites.append(
                 Site(
                     partition: FixedRouting.partitions[site],
@@ -106,7 +106,7 @@ struct TransactionWorld: ExplorableWorld {
         }
     }
 
-    var scenario: Scenario { facts.scenario }
+    var scenario: Scenario { scenarioMetadata.scenario }
 
     /// The client whose attempt this is, for the timeline.
     func name(of id: TransactionID) -> String {
@@ -116,7 +116,7 @@ struct TransactionWorld: ExplorableWorld {
     /// The leader, or the deposed one.
     func leader(_ site: Int, isDeposed: Bool) -> Leader? { isDeposed ? sites[site].deposed : sites[site].leader }
 
-    /// What a leader sees as applied.
+    /// A leader's view of the applied state.
     func contents(_ site: Int, isDeposed: Bool) -> AppliedContents {
         let deposed = isDeposed ? sites[site].deposed?.applied : nil
         return (deposed ?? sites[site].applied).contents

@@ -3,13 +3,13 @@ import Testing
 @testable import KVStore
 @testable import TransactionExplorer
 
-/// A world whose events happen in the order in which they are written, a line each, named as timelines name them.
+/// Drives a world through a list of events, one per line, named as in timelines.
 struct Script {
     private(set) var world: TransactionWorld
 
     init(_ scenario: Scenario) { world = scenario.world }
 
-    /// Lets events happen; all of them are possible when it is their turn.
+    /// Runs the events. Each must be enabled when it is reached.
     mutating func play(_ lines: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
         for line in lines.split(separator: "\n") {
             let name = String(line.drop { $0 == " " })
@@ -26,36 +26,35 @@ struct Script {
     /// True if an event of this name may happen now.
     func isPossible(_ name: String) -> Bool { world.choices.contains { $0.description == name } }
 
-    /// Lets everything that is on its way arrive, in some order, and all time pass that it takes.
+    /// Delivers all messages in flight, and advances time as needed.
     mutating func finish(sourceLocation: SourceLocation = #_sourceLocation) {
         #expect(world.violationAtTheEnd() == nil, sourceLocation: sourceLocation)
-        world.comeToAnEnd()
+        world.runToCompletion()
     }
 
     private func client(_ name: String) -> Client? { world.clients.first { $0.plan.name == name } }
 
-    /// What a client was told.
     func outcome(of name: String) -> Client.Outcome? { client(name)?.outcome }
 
-    /// When a client's transaction has committed.
+    /// The commit timestamp of a client's transaction.
     func commit(of name: String) -> Timestamp? {
         if case .committed(let timestamp)? = outcome(of: name) { timestamp } else { nil }
     }
 
-    /// When a client's transaction began to read.
+    /// The start timestamp of a client's transaction.
     func start(of name: String) -> Timestamp? { client(name)?.start }
 
-    /// Which attempt a client has come to.
+    /// The number of a client's current attempt.
     func trial(of name: String) -> Int? { client(name)?.trial }
 
-    /// What a client has seen at a key: text, the sum of a counter, or nothing.
+    /// The value that a client read: text, a counter's sum, or nil.
     func seen(_ key: String, by name: String) -> String? {
         let pages = client(name)?.pages.flatMap(\.entries) ?? []
         let seen = ((client(name)?.seen ?? []) + pages).last { $0.key == Array(key.utf8) }
         return seen?.content.map { Self.text($0) }
     }
 
-    /// What lies at a key now, for whoever waits for nobody.
+    /// The stored value of a key, ignoring latches and intents.
     func stored(_ key: String, at timestamp: Timestamp? = nil) -> String? {
         let contents = world.contents(FixedRouting.site(of: Array(key.utf8)), isDeposed: false)
         guard case .entries(let entries) = contents.read([Array(key.utf8)], at: timestamp) else { return "unreadable" }

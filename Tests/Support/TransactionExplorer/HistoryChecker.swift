@@ -2,20 +2,19 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// Whether what clients were told, and what lies there at the end, can be explained by one order of the transactions:
-/// one that agrees with real time, that of the timestamps where there are any, and in which each happens once or, if
-/// nobody was told what became of it, once or never.
-struct Judgement {
+/// Checks that one serial order explains the clients' outcomes and the final state. The order must agree with real time
+/// and with any timestamps. Each transaction occurs once, or at most once if its outcome is unknown.
+struct HistoryChecker {
     private(set) var violation: String?
     private let operations: [Operation]
     private let final: [[UInt8]: StoredEntry.Content]
 
-    /// What a client did, as far as it shows.
+    /// A client's observable operation.
     private struct Operation {
         let name: String
         let client: Int
         let begin: Int
-        /// After everything else where nobody was answered.
+        /// Later than all events if there was no response.
         let end: Int
         let kind: Kind
         let seen: [Client.Seen]
@@ -34,7 +33,7 @@ struct Judgement {
     init(of world: TransactionWorld) {
         operations = world.clients.indices.compactMap { Self.operation(world, $0) }
         var final: [[UInt8]: StoredEntry.Content] = [:]
-        for key in world.facts.keys {
+        for key in world.scenarioMetadata.keys {
             let contents = world.contents(FixedRouting.site(of: key), isDeposed: false)
             guard case .entries(let entries) = contents.read([key], at: nil) else {
                 violation = "\(key.text) cannot be read"
@@ -93,7 +92,7 @@ struct Judgement {
         return false
     }
 
-    /// What an operation leaves; nil if it could not have happened, or been answered so, here.
+    /// The state after an operation; nil if the operation or its result is impossible here.
     private static func state(
         after operation: Operation,
         _ state: [[UInt8]: StoredEntry.Content]
@@ -161,7 +160,7 @@ struct Judgement {
 
     // MARK: Timestamps
 
-    /// Where every timestamp is known, they are the order.
+    /// If all timestamps are known, they define the order.
     private func timestampsDisagree(
         _ world: TransactionWorld,
         _ initial: [[UInt8]: StoredEntry.Content]
@@ -190,7 +189,7 @@ struct Judgement {
             for later in placed
             where later.timestamp < earlier.timestamp && earlier.operation.end < later.operation.begin {
                 return
-                    "\(later.operation.name) lies before \(earlier.operation.name), which was answered before it began"
+                    "\(later.operation.name) precedes \(earlier.operation.name), which completed before it began"
             }
         }
         for (timestamp, _, _) in placed {
@@ -199,13 +198,13 @@ struct Judgement {
         return nil
     }
 
-    /// What a snapshot shows now, long after.
+    /// Compares with a snapshot read made now, long afterwards.
     private func differs(
         _ world: TransactionWorld,
         at timestamp: Timestamp,
         _ expected: [[UInt8]: StoredEntry.Content]
     ) -> String? {
-        for key in world.facts.keys {
+        for key in world.scenarioMetadata.keys {
             let contents = world.contents(FixedRouting.site(of: key), isDeposed: false)
             switch contents.read([key], at: timestamp) {
             case .entries(let entries):
@@ -218,7 +217,7 @@ struct Judgement {
         return nil
     }
 
-    // MARK: Words
+    // MARK: Descriptions
 
     private var described: String {
         operations.map { operation in

@@ -2,13 +2,12 @@ internal import Raft
 
 @testable internal import KVStore
 
-/// A scenario, and what follows from it, shared by all its worlds.
-final class ScenarioFacts {
+/// A scenario and data derived from it, shared by all its worlds.
+final class ScenarioMetadata {
     let scenario: Scenario
-    /// Every key that it has to do with.
+    /// Every key that the scenario uses.
     let keys: [[UInt8]]
-    /// The floors that no version of a counter may fall below: the loosest that is named, where every addition that
-    /// leads down names one.
+    /// The loosest floor of each counter whose decrements all have one. No version may fall below it.
     let floors: [[UInt8]: Int64]
     /// The ceilings, likewise.
     let ceilings: [[UInt8]: Int64]
