@@ -2,7 +2,7 @@ import Foundation
 import Glibc
 import Testing
 
-/// Keeps the crash trials alive: a few kills in each run of the tests. `make crash` does many, and cuts the power too.
+/// A smoke test of the crash trials, with a few kills. `make crash` does many, and also cuts the power.
 @Suite struct KillTests {
     @Test("Nothing acknowledged is lost when the process is killed three times", .timeLimit(.minutes(2)))
     func kills() throws {
@@ -14,8 +14,8 @@ import Testing
         #expect(!output.contains("\n0 commands acknowledged"), "\(output)")
     }
 
-    /// Runs the program that was built beside the tests. It gets none of their open files and connections: they would stay open
-    /// for as long as it runs.
+    /// Runs the executable built next to the tests. It inherits none of their files or connections, which would
+    /// otherwise stay open while it runs.
     private func run(_ arguments: [String]) throws -> (status: CInt, output: String) {
         let tests = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
         let program = URL(filePath: tests).deletingLastPathComponent().appending(path: "crash-trial")

@@ -76,7 +76,7 @@ import Testing
         #expect(serve.capabilitySettings == ["attachments.bytes=4000000"] && serve.nodeId == "2")
     }
 
-    @Test func aFileIsEnough() throws {
+    @Test func aFileAloneIsSufficient() throws {
         let configuration = try read()
         #expect(configuration.clusterID == "local")
         #expect(configuration.clusterNumber == 0x6C_6F_63_61_6C)
@@ -91,7 +91,7 @@ import Testing
         #expect(configuration.identity == nil)
     }
 
-    @Test func optionsWinOverTheEnvironmentAndThatOverTheFile() throws {
+    @Test func optionsOverrideTheEnvironmentWhichOverridesTheFile() throws {
         let environment = ["GALA_NODE_ID": "2", "GALA_LOG_LEVEL": "debug", "GALA_TOKEN": "x", "HOME": "/"]
         let configuration = try read(Self.file, environment, ["log.level": "warning"])
         #expect(configuration.nodeID == 2)
@@ -146,7 +146,7 @@ import Testing
         }
     }
 
-    @Test func theEnvironmentIsEnough() throws {
+    @Test func theEnvironmentAloneIsSufficient() throws {
         let configuration = try read(
             nil,
             [
@@ -163,7 +163,7 @@ import Testing
         #expect(configuration.tokenSeconds == 60)
     }
 
-    @Test func everythingThatIsMissingIsTold() {
+    @Test func allMissingSettingsAreReported() {
         #expect(
             violations("{}") == [
                 "cluster.id: must be set", "data.directory: must be set", "http.listen: must be set",
@@ -197,15 +197,15 @@ import Testing
             "must name at most 64 nodes"
         ), ("security.tokenSeconds", "59", "from 60 to 86400"), ("http.connections", "-1", "from 1 to 1000000"),
     ])
-    func rulesAreToldWithTheOptionThatBreaksThem(name: String, value: String, rule: String) throws {
+    func validationErrorsNameTheOption(name: String, value: String, rule: String) throws {
         let option = try #require(SettingName(rawValue: name)).option
-        let told = violations(Self.file, [:], [name: value])
-        #expect(told.count == 1)
-        #expect(told.first?.hasPrefix(option + ": ") == true)
-        #expect(told.first?.contains(rule) == true)
+        let reported = violations(Self.file, [:], [name: value])
+        #expect(reported.count == 1)
+        #expect(reported.first?.hasPrefix(option + ": ") == true)
+        #expect(reported.first?.contains(rule) == true)
     }
 
-    @Test func certificatesComeWhole() {
+    @Test func certificateSettingsMustBeComplete() {
         #expect(
             violations(Self.file, [:], ["http.key": "k"]) == ["http.certificate: must be set together with http.key"]
         )
@@ -219,7 +219,7 @@ import Testing
         )
     }
 
-    @Test func certificatesThatCannotBeUsedAreToldBeforeAnythingStarts() throws {
+    @Test func unusableCertificatesAreReportedBeforeStartup() throws {
         let nothing = "/nowhere/certificate"
         let no = "\(nothing) cannot be read"
         let configuration = try read(
@@ -239,7 +239,7 @@ import Testing
         #expect(try read().certificateViolations == [])
     }
 
-    @Test func whatNobodyKnowsIsTold() {
+    @Test func unknownSettingsAreReported() {
         #expect(violations(#"{"nodes": {"id": 1}}"#) == ["nodes: is not a setting"])
         #expect(violations(#"{"node": {"ids": 1}}"#) == ["node.ids: is not a setting"])
         #expect(violations(#"{"node": 1}"#) == ["node: is not a setting"])
@@ -249,7 +249,7 @@ import Testing
         }
     }
 
-    @Test func valuesOfTheWrongKindAreTold() {
+    @Test func valuesOfTheWrongTypeAreReported() {
         let wrong = Self.file.replacing("\"var/node1\"", with: "[1]").replacing("\"local\"", with: "true")
         #expect(
             violations(wrong) == [

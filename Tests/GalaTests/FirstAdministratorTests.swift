@@ -24,20 +24,20 @@ import Testing
             #expect(try write(["1", "2", "3"], directory))
             #expect(texts(directory) == ["1\n", "2\n", "3\n"])
             #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
-            // Somebody has put one away: the others are in use all the same.
+            // One file has been removed, but the others are still in use.
             try FileManager.default.removeItem(atPath: directory + "/c")
             #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
             #expect(texts(directory) == ["1\n", "2\n", nil])
         }
     }
 
-    @Test func whatWasInterruptedIsFinished() throws {
+    @Test func anInterruptedWriteIsCompleted() throws {
         try withDirectory { directory in
-            // While drafts were written: nobody has seen them.
+            // Interrupted while writing the drafts, which were never used.
             try Data("half".utf8).write(to: URL(filePath: directory + "/a.draft"))
             #expect(try write(["1", "2", "3"], directory))
             #expect(texts(directory) == ["1\n", "2\n", "3\n"])
-            // While they were put into their places.
+            // Interrupted while renaming the drafts.
             for name in ["b", "c"] {
                 try FileManager.default.moveItem(atPath: directory + "/" + name, toPath: directory + "/\(name).draft")
             }
@@ -61,13 +61,13 @@ import Testing
         )
     }
 
-    @Test func aPasswordAtTheFirstStartMakesAnAdministratorWhereThereIsNone() throws {
+    @Test func aPasswordAtFirstStartCreatesTheFirstAdministrator() throws {
         try withDirectory { directory in
             let one = try configuration(directory, peers: "1=127.0.0.1:1,2=127.0.0.1:2")
             try FirstAdministrator.makeMissingFiles(one, password: "correct horse")
             let accounts = try #require(text(one.accountsFile))
             #expect(accounts.contains("admin") && !accounts.contains("correct horse"))
-            #expect(text(one.tokenKeysFile) == nil, "other nodes would not believe what is signed with these")
+            #expect(text(one.tokenKeysFile) == nil, "other nodes would not accept tokens signed with these keys")
 
             let alone = try configuration(directory, peers: "1=127.0.0.1:1")
             try FirstAdministrator.makeMissingFiles(alone, password: "another horse")

@@ -4,7 +4,6 @@ import Testing
 
 @testable import gala
 
-/// Settings of the payment gateway.
 @Suite struct GatewayConfigurationTests {
     private func gateway(_ settings: [String: String]) throws(InvalidConfiguration) -> Configuration.Gateway? {
         let base = [
@@ -15,9 +14,9 @@ import Testing
         return try Configuration(try Settings(file: nil, environment: [:], commandLine: all)).gateway
     }
 
-    @Test func withoutAnAddressThereIsNone() throws { #expect(try gateway([:]) == nil) }
+    @Test func noGatewayIsConfiguredWithoutAURL() throws { #expect(try gateway([:]) == nil) }
 
-    @Test func everythingIsRead() throws {
+    @Test func allSettingsAreRead() throws {
         let gateway = try gateway([
             "gateway.url": "https://api.stripe.com/", "gateway.secrets": "s", "gateway.currencies": "usd, EUR",
             "gateway.answerSeconds": "5", "gateway.cardPage": "https://pay.example.org/card",
@@ -33,7 +32,7 @@ import Testing
         (["gateway.url": "https://a", "gateway.secrets": "s", "gateway.currencies": "DOLLAR"], "ISO 4217"),
         (["gateway.url": "https://a", "gateway.secrets": "s", "gateway.answerSeconds": "0"], "from 1 to 20"),
     ])
-    func rulesAreTold(settings: [String: String], rule: String) {
+    func invalidSettingsAreReported(settings: [String: String], rule: String) {
         let error = #expect(throws: InvalidConfiguration.self) { try gateway(settings) }
         #expect(error?.description.contains(rule) == true)
     }

@@ -6,9 +6,9 @@ import Testing
 
 @testable import gala
 
-/// A program on data that a newer one has written.
+/// Starts a program on data written by a newer version.
 @Suite struct OutdatedProgramTests {
-    @Test func dataOfANewerLevelEndsTheProgramWithWhatToDo() async throws {
+    @Test func dataOfANewerLevelExitsWithInstructions() async throws {
         let directory = "\(FileManager.default.temporaryDirectory.path)/gala-newer-\(UInt64.random(in: 0 ... .max))"
         defer { try? FileManager.default.removeItem(atPath: directory) }
         let newer = FeatureLevel(FeatureLevel.newest.rawValue + 1)
@@ -27,7 +27,7 @@ import Testing
                 "data.directory": directory, "security.accounts": "a", "security.tokenKeys": "k",
             ]
         )
-        // Beginning anew is no way around it.
+        // Bootstrapping does not bypass the check.
         for isBootstrapping in [false, true] {
             let server = Server(
                 configuration: try Configuration(settings),

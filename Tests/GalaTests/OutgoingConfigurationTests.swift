@@ -5,7 +5,7 @@ import Testing
 
 @testable import gala
 
-/// Settings of what leaves the cluster.
+/// Settings for outbound messages.
 @Suite struct OutgoingConfigurationTests {
     private static let base = [
         "cluster.id": "a", "node.id": "1", "node.listen": "127.0.0.1:1", "http.listen": "127.0.0.1:2",
@@ -92,7 +92,7 @@ import Testing
         ("notifications.firstRetrySeconds", "0", "from 1 to 3600"),
         ("webhooks.privateAddresses", "yes", "must be refuse or allow"),
     ])
-    func rulesAreTold(name: String, value: String, rule: String) throws {
+    func invalidSettingsAreReported(name: String, value: String, rule: String) throws {
         let option = try #require(SettingName(rawValue: name)).option
         do {
             _ = try outgoing([name: value, Self.secrets: "s"])
@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func whoSendsNeedsSecrets() {
+    @Test func sendingRequiresSecrets() {
         do {
             _ = try outgoing(["sms.url": "https://a/"])
             Issue.record("it was taken")
@@ -153,7 +153,7 @@ import Testing
         (#"{"linkKeys": "\#(key)"}"#, "of the wrong type"), (#"{"linkkeys": ["\#(key)"]}"#, "an unknown member"),
         (#"{"mail": {"username": "u"}}"#, "a username and a password"), (#"{"push": "\#(key)"}"#, "whsec_"),
     ])
-    func secretsThatCannotBeUsedAreTold(text: String, rule: String) {
+    func unusableSecretsAreReported(text: String, rule: String) {
         do {
             _ = try secrets(text)
             Issue.record("\(text) was taken")

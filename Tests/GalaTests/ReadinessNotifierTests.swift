@@ -7,7 +7,7 @@ import Testing
 @testable import gala
 
 @Suite(.timeLimit(.minutes(1))) struct ReadyNoticeTests {
-    /// A service manager that writes down what it is told.
+    /// A service manager that records its notifications.
     private final class Manager: Sendable {
         let address = FileManager.default.temporaryDirectory.path + "/\(UUID().uuidString.prefix(8))"
         private let socket: Int32
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    /// A node of which somebody says whether it is ready.
+    /// A node whose readiness the test controls.
     private final class Inspector: ClusterInspector {
         let isReady = Atomic(false)
 
@@ -96,7 +96,7 @@ import Testing
         #expect(await manager.next().hasPrefix("STOPPING=1\n"))
     }
 
-    @Test func aNodeThatEndsBeforeItServesHasNotStarted() async throws {
+    @Test func aNodeThatStopsBeforeServingIsNotReportedAsStarted() async throws {
         let manager = try Manager()
         let inspector = Inspector()
         inspector.isReady.store(true, ordering: .relaxed)
@@ -113,10 +113,10 @@ import Testing
         nowServing.finish()
     }
 
-    @Test func nobodyIsToldWhereNobodyAsks() {
+    @Test func nothingIsSentWithoutANotificationSocket() {
         #expect(ServiceManager(environment: [:]) == nil)
         #expect(ServiceManager(environment: ["NOTIFY_SOCKET": "vsock:2:1"]) == nil)
-        // A socket that is gone, or cannot be, changes nothing.
+        // A missing or invalid socket is ignored.
         for address in ["/nowhere/socket", "/" + String(repeating: "a", count: 200)] {
             ServiceManager(environment: ["NOTIFY_SOCKET": address])?.notify("READY=1")
         }

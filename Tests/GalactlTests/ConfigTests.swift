@@ -9,7 +9,7 @@ import Testing
     private static let dead =
         #"{"items": [{"id": "1-2-3-4", "kind": "mail", "status": "dead", "tries": 12}], "nextCursor": null}"#
 
-    /// Has a command ask a node that knows one setting and one dead job.
+    /// Runs a command against a node with one setting and one dead job.
     private func request<Value>(_ body: (ClusterConnection) async throws -> Value) async throws -> (Value, [String]) {
         let node = try ScriptedNode { request in
             switch request {
@@ -27,14 +27,14 @@ import Testing
             throw error
         }
         await cluster.close()
-        return (value, node.asked)
+        return (value, node.received)
     }
 
-    @Test func aSettingIsChangedInTheVersionThatWasSeen() async throws {
+    @Test func aSettingIsUpdatedAtTheVersionThatWasRead() async throws {
         let command = try ConfigCommands.Change.parse(["effects", "hold", "--comment", "A copy"])
-        let (setting, asked) = try await request { try await command.set($0) }
+        let (setting, received) = try await request { try await command.set($0) }
         #expect(setting.value == "hold")
-        #expect(asked == ["GET /v1/config/effects", "PUT /v1/config/effects"])
+        #expect(received == ["GET /v1/config/effects", "PUT /v1/config/effects"])
     }
 
     @Test func aValueIsSentInTheTypeOfItsSetting() {
@@ -45,7 +45,7 @@ import Testing
         #expect(SettingJSON(typed: #"{"b": [1, 2], "a": "x/y"}"#, like: .object([:])).text == #"{"a":"x/y","b":[1,2]}"#)
     }
 
-    @Test func operatorsAreToldWhatWaitsForThem() async throws {
+    @Test func pendingOperatorWorkIsReported() async throws {
         let (lines, _) = try await request { await $0.pendingWork().lines }
         #expect(lines.count == 2)
         #expect(lines.first?.contains(#"A\u{1B}copy"#) == true)
@@ -55,10 +55,10 @@ import Testing
 
     @Test func allDeadJobsAreReplayedTogether() async throws {
         let chosen = try JobCommands.Selection.parse(["--all"])
-        let (count, asked) = try await request { cluster in
+        let (count, received) = try await request { cluster in
             try await chosen.each(cluster) { _ = try await cluster.request(.POST, "/v1/jobs/\($0)/replay") }
         }
-        #expect(count == 1 && asked.last == "POST /v1/jobs/1-2-3-4/replay")
+        #expect(count == 1 && received.last == "POST /v1/jobs/1-2-3-4/replay")
         for wrong in [[], ["1-2-3-4", "--all"], ["1-2-3-4", "--kind", "mail"]] {
             #expect(throws: (any Error).self) { try JobCommands.Selection.parse(wrong) }
         }

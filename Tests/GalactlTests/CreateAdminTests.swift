@@ -13,10 +13,10 @@ import Testing
 
     private static func problem(_ code: String) -> String { #"{"code": "\#(code)", "title": "No."}"# }
 
-    /// What comes of the command at a node that answers so, and what the node was asked.
+    /// Runs the command against a scripted node. Returns the result and the node's requests.
     private func make(
         _ answers: [String: (status: Int, body: String)]
-    ) async throws -> (result: Result<UserView, Failure>, asked: [String]) {
+    ) async throws -> (result: Result<UserView, Failure>, received: [String]) {
         let node = try ScriptedNode { answers[$0] ?? (404, Self.problem("not-found")) }
         defer { node.end() }
         let command = try UserCreateAdmin.parse(["amelie", "--name", "A", "--email", "a@b.c"])
@@ -28,7 +28,7 @@ import Testing
             result = .failure(failure)
         }
         await cluster.close()
-        return (result, node.asked)
+        return (result, node.received)
     }
 
     private static let find = "GET /v1/users?username=amelie"
@@ -44,39 +44,39 @@ import Testing
             "PUT /v1/users/7/roles": (200, Self.admin),
         ])
         #expect(try made.result.get().roles == ["donor", "admin"])
-        #expect(made.asked == [Self.find, "POST /v1/users", "GET /v1/users/7", "PUT /v1/users/7/roles"])
+        #expect(made.received == [Self.find, "POST /v1/users", "GET /v1/users/7", "PUT /v1/users/7/roles"])
     }
 
     @Test(arguments: [401, 403])
-    func withoutTheRightNobodyIsSignedUp(status: Int) async throws {
+    func noUserIsCreatedWithoutPermission(status: Int) async throws {
         let made = try await make([
             Self.find: (status, Self.problem("forbidden")), "POST /v1/users": (201, Self.donor),
         ])
         #expect(throws: Failure.self) { try made.result.get() }
-        #expect(made.asked == [Self.find])
+        #expect(made.received == [Self.find])
     }
 
-    @Test func whatWasInterruptedIsFinished() async throws {
+    @Test func anInterruptedRunIsCompleted() async throws {
         let made = try await make([
             Self.find: Self.found(Self.donor), "POST /v1/sessions": (201, "{}"), "GET /v1/users/7": (200, Self.donor),
             "PUT /v1/users/7/roles": (200, Self.admin),
         ])
         #expect(try made.result.get().roles == ["donor", "admin"])
-        #expect(made.asked == [Self.find, "POST /v1/sessions", "GET /v1/users/7", "PUT /v1/users/7/roles"])
+        #expect(made.received == [Self.find, "POST /v1/sessions", "GET /v1/users/7", "PUT /v1/users/7/roles"])
     }
 
-    @Test func anAdministratorWhoIsThereIsTold() async throws {
+    @Test func anExistingAdministratorIsReported() async throws {
         let made = try await make([Self.find: Self.found(Self.admin), "POST /v1/sessions": (201, "{}")])
         #expect(try made.result.get().id == "7")
-        #expect(made.asked == [Self.find, "POST /v1/sessions"])
+        #expect(made.received == [Self.find, "POST /v1/sessions"])
     }
 
-    @Test func somebodyElseIsNotMadeAnAdministrator() async throws {
+    @Test func anotherUserIsNotMadeAnAdministrator() async throws {
         let made = try await make([
             Self.find: Self.found(Self.donor), "POST /v1/sessions": (401, Self.problem("unauthenticated")),
             "GET /v1/users/7": (200, Self.donor), "PUT /v1/users/7/roles": (200, Self.admin),
         ])
         #expect(throws: Failure.self) { try made.result.get() }
-        #expect(made.asked == [Self.find, "POST /v1/sessions"])
+        #expect(made.received == [Self.find, "POST /v1/sessions"])
     }
 }

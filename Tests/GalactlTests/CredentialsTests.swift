@@ -17,11 +17,11 @@ import Testing
         try JSONDecoder().decode(Credentials.self, from: Data(text.utf8))
     }
 
-    /// What a node is asked by a command whose token has ended.
+    /// Runs a command with an expired token and returns the node's requests.
     private func request(
         _ credentials: Credentials?,
         loginStatus: Int = 201
-    ) async throws -> (status: Int, asked: [String]) {
+    ) async throws -> (status: Int, received: [String]) {
         let hasLoggedIn = Flag()
         let node = try ScriptedNode { request in
             if request == "POST /v1/sessions" {
@@ -38,28 +38,28 @@ import Testing
             timeoutSeconds: 10
         )
         _ = try await cluster.request(node.endpoint, .GET, "/v1/cluster")
-        let answer = try await cluster.request(node.endpoint, .GET, "/v1/jobs")
+        let response = try await cluster.request(node.endpoint, .GET, "/v1/jobs")
         await cluster.close()
-        return (answer.status, node.asked)
+        return (response.status, node.received)
     }
 
-    @Test func aTokenThatHasEndedIsReplacedByALogin() async throws {
+    @Test func anExpiredTokenIsReplacedByALogin() async throws {
         let known = try credentials(#"{"username": "admin", "password": "correct horse", "token": "old"}"#)
         let renewed = try await request(known)
         #expect(renewed.status == 200)
-        #expect(renewed.asked == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/cluster", "GET /v1/jobs"])
+        #expect(renewed.received == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/cluster", "GET /v1/jobs"])
         let refused = try await request(known, loginStatus: 401)
         #expect(refused.status == 401)
-        #expect(refused.asked == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/jobs"], "one try is enough")
+        #expect(refused.received == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/jobs"], "one try is enough")
     }
 
-    @Test func aTokenGivenByHandIsNotReplaced() async throws {
-        let answer = try await request(nil)
-        #expect(answer.status == 401)
-        #expect(answer.asked == ["GET /v1/cluster", "GET /v1/jobs"])
+    @Test func anExplicitTokenIsNotReplaced() async throws {
+        let response = try await request(nil)
+        #expect(response.status == 401)
+        #expect(response.received == ["GET /v1/cluster", "GET /v1/jobs"])
     }
 
-    @Test func theFirstFileCounts() throws {
+    @Test func theFirstFileTakesPrecedence() throws {
         let directory = FileManager.default.temporaryDirectory.path + "/" + UUID().uuidString
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: directory) }
@@ -73,7 +73,7 @@ import Testing
         #expect(Credentials.hidden(in: [places[0]]) == nil)
     }
 
-    @Test func theFileSaysWhereTheClusterIs() throws {
+    @Test func theFileProvidesTheEndpoints() throws {
         let file = try credentials(#"{"token": "t", "endpoint": "http://a:1/,http://b:2"}"#)
         #expect(try ConnectionOptions.parse([]).endpoints(file) == ["http://a:1", "http://b:2"])
         #expect(try ConnectionOptions.parse(["--endpoint", "http://c:3"]).endpoints(file) == ["http://c:3"])

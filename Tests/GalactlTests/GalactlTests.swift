@@ -5,7 +5,7 @@ import Testing
 @testable import galactl
 
 @Suite struct GalactlTests {
-    @Test func keysAreEncodedSoThatNoPartIsTakenForTheAddress() {
+    @Test func keysArePercentEncodedInURLs() {
         #expect(PercentEncoding.encode("a/../b?c#d e%ä".utf8) == "a%2F%2E%2E%2Fb%3Fc%23d%20e%25%C3%A4")
         #expect(PercentEncoding.encode([0, 255]) == "%00%FF")
         #expect(PercentEncoding.encode("Az09-_".utf8) == "Az09-_")
@@ -52,7 +52,7 @@ import Testing
         )
     }
 
-    @Test func usersBecomeATableThatPlaysNoTricks() {
+    @Test func theUserTableIsSanitized() {
         let user = UserView(
             id: "7",
             username: "amelie",
@@ -83,7 +83,7 @@ import Testing
         #expect(throws: Failure.self) { try UserCreateAdmin.firstLine([0xFF]) }
     }
 
-    @Test func aVerificationTellsWhatIsBroken() {
+    @Test func verificationReportsViolations() {
         let sound = Verify.Report(
             holds: true,
             at: "7",
@@ -127,7 +127,7 @@ import Testing
         ("01", "01"), ("0135", "01\"5\""), ("0161622f", "01\"ab/\""), ("016100", "016100"), ("106162", "106162"),
         ("ff", "ff"), ("", ""),
     ])
-    func keysAreShownAsTextWhereTheyAre(hexadecimal: String, text: String) {
+    func printableKeysAreShownAsText(hexadecimal: String, text: String) {
         #expect(KeyText.of(hexadecimal: hexadecimal) == text)
     }
 
@@ -139,12 +139,12 @@ import Testing
         ["status", "--timeout", "0"], ["user", "list", "--limit", "0"],
         ["user", "show"], ["user", "role"], ["user", "sign-out"], ["user", "create-admin", "a"],
     ])
-    func wrongUsageIsTold(arguments: [String]) {
+    func usageErrorsAreReported(arguments: [String]) {
         let error = #expect(throws: (any Error).self) { try Galactl.parseAsRoot(arguments) }
         if let error { #expect(Galactl.exitCode(for: error) == .validationFailure) }
     }
 
-    @Test func verifyWaitsLongerThanOthers() throws {
+    @Test func verifyHasALongerTimeout() throws {
         for timeout in ["0", "3601"] {
             #expect(throws: (any Error).self) { try ConnectionOptions.parse(["--timeout", timeout]) }
         }
@@ -152,25 +152,25 @@ import Testing
         #expect(try ConnectionOptions.parse([]).timeout == nil && ConnectionOptions.defaultTimeout == 10)
     }
 
-    @Test func endpointsAreTriedInTheOrderInWhichTheyStand() throws {
+    @Test func endpointsAreTriedInOrder() throws {
         let options = try ConnectionOptions.parse(["--endpoint", "http://b:1/,https://a:2"])
         #expect(try options.endpoints() == ["http://b:1", "https://a:2"])
         let usual = try ConnectionOptions.parse([]).endpoints(nil)
         #expect(usual.map { String($0.suffix(4)) } == ["7001", "7002", "7003"])
     }
 
-    @Test func aProblemIsToldWithItsDetail() {
+    @Test func aProblemIsReportedWithItsDetail() {
         let body = #"{"code": "username-taken", "title": "The user name is taken.", "detail": "Somebody has it."}"#
-        let answer = ClusterConnection.Response(endpoint: "a", status: 409, headers: [:], body: Array(body.utf8))
+        let response = ClusterConnection.Response(endpoint: "a", status: 409, headers: [:], body: Array(body.utf8))
         #expect(
-            ClusterConnection.problem(answer) == "username-taken: The user name is taken. Somebody has it."
+            ClusterConnection.problem(response) == "username-taken: The user name is taken. Somebody has it."
         )
     }
 
-    @Test func whoeverMayNotSeeTheClusterIsToldSo() {
+    @Test func deniedClusterAccessIsReported() {
         let body = #"{"code": "unauthenticated", "title": "A token is needed."}"#
-        let answer = ClusterConnection.Response(endpoint: "a", status: 401, headers: [:], body: Array(body.utf8))
-        let failure = #expect(throws: Failure.self) { try ClusterView(answer) }
+        let response = ClusterConnection.Response(endpoint: "a", status: 401, headers: [:], body: Array(body.utf8))
+        let failure = #expect(throws: Failure.self) { try ClusterView(response) }
         #expect(failure?.description == "a: unauthenticated: A token is needed.")
     }
 
@@ -180,8 +180,8 @@ import Testing
         #expect(Failure.unreachable("").exitCode == 3)
     }
 
-    /// That nobody says whether the money adds up does not mean that it does not.
-    @Test func withoutAVerdictNothingIsBroken() async throws {
+    /// A missing verdict does not mean that the ledger is unbalanced.
+    @Test func aMissingVerdictIsNotAViolation() async throws {
         let silent = try SilentNode()
         defer { silent.end() }
         for endpoint in ["http://127.0.0.1:1", "http://127.0.0.1:\(silent.port)"] {
@@ -189,7 +189,7 @@ import Testing
             let failure = await #expect(throws: Failure.self) { try await verify.run() }
             #expect(failure?.exitCode == 3, "\(endpoint)")
         }
-        // A write that was not answered may have happened: that is a failure.
+        // A write without a response may have taken effect, so the command fails.
         let put = try KeyValuePut.parse([
             "a", "b", "--endpoint", "http://127.0.0.1:\(silent.port)", "--timeout", "1", "--token", "t",
         ])
@@ -197,7 +197,7 @@ import Testing
         #expect(failure?.exitCode == 1)
     }
 
-    @Test func aNodeThatCannotBeReachedIsPassedOver() async throws {
+    @Test func anUnreachableNodeIsSkipped() async throws {
         // Port 1 is never listened to on the loopback interface.
         let connection = ClusterConnection(
             endpoints: ["http://127.0.0.1:1", "http://127.0.0.1:1"],

@@ -4,7 +4,7 @@ import Testing
 @testable import galactl
 
 @Suite struct LeadingOptionsTests {
-    /// What the tool makes of a line, with its words divided by spaces.
+    /// Reorders a space-separated command line as the tool does.
     private static func moved(_ line: String) -> String {
         LeadingOptions.moved(line.split(separator: " ").map(String.init)).joined(separator: " ")
     }
@@ -17,9 +17,9 @@ import Testing
         ("--output json kv put a -- -b", "kv put a --output json -- -b"),
         ("--output json -- status", "--output json -- status"),
     ])
-    func theyGoBehindTheVerb(line: String, expected: String) { #expect(Self.moved(line) == expected) }
+    func leadingOptionsMoveAfterTheSubcommand(line: String, expected: String) { #expect(Self.moved(line) == expected) }
 
-    @Test func theyGoBeforeThoseThatStandBehindTheVerb() throws {
+    @Test func leadingOptionsPrecedeTheSubcommandsOptions() throws {
         let line = ["--timeout", "5", "--output", "json", "kv", "get", "a", "--timeout", "7"]
         let moved = LeadingOptions.moved(line)
         #expect(moved == ["kv", "get", "a", "--timeout", "5", "--output", "json", "--timeout", "7"])
@@ -28,7 +28,7 @@ import Testing
         #expect(get.connection.timeout == 7 && get.connection.output == .json)
     }
 
-    @Test func everySharedOptionMayStandBeforeTheVerb() throws {
+    @Test func everySharedOptionMayPrecedeTheSubcommand() throws {
         let line = ["--endpoint", "http://a:1", "--token=t", "--output", "json", "--timeout", "5", "status"]
         let command = try Galactl.parseAsRoot(LeadingOptions.moved(line))
         let status = try #require(command as? Status)
@@ -41,7 +41,7 @@ import Testing
         "--verbose --output json status", "--outputs json status", "kv put a -- --output json", "--output",
         "--generate-completion-script bash",
     ])
-    func allElseStaysAsItIs(line: String) { #expect(Self.moved(line) == line) }
+    func otherArgumentsAreUnchanged(line: String) { #expect(Self.moved(line) == line) }
 
     @Test func anUnknownOptionStaysInFront() {
         #expect(Self.moved("--output json --verbose status") == "--verbose status --output json")
@@ -52,7 +52,7 @@ import Testing
         ["--output"], ["--output", "--token", "t", "status"], ["--output", "xml", "status"],
         ["--authority", "/nowhere/ca.pem", "status"], ["--authority", "/dev/null", "status"],
     ])
-    func wrongUsageIsTold(arguments: [String]) {
+    func usageErrorsAreReported(arguments: [String]) {
         let error = #expect(throws: (any Error).self) {
             try Galactl.parseAsRoot(LeadingOptions.moved(arguments))
         }

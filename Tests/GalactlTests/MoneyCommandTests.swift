@@ -22,7 +22,7 @@ import Testing
     }
 
     @Test(arguments: ["", "0", "-1", "+1", "12.345", "1,250", "12.", ".5", "1.2.3", "1e3", "99999999999999999999"])
-    func whatIsNoAmountIsRefused(text: String) { #expect(Amount(decimal: text, currency: "USD") == nil) }
+    func invalidAmountsAreRejected(text: String) { #expect(Amount(decimal: text, currency: "USD") == nil) }
 
     @Test(arguments: [true, false])
     func reconcileFailsOnlyIfADifferenceRemains(hasDifference: Bool) async throws {
@@ -51,6 +51,6 @@ import Testing
             try await run(["upgrade", "finalize"], nodes[0], nodes[1])
         }
         #expect(failure?.description.contains("different modes") == true)
-        #expect(!nodes.flatMap(\.asked).contains { $0.hasPrefix("POST") })
+        #expect(!nodes.flatMap(\.received).contains { $0.hasPrefix("POST") })
     }
 }

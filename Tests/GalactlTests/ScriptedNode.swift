@@ -1,7 +1,7 @@
 import Foundation
 import Glibc
 
-/// Answers each request on the loopback interface as a script says, and remembers what it was asked.
+/// A loopback server that responds according to a script and records the requests.
 final class ScriptedNode: @unchecked Sendable {
     typealias Script = @Sendable (_ request: String) -> (status: Int, body: String)
 
@@ -21,14 +21,13 @@ final class ScriptedNode: @unchecked Sendable {
 
     var endpoint: String { "http://127.0.0.1:\(listener.port)" }
 
-    /// What was asked, in order.
-    var asked: [String] { lock.withLock { requests } }
+    var received: [String] { lock.withLock { requests } }
 
     /// Wakes up the thread that waits for connections, which then ends.
     func end() { _ = shutdown(listener.socket, Int32(SHUT_RDWR)) }
 
     private func serve() {
-        // Whoever closed it earlier would let this thread wait at whatever socket has the same number next.
+        // If the socket were closed earlier, this thread could block on another socket that reuses the descriptor.
         defer { listener.end() }
         while true {
             let connection = accept(listener.socket, nil, nil)

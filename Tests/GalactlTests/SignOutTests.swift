@@ -13,8 +13,8 @@ import Testing
         "GET /v1/users/7": (200, user), "DELETE /v1/users/7/sessions": (204, ""),
     ]
 
-    /// What comes of the command at a node that knows one user, and what the node was asked.
-    private func signOut(_ user: String) async throws -> (result: Result<UserView, Failure>, asked: [String]) {
+    /// Runs the command against a node with one user. Returns the result and the node's requests.
+    private func signOut(_ user: String) async throws -> (result: Result<UserView, Failure>, received: [String]) {
         let node = try ScriptedNode { Self.answers[$0] ?? (404, Self.problem) }
         defer { node.end() }
         let command = try UserSignOut.parse([user])
@@ -24,22 +24,22 @@ import Testing
             result = .failure(failure)
         }
         await cluster.close()
-        return (result, node.asked)
+        return (result, node.received)
     }
 
     @Test func aUserIsSignedOutByNameOrID() async throws {
         for (user, look) in [("amelie", "GET /v1/users?username=amelie"), ("7", "GET /v1/users/7")] {
             let done = try await signOut(user)
             #expect(try done.result.get().username == "amelie")
-            #expect(done.asked == [look, "DELETE /v1/users/7/sessions"])
+            #expect(done.received == [look, "DELETE /v1/users/7/sessions"])
         }
     }
 
-    @Test func nobodyIsSignedOutByAnUnknownName() async throws {
+    @Test func anUnknownNameSignsOutNoUser() async throws {
         for user in ["berta", "8"] {
             let done = try await signOut(user)
             #expect(throws: Failure.self) { try done.result.get() }
-            #expect(done.asked.count == 1)
+            #expect(done.received.count == 1)
         }
     }
 }

@@ -1,6 +1,6 @@
 import Glibc
 
-/// Takes connections on the loopback interface, and says nothing.
+/// Accepts loopback connections and never responds.
 struct SilentNode {
     private struct Unavailable: Error {}
 

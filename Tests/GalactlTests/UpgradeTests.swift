@@ -3,7 +3,7 @@ import Testing
 
 @testable import galactl
 
-@Suite("What galactl upgrade shows and asks for")
+@Suite("galactl upgrade")
 struct UpgradeTests {
     private func view(_ level: Int?, _ known: [Int?], _ upgrade: ClusterView.Upgrade?) -> ClusterView {
         let nodes = known.enumerated().map { place, level in
@@ -15,7 +15,7 @@ struct UpgradeTests {
         return view
     }
 
-    @Test func theStateSaysWhatIsLeftToDo() {
+    @Test func theStatusShowsTheRemainingSteps() {
         let waiting = view(1, [2, 1], .init(level: 2, underWay: false, obstacles: ["node 2 is old: change it"]))
         #expect(
             UpgradeState(waiting).text == """
@@ -36,7 +36,7 @@ struct UpgradeTests {
         #expect(view(2, [2, 2], nil).upgradeLine == nil)
     }
 
-    @Test func aNodeOfTheFirstReleaseKnowsTheFirstLevel() {
+    @Test func aFirstReleaseNodeSupportsTheFirstLevel() {
         let old = view(nil, [nil, nil], nil)
         #expect(UpgradeState(old).level == 1)
         #expect(UpgradeState(old).nodes.map(\.level) == [1, nil])
@@ -57,14 +57,14 @@ struct UpgradeTests {
         try await command.run()
     }
 
-    @Test func aNodeOfTheFirstReleaseIsPassedOver() async throws {
+    @Test func aFirstReleaseNodeIsSkipped() async throws {
         let old = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.old) : (404, "{}") }
         let new = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (204, "") }
         try await finalize(old, new)
-        #expect(new.asked == ["GET /v1/cluster", "POST /v1/cluster/upgrade/finalize"])
+        #expect(new.received == ["GET /v1/cluster", "POST /v1/cluster/upgrade/finalize"])
     }
 
-    @Test func aRefusalIsToldAtOnce() async throws {
+    @Test func aRejectionIsReportedImmediately() async throws {
         let refusal = #"{"code":"refused","title":"No.","detail":"node 3 is down: start it"}"#
         let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (409, refusal) }
         let failure = await #expect(throws: Failure.self) { try await finalize(node) }

@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    /// Returns the exit code, and the number of nodes that were asked.
+    /// Returns the exit code and the number of nodes contacted.
     private func verify(_ responses: [(type: String, body: String)]) async throws -> [Int] {
         let nodes = try responses.map { response in
             try ScriptedNode(mediaType: response.type) { _ in (200, response.body) }
@@ -55,7 +55,7 @@ import Testing
         let command = try Verify.parse(["--endpoint", nodes.map(\.endpoint).joined(separator: ","), "--token", "t"])
         var code = 0
         do { try await command.run() } catch let failure as Failure { code = Int(failure.exitCode) }
-        return [code, nodes.count { !$0.asked.isEmpty }]
+        return [code, nodes.count { !$0.received.isEmpty }]
     }
 
     @Test func theNextNodeTakesOverFromOneThatStops() async throws {

@@ -10,7 +10,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
 }
 
 @Suite struct SnowflakeMinterTests {
-    @Test func aMillisecondHasNoMoreIdsThanTheFormat() {
+    @Test func idsPerMillisecondAreLimitedByTheFormat() {
         var minter = SnowflakeMinter(lease())
         var ids: [SnowflakeID] = []
         #expect(minter.mint(upTo: 5_000, into: &ids, at: start) == .waitForNextMillisecond)
@@ -22,7 +22,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(ids.allSatisfy { $0.worker == 3 })
     }
 
-    @Test func aClockThatStepsBackFindsTheMinterWhereItWas() {
+    @Test func aBackwardClockStepDoesNotRewindTheMinter() {
         var minter = SnowflakeMinter(lease())
         var ids: [SnowflakeID] = []
         #expect(minter.mint(upTo: 1, into: &ids, at: start + 5) == nil)
@@ -39,19 +39,19 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(ids.last.map(\.millisecondsSince1970) == start + 7)
     }
 
-    @Test func noIdLiesOutsideItsLease() {
+    @Test func noIDIsMintedOutsideItsLease() {
         var minter = SnowflakeMinter(lease(milliseconds: 2))
         var ids: [SnowflakeID] = []
         #expect(minter.mint(upTo: 1, into: &ids, at: 0) == nil)
         #expect(ids[0].millisecondsSince1970 == start)
         #expect(minter.mint(upTo: 2, into: &ids, at: start + 2) == .leaseIsOver)
-        // Its time has gone behind the lease: it does not come back.
+        // The minter's time has passed the lease and never moves back.
         #expect(minter.mint(upTo: 2, into: &ids, at: start) == .leaseIsOver)
         #expect(ids.count == 1)
         #expect(minter.millisecondsLeft(at: start) == 0)
     }
 
-    @Test func aRenewedLeaseGoesOnWhereTheOldOneEnded() {
+    @Test func aRenewedLeaseContinuesFromTheOldOne() {
         var minter = SnowflakeMinter(lease(milliseconds: 2))
         var ids: [SnowflakeID] = []
         #expect(minter.mint(upTo: 20_000, into: &ids, at: 0) == .leaseIsOver)
@@ -62,7 +62,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(Set(ids).count == 16_384)
     }
 
-    /// As a gift to a hundred causes of one home needs them.
+    /// A gift to a hundred causes of one home needs this many.
     @Test func aHundredIDsOfOneHomeCostAHundredNumbers() {
         var minter = SnowflakeMinter(lease())
         let home = Home(5)
@@ -70,7 +70,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         var ids: [SnowflakeID] = []
         #expect(minter.mint(homes: homes, into: &ids, at: start) == .waitForNextMillisecond)
         #expect(ids.count == 64)
-        // The rest of the millisecond is there for everybody else.
+        // The rest of the millisecond remains available to other callers.
         var others: [SnowflakeID] = []
         #expect(minter.mint(upTo: 10_000, into: &others, at: start) == .waitForNextMillisecond)
         #expect(others.count == 4_096 - 64)
@@ -82,9 +82,9 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(Set(ids + others).count == 2 * 4_096)
     }
 
-    /// However calls for homes and for any id follow each other, each number of a millisecond is minted once.
+    /// Each sequence number of a millisecond is minted once, however calls with and without a home interleave.
     @Test(arguments: 1...50 as ClosedRange<UInt64>)
-    func noNumberIsGivenUpForAnother(seed: UInt64) {
+    func noSequenceNumberIsWasted(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         var minter = SnowflakeMinter(lease(milliseconds: 1))
         var all: [SnowflakeID] = []
@@ -111,7 +111,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(all.count == 4_096 && Set(all).count == 4_096)
     }
 
-    @Test func aHomeWithoutNumbersIsNotWaitedForByAClockThatWasSetBack() {
+    @Test func anExhaustedHomeDoesNotWaitForAClockThatWasSetBack() {
         var minter = SnowflakeMinter(lease())
         var ids: [SnowflakeID] = []
         #expect(minter.mint(upTo: 1, into: &ids, at: start + 5) == nil)
@@ -122,7 +122,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         #expect(Set(ids).count == ids.count)
     }
 
-    @Test func partsAreFoundAgainInAnId() throws {
+    @Test func idComponentsRoundTrip() throws {
         let id = SnowflakeID(milliseconds: SnowflakeID.millisecondCount - 1, worker: 1_023, sequence: 4_095)
         #expect(id.rawValue == UInt64(Int64.max))
         #expect(id.milliseconds == SnowflakeID.millisecondCount - 1)

@@ -8,17 +8,16 @@ import Testing
 
 private let start: UInt64 = 1_750_000_000_000
 
-/// A process that mints, with a clock that does what clocks do, and some that they should not.
+/// A minting process with a faulty clock.
 private struct Process {
     var minter: SnowflakeMinter?
     /// How far the clock is from cluster time, in milliseconds.
     var skew: Int64 = 0
-    /// The last id that was minted for who asked for any.
+    /// The last id minted for a request without a home.
     var last: SnowflakeID?
-    /// The last id of each home, whichever way it was asked for.
+    /// The last id of each home, from either kind of request.
     var lastOfHome: [Home: SnowflakeID] = [:]
 
-    /// What somebody asks for.
     enum Wanted {
         case any(Int)
         case homes([Home])
@@ -33,7 +32,7 @@ private struct Process {
         }
     }
 
-    /// Mints what it can; a new lease where it needs one.
+    /// Mints as many ids as possible, acquiring a new lease if needed.
     mutating func mint(_ wanted: Wanted, _ leases: WorkerLeases, at time: UInt64) async throws -> [SnowflakeID] {
         var ids: [SnowflakeID] = []
         guard var minter else {
@@ -58,7 +57,7 @@ private struct Process {
         return ids
     }
 
-    /// Whether ids are in order behind those that were minted before.
+    /// Whether the ids sort after those minted earlier.
     mutating func isInOrder(_ ids: [SnowflakeID], _ wanted: Wanted) -> Bool {
         var isInOrder = true
         for id in ids {
@@ -73,10 +72,10 @@ private struct Process {
     }
 }
 
-/// Processes mint, pause, restart, and their clocks step; the store loses answers: no id comes twice, and each process's
-/// ids rise: those of each home, and those that were asked for without one.
+/// Processes pause and restart, clocks step, and the store loses responses. Ids stay unique, and within a process they
+/// increase for each home and for requests without a home.
 @Test(arguments: 1...12 as ClosedRange<UInt64>)
-func noIdComesTwiceWhateverClocksAndProcessesDo(_ seed: UInt64) async throws {
+func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
     let backend = ModelBackend(seed: seed, startMilliseconds: start, failures: .each(perMille: 30))
     let leases = WorkerLeases(Database(backend), length: .seconds(1))
     var generator = SeededGenerator(seed: seed)
@@ -127,7 +126,7 @@ func noIdComesTwiceWhateverClocksAndProcessesDo(_ seed: UInt64) async throws {
         #expect(Set(all).count == 15_000)
     }
 
-    @Test func idsForHomesNameThemInTheirOrder() async throws {
+    @Test func idsMatchTheRequestedHomesInOrder() async throws {
         let source = source()
         let homes = (0..<300).map { Home(UInt8($0 % 3 == 0 ? 7 : $0 % 64)) }
         let all = try await withThrowingTaskGroup(of: [UInt64].self) { group in
@@ -145,7 +144,7 @@ func noIdComesTwiceWhateverClocksAndProcessesDo(_ seed: UInt64) async throws {
         #expect(SnowflakeID(rawValue: first)?.worker != SnowflakeID(rawValue: second)?.worker)
     }
 
-    @Test func afterALongPauseTheWorkerMayBeSomebodyElses() async throws {
+    @Test func aWorkerMayBeReassignedAfterALongPause() async throws {
         let first = source(leaseLength: .seconds(1))
         let before = try await first.mint(1)[0]
         backend.advance(by: .seconds(3_600))
@@ -156,7 +155,7 @@ func noIdComesTwiceWhateverClocksAndProcessesDo(_ seed: UInt64) async throws {
         #expect(after > before)
     }
 
-    @Test func theLeaseIsRenewedAfterHalfOfIt() async throws {
+    @Test func theLeaseIsRenewedAtHalfItsDuration() async throws {
         let backend = backend
         let sleeps = NIOLockedValueBox<[Duration]>([])
         let source = SnowflakeSource(
@@ -170,7 +169,7 @@ func noIdComesTwiceWhateverClocksAndProcessesDo(_ seed: UInt64) async throws {
                         sleeps.append(duration)
                         return sleeps.count
                     }
-                    // The keeper ends with its task; this is where one would notice.
+                    // The renewal loop ends with its task, and observes cancellation here.
                     if count > 3 { withUnsafeCurrentTask { $0?.cancel() } }
                     try Task.checkCancellation()
                 }
@@ -179,11 +178,11 @@ func noIdComesTwiceWhateverClocksAndProcessesDo(_ seed: UInt64) async throws {
         await withTaskGroup(of: Void.self) { $0.addTask { await source.keepLease() } }
         let first = sleeps.withLockedValue { $0 }.prefix(3)
         #expect(first.allSatisfy { (.milliseconds(4_900)...Duration.milliseconds(5_000)).contains($0) })
-        // While it was kept, nobody asked for a lease of his own.
+        // No caller acquired another lease while this one was being renewed.
         #expect(backend.contents.count == 1)
     }
 
-    @Test func withoutAStoreThereIsAnErrorAndNoId() async throws {
+    @Test func mintingFailsWhenTheStoreIsUnavailable() async throws {
         backend.failures = FailureOdds(noLeader: 1_000)
         let source = source()
         await #expect(throws: TransactionError.noLeader) { try await source.mint(1) }

@@ -35,7 +35,7 @@ import Testing
         ),
     ]
 
-    @Test(arguments: replies) func readsWhatTheSenderWrote(name: String, text: String) throws {
+    @Test(arguments: replies) func readsTheSendersText(name: String, text: String) throws {
         let bytes = try Self.fixture(name)
         let withCRLF = bytes.flatMap { $0 == 10 ? [13, 10] : [$0] }
         let piped = Array("From ada@example.org  Mon Mar  1 10:15:00 2027\n".utf8) + bytes
@@ -122,7 +122,7 @@ import Testing
         "The page says:\n> Card declined", "> Which one?\nThe first.\n> When?\nToday.", "> Only a quotation",
         "From: Berlin\nTo: Paris\nWhich train?",
     ])
-    func keepsWhatIsNotHistory(text: String) { #expect(Self.mail("", text).reply.text == text) }
+    func keepsTextThatIsNotQuotedHistory(text: String) { #expect(Self.mail("", text).reply.text == text) }
 
     @Test func keepsAForwardedMail() throws {
         #expect(ParsedMail(try Self.fixture("gmail-forward")).reply.text.hasSuffix("The transfer was made."))

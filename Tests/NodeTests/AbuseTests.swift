@@ -5,7 +5,7 @@ import Testing
 @testable import GalaNode
 @testable import KVStore
 
-@Suite("What strangers do to the port between nodes", .serialized, .timeLimit(.minutes(2)))
+@Suite("Abuse of the peer port", .serialized, .timeLimit(.minutes(2)))
 struct AbuseTests {
     /// One node of two, without TLS, so that a raw socket reaches the handshake.
     private func openNode(_ adjust: @escaping (inout TransportOptions) -> Void = { _ in }) async throws -> TestCluster {
@@ -39,7 +39,7 @@ struct AbuseTests {
         return true
     }
 
-    /// The node gives a connection up in this way, so many times.
+    /// Expects the node to drop the given number of connections with this failure.
     private func expect(
         _ node: Node,
         fails count: Int = 1,
@@ -59,7 +59,7 @@ struct AbuseTests {
             for count in [1, 16, 100, 5_000, 100_000] {
                 let connection = try RawConnection(to: node.address)
                 connection.send((0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) })
-                // A beginning may still become something; it must not wait for that for ever.
+                // A short input may be a valid prefix, but the node must not wait forever.
                 if count >= 16 { #expect(connection.isEnded()) }
             }
             try await eventually("they are refused") { node.metrics.connectionsRefused >= 4 }
@@ -70,7 +70,7 @@ struct AbuseTests {
         }
     }
 
-    @Test("a frame that says it is huge is not waited for")
+    @Test("a frame with a huge declared length is rejected immediately")
     func hugeFrame() async throws {
         let cluster = try await openNode()
         let node = try #require(cluster.nodes[NodeID(1)])
@@ -85,7 +85,7 @@ struct AbuseTests {
         await cluster.stopAll()
     }
 
-    @Test("whoever says nothing, or says it too slowly, is sent away", arguments: [false, true])
+    @Test("a silent or slow client is disconnected", arguments: [false, true])
     func slowLoris(isSecure: Bool) async throws {
         let cluster = try TestCluster(2)
         cluster.adjust = { configuration in
@@ -97,7 +97,7 @@ struct AbuseTests {
         let slow = try RawConnection(to: node.address)
         var encoder = FrameEncoder()
         encoder.append(hello())
-        // What a TLS hello begins with, and of which much is still to come.
+        // The prefix of a much longer TLS hello.
         let beginning: [UInt8] = [22, 3, 1, 1, 0, 1, 0, 0, 252, 3, 3] + [UInt8](repeating: 0, count: 40)
         for byte in isSecure ? beginning : encoder.takeBytes() {
             guard slow.send([byte]) else { break }
@@ -110,7 +110,7 @@ struct AbuseTests {
         await cluster.stopAll()
     }
 
-    @Test("whoever introduces himself wrongly is told why")
+    @Test("an invalid hello is rejected with the reason")
     func wrongHello() async throws {
         let cluster = try await openNode()
         let node = try #require(cluster.nodes[NodeID(1)])
@@ -132,7 +132,7 @@ struct AbuseTests {
         await cluster.stopAll()
     }
 
-    @Test("who is let in must speak for itself only, and send nothing else than messages")
+    @Test("an admitted peer may send only messages, and only under its own id")
     func wrongMessages() async throws {
         let cluster = try await openNode()
         let node = try #require(cluster.nodes[NodeID(1)])
@@ -159,7 +159,7 @@ struct AbuseTests {
         await cluster.stopAll()
     }
 
-    @Test("many connections are no more than the limit, and keep no peer out")
+    @Test("connections stay within the limit and do not lock out a peer")
     func manyConnections() async throws {
         let cluster = try await openNode { $0.maxConnections = 8 }
         let node = try #require(cluster.nodes[NodeID(1)])
@@ -172,7 +172,7 @@ struct AbuseTests {
         await cluster.stopAll()
     }
 
-    @Test("a peer that greets and falls silent is given up")
+    @Test("a peer that goes silent after the handshake is disconnected")
     func silentPeer() async throws {
         let cluster = try await openNode {
             $0.silenceTimeout = .milliseconds(200)
@@ -187,7 +187,7 @@ struct AbuseTests {
     }
 
     @Test(
-        "a peer that reads nothing costs no more memory than its queue, and is given up",
+        "a peer that reads nothing uses no more memory than its queue, and is disconnected",
         arguments: [4 << 10, 64 << 10]
     )
     func deafPeer(chunkBytes: Int) async throws {

@@ -7,7 +7,7 @@ import Testing
 
 @Suite("Certificates of a cluster")
 struct CertificateTests {
-    @Test("making them again changes nothing")
+    @Test("generating certificates is idempotent")
     func again() throws {
         let directory = TemporaryDirectory()
         let first = try CertificateAuthority.create(in: directory.path)
@@ -18,7 +18,7 @@ struct CertificateTests {
         #expect(try files.contents() == before)
     }
 
-    @Test("nobody but their owner may read them")
+    @Test("only the owner may read the files")
     func modes() throws {
         let directory = TemporaryDirectory()
         let files = try CertificateAuthority.create(in: directory.path).issue(node: 5, in: directory.path)
@@ -28,7 +28,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("a certificate names its node, this machine, and what was asked for")
+    @Test("a certificate names its node, this machine, and the requested hosts")
     func names() throws {
         let directory = TemporaryDirectory()
         let authority = try CertificateAuthority.create(in: directory.path)
@@ -54,7 +54,7 @@ struct CertificateTests {
         #expect(none.map(\.file) == [.certificate, .key, .authority])
     }
 
-    @Test("one that expires soon, or was made for other names, or by another authority, is made anew")
+    @Test("a certificate is reissued if it expires soon, or has other names or another authority")
     func renewal() throws {
         let directory = TemporaryDirectory()
         let now = Date()
@@ -75,7 +75,7 @@ struct CertificateTests {
         #expect(try files.contents().certificate != third.certificate)
     }
 
-    @Test("an authority that has lost a part of itself is not replaced")
+    @Test("an incomplete authority is not replaced")
     func incomplete() throws {
         for lost in ["ca.key", "ca.pem"] {
             let directory = TemporaryDirectory()
@@ -87,7 +87,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("a list tells of each certificate whether it can be used")
+    @Test("the list shows whether each certificate is usable")
     func list() throws {
         let directory = TemporaryDirectory()
         let now = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.down))

@@ -25,7 +25,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("two nodes remember everything over a restart of both")
+    @Test("two nodes keep all data across a restart of both")
     func restart() async throws {
         let cluster = try TestCluster(2)
         try await cluster.startAll()
@@ -36,7 +36,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("a leader that ends without a goodbye is followed at once")
+    @Test("a leader that stops without a goodbye is replaced immediately")
     func abandoned() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
@@ -50,7 +50,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("a node that stops in order is not taken for dead")
+    @Test("a node that shuts down gracefully is not considered dead")
     func goodbye() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
@@ -86,54 +86,54 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("what is passed on for a client's request carries its id")
+    @Test("forwarded messages carry the client's request id")
     func traces() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
         try await cluster.put("a", "1")
         let leader = try await cluster.waitForLeader()
-        let asked = try #require(cluster.ids.first { $0 != leader }.flatMap { cluster.nodes[$0] })
+        let requested = try #require(cluster.ids.first { $0 != leader }.flatMap { cluster.nodes[$0] })
         let traces = Monitor<[String]>([])
         try await cluster.nodes[leader]?.withLoop { loop in
             loop.onTraced = { trace, _ in traces.withLock { $0.append(trace) } }
         }
         for trace in ["r-1", nil] {
-            let answer = try await RequestTrace.$id.withValue(trace) {
-                try await asked.asking { loop, reply in
+            let response = try await RequestTrace.$id.withValue(trace) {
+                try await requested.asking { loop, reply in
                     loop.execute(on: TestCluster.partition, patience: .seconds(10), reply: reply) { _ in
                         [.put(key: [1], value: [2])]
                     }
                 }
             }
-            #expect(answer == .decided(.applied))
+            #expect(response == .decided(.applied))
         }
-        // Where leadership has moved meanwhile, it was proposed elsewhere.
+        // If leadership has moved meanwhile, another node proposed the command.
         let stayed = try await cluster.leader() == leader
-        let told = Set(traces.withLock { $0 })
-        #expect(told == ["r-1"] || (told.isEmpty && !stayed))
+        let reported = Set(traces.withLock { $0 })
+        #expect(reported == ["r-1"] || (reported.isEmpty && !stayed))
         await cluster.stopAll()
     }
 
-    @Test("after its end a node refuses, and leaves nobody waiting")
-    func afterTheEnd() async throws {
+    @Test("a stopped node rejects requests and leaves no caller waiting")
+    func afterShutdown() async throws {
         let cluster = try TestCluster(2)
         try await cluster.startAll()
         try await cluster.put("a", "1")
         let node = try #require(cluster.nodes[NodeID(1)])
-        // Alone, the other cannot commit anything: what it is asked stays unanswered until it ends.
+        // The remaining node cannot commit alone, so its requests stay pending until it stops.
         let leader = try await cluster.waitForLeader()
         let other = try #require(cluster.nodes[leader])
         await cluster.stop(try #require(cluster.ids.first { $0 != leader }))
         async let pending = other.put(CommandID(900), [1], [2])
         await other.abandon()
-        let answer = try? await pending
-        #expect(answer == nil || answer == .unknown)
+        let response = try? await pending
+        #expect(response == nil || response == .unknown)
         await node.stop()
         await #expect(throws: NodeStopped.self) { try await node.withLoop { _ in } }
         await cluster.stopAll()
     }
 
-    @Test("a disk that cannot synchronise ends the process, and answers nothing that it cannot know")
+    @Test("a failed sync ends the process without reporting an uncertain outcome")
     func failStop() async throws {
         let cluster = try TestCluster(1)
         let configuration = try cluster.configuration(of: NodeID(1))

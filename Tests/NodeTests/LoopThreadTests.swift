@@ -7,7 +7,7 @@ import Testing
 
 @Suite("The loop's thread")
 struct LoopThreadTests {
-    /// What actions on the loop write, which nobody reads before the loop has ended.
+    /// Written by actions on the loop, and read only after the loop has ended.
     final class Notes: @unchecked Sendable {
         var lines: [Int] = []
         var isOnLoop = true
@@ -28,12 +28,12 @@ struct LoopThreadTests {
         #expect(notes.isOnLoop)
     }
 
-    @Test("what the loop puts off runs behind everything that has come from elsewhere")
+    @Test("deferred actions run after all actions from other threads")
     func later() async {
         let loop = LoopThread()
         let notes = Notes()
         let gate = Monitor(false)
-        // What comes while the loop is held up is there together when its next round begins.
+        // Actions submitted while the loop is blocked all run in its next round.
         await withCheckedContinuation { continuation in
             loop.enqueue {
                 continuation.resume()
@@ -51,7 +51,7 @@ struct LoopThreadTests {
         #expect(notes.lines == [0, 1, 2])
     }
 
-    @Test("what is put off to the end of the round comes behind all of it, and soon where there is no round")
+    @Test("an action deferred to the end of a round runs last, or promptly outside a round")
     func afterRound() async {
         let loop = LoopThread()
         let notes = Notes()
@@ -72,7 +72,7 @@ struct LoopThreadTests {
         #expect(notes.lines == [0, 1, 2, 3])
     }
 
-    @Test("answers are given together, in their order, on the event loops of those who have asked")
+    @Test("responses are delivered together and in order, on the callers' event loops")
     func replies() async throws {
         let loop = LoopThread()
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
@@ -99,13 +99,13 @@ struct LoopThreadTests {
         #expect(numbers[1] == Array(stride(from: 1, to: 100, by: 2)))
     }
 
-    @Test("timers go off in the order of their moments, and not too early")
+    @Test("timers fire in deadline order, and never early")
     func timers() async {
         let loop = LoopThread()
         let notes = Notes()
         let start = monotonicNanoseconds()
         await withCheckedContinuation { continuation in
-            // Each counts from its own call, and this thread may have to wait in between.
+            // Each delay starts at its own call, and this thread may be preempted in between.
             loop.enqueue(after: .milliseconds(1_500)) {
                 notes.lines.append(3)
                 continuation.resume()
@@ -118,11 +118,11 @@ struct LoopThreadTests {
         #expect(notes.lines == [1, 2, 3])
     }
 
-    @Test("a timer that takes longer than the time to its next turn holds nobody else up", .timeLimit(.minutes(1)))
+    @Test("a timer that overruns its interval does not starve other actions", .timeLimit(.minutes(1)))
     func slowTimers() async {
         let loop = LoopThread()
         let notes = Notes()
-        /// Sets itself again before it works, as ticks do.
+        /// Reschedules itself before doing its work, as ticks do.
         @Sendable func tick() {
             if notes.lines.count == 1 { return }
             loop.enqueue(after: .milliseconds(1), tick)
@@ -142,7 +142,7 @@ struct LoopThreadTests {
         #expect(notes.lines == [1])
     }
 
-    @Test("work runs beside the loop, one after the other for a worker, and its completion on the loop")
+    @Test("work runs off the loop, serially per worker, and completes on the loop")
     func workers() async {
         let loop = LoopThread()
         let notes = Notes()
@@ -155,7 +155,7 @@ struct LoopThreadTests {
                 }
             }
         }
-        // The end waits for work that was given, and for its completions.
+        // Shutdown waits for submitted work and its completions.
         await loop.ended()
         #expect(notes.lines == Array(0..<100))
         #expect(notes.isOnLoop)

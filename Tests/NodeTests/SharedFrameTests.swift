@@ -5,9 +5,9 @@ import Testing
 @testable import GalaNode
 @testable import KVStore
 
-@Suite("Messages that leave together")
+@Suite("Message batching")
 struct SharedFrameTests {
-    @Test("what actions add that follow one another at once shares a frame")
+    @Test("messages from consecutive actions share a frame")
     func followingActions() async throws {
         let peer = try await DeafPeer(
             Hello(versions: 1...1, cluster: ClusterID(0xC1), node: NodeID(2), incarnation: 7, traffic: .consensus)

@@ -6,9 +6,9 @@ import Testing
 
 @testable import GalaNode
 
-@Suite("Whom nodes talk to", .serialized, .timeLimit(.minutes(2)))
+@Suite("Peer authentication", .serialized, .timeLimit(.minutes(2)))
 struct TrustTests {
-    /// Two nodes of which the second is not quite right; returns when either has refused the other in this way.
+    /// Starts two nodes, the second misconfigured, and waits until either rejects the other with this failure.
     private func refusal(
         _ what: String,
         of adjust: @escaping (inout NodeConfiguration) throws -> Void,
@@ -78,7 +78,7 @@ struct TrustTests {
         }
     }
 
-    @Test("a node that is none of the peers is refused, though its certificate is good")
+    @Test("a node that is not a peer is rejected despite a valid certificate")
     func stranger() async throws {
         let cluster = try TestCluster(2)
         let first = try await cluster.start(NodeID(1))
@@ -101,7 +101,7 @@ struct TrustTests {
         await cluster.stopAll()
     }
 
-    @Test("files that are put right are read without a restart")
+    @Test("repaired files are reloaded without a restart")
     func reload() async throws {
         let cluster = try TestCluster(2)
         let copies = "\(cluster.directory.path)/copies"

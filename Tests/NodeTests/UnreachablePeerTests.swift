@@ -8,7 +8,7 @@ import Testing
         let (one, two) = (NodeID(1), NodeID(2))
         let cluster = try TestCluster(2)
         let first = try await cluster.start(one)
-        // Unlike `start`, this does not tell the first node where the second one listens.
+        // Unlike `start`, this does not give the first node the second one's address.
         let second = try await Node.start(try cluster.configuration(of: two), logger: quiet) { code in
             Issue.record("a store has failed: \(code)")
         }

@@ -1,7 +1,6 @@
 import Glibc
 
-/// A port on the loopback interface at which nobody listens. It is taken until ``end()``, so that no other test comes to listen
-/// there.
+/// A loopback port without a listener. It stays bound until ``end()``, so that no other test can listen on it.
 struct ClosedPort {
     private struct Unavailable: Error {}
 

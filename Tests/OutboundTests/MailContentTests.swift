@@ -4,7 +4,7 @@ import Testing
 
 @testable import gala
 
-/// What the sandbox shows of a mail.
+/// How the sandbox displays a mail.
 @Suite struct MailContentTests {
     private static let mail = """
         Subject: =?utf-8?Q?Caf=C3=A9_?= =?UTF-8?B?w7xiZXI=?= & <b>
@@ -48,8 +48,8 @@ import Testing
         #expect(MailContent([]).headers.isEmpty)
     }
 
-    /// Anything at all is a mail.
-    @Test func nothingIsAnError() {
+    /// Any input is accepted as a mail.
+    @Test func parsingNeverFails() {
         var random = SeededGenerator(seed: 5)
         let pieces = [
             "Content-Type: ", "multipart/mixed; boundary=b", "text/html", "\r\n", "\r\n\r\n", "--b", "--b--",
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func textStaysTextOnPages() {
+    @Test func textIsEscapedOnPages() {
         let nasty = #"<script>alert("1")</script>'&"#
         let details = OutboxItem.Details(kind: .mail, from: nasty, to: [nasty], subject: nasty)
         let item = OutboxItem(id: "1", receivedAt: .distantPast, bytes: 1, details: details)

@@ -3,7 +3,8 @@ import Testing
 
 @testable import Outbound
 
-/// At which point of an SMTP conversation a lost connection means that the mail was not taken, and at which nobody can know.
+/// Depending on the SMTP stage, a lost connection means either that the mail was not accepted or that the outcome is
+/// unknown.
 @Suite(.timeLimit(.minutes(2))) struct MailPointsTests {
     private static let conversation: [ScriptedServer.Step] = [
         .say("220 here\r\n"), .expect("EHLO"), .expect("\r\n"), .say("250-here\r\n250 SIZE 1000\r\n"),
@@ -12,7 +13,7 @@ import Testing
         .expect("hello\r\n.\r\n"), .say("250 taken\r\n"),
     ]
 
-    /// Each step at which the server speaks, and whether it has the whole mail then.
+    /// Each step at which the server replies, and whether it has the whole mail by then.
     private static let points = [(0, false), (3, false), (6, false), (8, false), (10, false), (12, true)]
 
     private func mail(_ message: String = "Subject: x\r\n\r\nhello\r\n") -> OutgoingMail {
@@ -24,12 +25,12 @@ import Testing
         return CurlTransport(OutboundOptions(mail: server, allowsPrivateAddresses: true))
     }
 
-    @Test(arguments: points) func aServerFallsSilent(place: Int, hasMail: Bool) async throws {
+    @Test(arguments: points) func theServerStopsResponding(place: Int, hasMail: Bool) async throws {
         let server = try await ScriptedServer.start(Self.conversation[..<place] + [.stall])
         let outside = outside(server.port)
         async let result = outside.send(mail())
         await server.hasEnded()
-        // Stands for the end of the call's time.
+        // Simulates the call's timeout.
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
         #expect(isUnanswered(end) == hasMail && isRefusedForNow(end) != hasMail, "\(end)")
@@ -45,7 +46,7 @@ import Testing
         await server.stop()
     }
 
-    /// The end mark never leaves, however much the system takes on the way.
+    /// The end-of-data marker is never sent, however much the kernel buffers.
     @Test func aServerStopsReadingInTheMessage() async throws {
         let script = Self.conversation[..<10] + [.stopReading, .say("354 go on\r\n"), .stall]
         let server = try await ScriptedServer.start(Array(script))
@@ -72,7 +73,7 @@ import Testing
         (12, "354 what?", .unanswered(reason: "354 what?")),
         (12, "hello", .unanswered(reason: "what the mail server answered is not SMTP")),
     ])
-    func answersAreUnderstood(place: Int, answer: String, result: CallResult) async throws {
+    func repliesAreClassified(place: Int, answer: String, result: CallResult) async throws {
         let server = try await ScriptedServer.start(Self.conversation[..<place] + [.say(answer + "\r\n"), .stall])
         let outside = outside(server.port)
         #expect(await outside.send(mail()) == result)
@@ -80,7 +81,7 @@ import Testing
         await server.stop()
     }
 
-    @Test func nobodyListens() async throws {
+    @Test func theConnectionIsRefused() async throws {
         let port = try ClosedPort()
         defer { port.end() }
         let outside = outside(port.number)
@@ -91,7 +92,7 @@ import Testing
 
     /// Mails, and a refused one in between, need one connection. When the server has closed it, the next mail opens another and
     /// does not fail.
-    @Test func connectionsAreUsedAgain() async throws {
+    @Test func connectionsAreReused() async throws {
         let again: [ScriptedServer.Step] = [.expect("RSET\r\n"), .say("250 ok\r\n")]
         let refused: [ScriptedServer.Step] = [
             .expect("MAIL"), .expect("\r\n"), .say("250 ok\r\n"), .expect("RCPT"), .expect("\r\n"),
@@ -114,7 +115,7 @@ import Testing
     }
 
     @Test(arguments: ["", "a", "a@", "@b", "a b@c", "a@b>\r\nDATA", "a@b\n", "a@b\0", "<a@b>", "a@b> SIZE=1"])
-    func whatIsNoAddressReachesNobody(address: String) async throws {
+    func nothingIsSentToAnInvalidAddress(address: String) async throws {
         let server = try await ScriptedServer.start(Self.conversation)
         let outside = outside(server.port)
         let mail = OutgoingMail(sender: "a@example.org", recipient: address, message: [])

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Outbound
 
-/// What follows from the rejections that common mail servers send.
+/// Classification of the rejections that common mail servers send.
 @Suite(.timeLimit(.minutes(2))) struct MailRejectionTests {
     /// The command that a server rejects, as the number of steps before its reply.
     enum Stage: Int, Sendable {
@@ -27,11 +27,11 @@ import Testing
         let server = try await ScriptedServer.start(script)
         var mailServer = MailServer(host: "127.0.0.1", port: server.port, security: .plainToLoopback)
         mailServer.clientNames = ["gala.example.org"]
-        let outside = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: true))
+        let outbound = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: true))
         let mail = OutgoingMail(sender: "a@example.org", recipient: recipient, message: Array("x: y\r\n\r\nz".utf8))
         var result = CallResult.done
-        for _ in 0..<count { result = await outside.send(mail) }
-        await outside.shutDown()
+        for _ in 0..<count { result = await outbound.send(mail) }
+        await outbound.shutDown()
         await server.stop()
         return (result, server.seen)
     }

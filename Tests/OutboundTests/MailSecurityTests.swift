@@ -55,17 +55,17 @@ import Testing
             authority: authority,
             login: MailServer.Login(username: "gala", password: "secret")
         )
-        let outside = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: false))
+        let outbound = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: false))
         let message = Array("x: y\r\n\r\nz\r\n".utf8)
-        let result = await outside.send(
+        let result = await outbound.send(
             OutgoingMail(sender: "a@example.org", recipient: "b@example.org", message: message)
         )
-        await outside.shutDown()
+        await outbound.shutDown()
         await server.stop()
         return result
     }
 
-    @Test func theConversationChangesToTLSAndLogsIn() async throws {
+    @Test func theSessionUpgradesToTLSAndLogsIn() async throws {
         let (authority, context) = try certificate()
         let script = Self.upgrade + Self.login + [.say("235 hello gala\r\n")] + Self.mail
         let server = try await ScriptedServer.start(script, tls: context)
@@ -88,12 +88,12 @@ import Testing
             authority: authority,
             login: login
         )
-        let outside = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: false))
+        let outbound = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: false))
         let message = Array("x: y\r\n\r\nz\r\n".utf8)
-        let trace = await outside.sendTracing(
+        let trace = await outbound.sendTracing(
             OutgoingMail(sender: "a@example.org", recipient: "b@example.org", message: message)
         )
-        await outside.shutDown()
+        await outbound.shutDown()
         await server.stop()
         #expect((trace.result == .done) == isAccepted)
         #expect(trace.dialogue.first == "S: 220 here")
@@ -103,15 +103,15 @@ import Testing
         #expect(!text.contains("secret") && !text.contains("AGdhbGEAc2VjcmV0"))
     }
 
-    @Test func theConversationBeginsWithTLS() async throws {
+    @Test func theSessionStartsWithTLS() async throws {
         let (authority, context) = try certificate()
         let script = [.say("220 here\r\n")] + Self.login + [.say("235 hello gala\r\n")] + Self.mail
         let server = try await ScriptedServer.start(script, tls: context, isTLSFromStart: true)
         #expect(await send(server, .tls, authority) == .done)
     }
 
-    /// A wrong password is a fault of the configuration: the mail waits.
-    @Test func aRefusedLoginIsToldAndMayBeRepeated() async throws {
+    /// A wrong password is a configuration error, so the mail stays queued.
+    @Test func aRejectedLoginIsReportedAndRetryable() async throws {
         let (authority, context) = try certificate()
         let script = Self.upgrade + Self.login + [.say("535 5.7.8 wrong password\r\n"), .stall]
         let server = try await ScriptedServer.start(script, tls: context)

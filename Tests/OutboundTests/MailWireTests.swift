@@ -3,7 +3,7 @@ import Testing
 @testable import Outbound
 @testable import gala
 
-/// Mails on the wire: what one side writes the other reads, however it is cut into pieces.
+/// SMTP encoding and decoding agree under any fragmentation.
 @Suite struct MailWireTests {
     private static let pieces = [
         ".", "..", "\r\n", "\r\n.", "\r\n.\r\n", "\n", "\r", "\n.\n", "\r.\r", "x", "QUIT\r\n", "ü",
@@ -19,7 +19,7 @@ import Testing
         return lines.flatMap { Array($0.utf8) + [13, 10] }
     }
 
-    @Test func messagesArriveAsTheyWere() throws {
+    @Test func messagesRoundTrip() throws {
         var random = SeededGenerator(seed: 2)
         for _ in 0..<2_000 {
             let text = String(decoding: random.bytes(of: Self.pieces, upTo: 12), as: UTF8.self)
@@ -36,7 +36,7 @@ import Testing
             }
             let expected = SMTPSession.Mail(sender: "a@b", recipients: ["c@d"], source: normal(message))
             #expect(actions == [.keep(expected)], "\(text.debugDescription)")
-            // Whatever a message says, no server sees a command in it, not even one that is content with LF.
+            // No message can inject a command, even into a server that accepts bare LF.
             let lines = String(decoding: data, as: UTF8.self).unicodeScalars.split(separator: "\n")
             #expect(lines.dropLast().allSatisfy { String($0) != ".\r" && String($0) != "." })
         }
@@ -49,7 +49,7 @@ import Testing
         #expect(MailData.encode([]) == Array(".\r\n".utf8))
     }
 
-    @Test func answersComeInPieces() throws {
+    @Test func fragmentedRepliesAreParsed() throws {
         var received = Array("250-one\r\n250 t".utf8)
         #expect(try MailReply.take(from: &received) == nil)
         received += Array("wo\r\n354\r\n".utf8)
@@ -58,7 +58,7 @@ import Testing
         #expect(received.isEmpty)
     }
 
-    @Test func whatIsNoAnswerIsRefused() {
+    @Test func malformedRepliesAreRejected() {
         for text in [
             "hello\r\n", "25 x\r\n", "\r\n", "150 x\r\n", "999 x\r\n", "250x\r\n",
             String(repeating: "x", count: 20_000),
@@ -80,14 +80,14 @@ import Testing
         }
     }
 
-    @Test func domainsInOtherLettersHaveAnASCIIForm() {
+    @Test func internationalizedDomainsHaveAnASCIIForm() {
         #expect(MailCalls.address("ada@bücher.example") == "ada@xn--bcher-kva.example")
         #expect(MailCalls.address("adä@example.org") == "adä@example.org")
         #expect(MailCalls.address("ada+list@[127.0.0.1]") == "ada+list@[127.0.0.1]")
         #expect(MailCalls.address("o'neil@example.org") == "o'neil@example.org")
     }
 
-    @Test func aCallThatHasSentEverythingMayWaitForItsAnswer() {
+    @Test func aFullySentCallMayWaitForItsResponse() {
         let ending = ShutdownSignal()
         let time = CallDeadline(ending)
         #expect(time.milliseconds(isAllSent: false, now: time.start) == 30_001)

@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    /// After a 500 a session may exist, whatever the body says.
+    /// After a 500 a session may exist, regardless of the body.
     @Test(arguments: [
         (400, "parameter_unknown", ["false", "absent"]), (400, "", ["false"]), (500, "parameter_unknown", ["false"]),
     ])

@@ -16,7 +16,7 @@ import Testing
         "100::1", "2001::1", "2001:db8::1", "2002:a00:1::1", "2002:7f00:1::", "3fff::1", "fc00::1", "fd12:3456::1",
         "fe80::1", "fe80::1%eth0", "fec0::1", "ff02::1", "4000::1",
     ])
-    func theseArePrivate(text: String) throws {
+    func privateAddressesAreRecognized(text: String) throws {
         #expect(try #require(NetworkAddress(host: text)).isPublic == false)
     }
 
@@ -27,7 +27,7 @@ import Testing
         "2606:4700::1111",
         "3ffe::1",
     ])
-    func theseArePublic(text: String) throws {
+    func publicAddressesAreRecognized(text: String) throws {
         #expect(try #require(NetworkAddress(host: text)).isPublic)
     }
 
@@ -45,8 +45,8 @@ import Testing
         }
     }
 
-    /// Texts are read as the system reads them, or an address could pass for a name.
-    @Test func textsAreReadAsTheSystemReadsThem() {
+    /// Parsing must match the system's, or an address could be mistaken for a host name.
+    @Test func parsingMatchesTheSystemParser() {
         var random = SeededGenerator(seed: 1)
         let pieces = [
             "0", "1", "7", "9", "255", "256", "0x7f", "0X1", "010", "08", "65535", "65536", "16777216", "4294967295",
@@ -67,7 +67,7 @@ import Testing
             } else if inet_aton(text, &short) != 0 {
                 expected = withUnsafeBytes(of: short) { Array($0) }
             }
-            // The system stops at a space, and looks up what ends in a dot; libcurl removes that dot.
+            // The system stops at a space, and resolves text that ends in a dot; libcurl removes that dot.
             if text.contains(" ") || text.hasSuffix(".") { continue }
             if expected != nil { addresses += 1 }
             #expect(NetworkAddress(host: text)?.bytes == expected, "\(text)")
@@ -75,7 +75,7 @@ import Testing
         #expect(addresses > 500)
     }
 
-    /// What libcurl asks before it connects, asked with addresses that nobody connects to.
+    /// Calls libcurl's pre-connect callback directly. No connection is made.
     @Test(arguments: [
         ("10.0.0.1", SocketRule.Allowed.publicOnly, false), ("::1", .publicOnly, false), ("8.8.8.8", .publicOnly, true),
         ("2606:4700::1111", .publicOnly, true), ("8.8.8.8", .loopbackOnly, false), ("127.0.0.1", .loopbackOnly, true),
@@ -87,13 +87,13 @@ import Testing
         let memory = UnsafeMutableRawPointer.allocate(byteCount: 256, alignment: 16)
         defer { memory.deallocate() }
         memory.initializeMemory(as: UInt8.self, repeating: 0, count: 256)
-        let asked = memory.assumingMemoryBound(to: curl_sockaddr.self)
-        asked.pointee.family = isIPv4 ? AF_INET : AF_INET6
-        asked.pointee.socktype = Int32(SOCK_STREAM.rawValue)
+        let requested = memory.assumingMemoryBound(to: curl_sockaddr.self)
+        requested.pointee.family = isIPv4 ? AF_INET : AF_INET6
+        requested.pointee.socktype = Int32(SOCK_STREAM.rawValue)
         let place = try #require(MemoryLayout<curl_sockaddr>.offset(of: \.addr)) + (isIPv4 ? 4 : 8)
         (memory + place).copyMemory(from: address.bytes, byteCount: address.bytes.count)
         let rule = SocketRule(allowed)
-        let socket = rule.open(asked)
+        let socket = rule.open(requested)
         #expect((socket >= 0) == isMade)
         #expect(rule.refused == (isMade ? nil : address))
         if socket >= 0 { close(socket) }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Outbound
 
-/// HTTP requests: what is sent, which answers are understood, and when nobody can know whether a request was taken.
+/// HTTP requests: their content, the classification of responses, and unknown outcomes.
 @Suite(.timeLimit(.minutes(2))) struct PostTests {
     private static let body = #"{"type":"x"}"#
 
@@ -27,7 +27,7 @@ import Testing
         return (result, server.seen)
     }
 
-    @Test func theRequestIsWhatWasAskedFor() async throws {
+    @Test func theRequestIsSentAsSpecified() async throws {
         let (result, seen) = try await result([.say("HTTP/1.1 204 No Content\r\n\r\n")])
         #expect(result == .done)
         let lines = seen.received.split(separator: "\r\n", omittingEmptySubsequences: false).map(String.init)
@@ -41,7 +41,7 @@ import Testing
 
     @Test(arguments: [
         ("200 OK\r\nContent-Length: 2\r\n\r\nok", CallResult.done),
-        // The status is the answer; the rest may never come.
+        // The status decides the result; the body may never arrive.
         ("202 Accepted\r\nContent-Length: 9\r\n\r\nok", .done),
         ("410 Gone\r\n\r\n", .refusedForGood(reason: "HTTP 410")),
         ("302 Found\r\nLocation: /\r\nContent-Length: 0\r\n\r\n", .refusedForNow(reason: "HTTP 302")),
@@ -56,35 +56,35 @@ import Testing
             .refusedForNow(reason: "HTTP 503")
         ),
     ])
-    func answersAreUnderstood(answer: String, expected: CallResult) async throws {
+    func responsesAreClassified(answer: String, expected: CallResult) async throws {
         let (result, seen) = try await result([.say("HTTP/1.1 " + answer), .stall])
         #expect(result == expected)
         #expect(seen.connections == 1)
     }
 
-    @Test func aDateToComeBackAtIsUnderstood() async throws {
+    @Test func aRetryAfterDateIsParsed() async throws {
         let answer = "HTTP/1.1 503 Busy\r\nRetry-After: Fri, 31 Dec 2100 23:59:59 GMT\r\nContent-Length: 0\r\n\r\n"
         guard case .refusedForNow(_, let retryAfter) = try await result([.say(answer), .stall]).0 else {
-            Issue.record("it is an answer")
+            Issue.record("expected a temporary rejection")
             return
         }
         #expect(retryAfter == .seconds(366 * 86_400))
     }
 
-    /// A request that was sent whole and not answered is never repeated by itself.
+    /// A fully sent request without a response is never retried automatically.
     @Test(arguments: ["", "HTTP/1.", "HTTP/1.1 100 Continue\r\n\r\n", "hello\r\n"])
-    func aServerClosesWithoutAnAnswer(answer: String) async throws {
+    func theServerClosesWithoutAResponse(answer: String) async throws {
         let (result, seen) = try await result([.say(answer), .close])
         #expect(isUnanswered(result), "\(result)")
         #expect(seen.connections == 1)
     }
 
-    @Test func aServerFallsSilent() async throws {
+    @Test func theServerStopsResponding() async throws {
         let server = try await ScriptedServer.start([.expect(Self.body), .stall])
         let outside = outside()
         async let result = outside.post(post(server.port))
         await server.hasEnded()
-        // Stands for the end of the call's time.
+        // Simulates the call's timeout.
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
         #expect(isUnanswered(end), "\(end)")
@@ -102,7 +102,7 @@ import Testing
         await server.stop()
     }
 
-    @Test func nobodyListens() async throws {
+    @Test func theConnectionIsRefused() async throws {
         let port = try ClosedPort()
         defer { port.end() }
         let outside = outside()
@@ -111,12 +111,12 @@ import Testing
         #expect(isRefusedForNow(await outside.post(post(port.number))))
     }
 
-    /// Text of users cannot add a field or a request.
+    /// User input cannot inject a header field or a request.
     @Test(arguments: [
         ("a", "b\r\nc: d"), ("a\r\nb", "c"), ("a:", "b"), ("", "b"), ("Host", "b"), ("content-length", "1"),
         ("a", "\0"),
     ])
-    func whatIsNoFieldIsNotSent(name: String, value: String) async throws {
+    func invalidHeaderFieldsAreNotSent(name: String, value: String) async throws {
         #expect(throws: InvalidRequest.self) { try HeaderList([.init(name, value)]) }
     }
 
@@ -134,7 +134,7 @@ import Testing
         "https://example.org", "HTTPS://Example.org:8443/a?b=c#d", "https://example.org/ü x", "https://bücher.example/",
         "https://8.8.8.8/", "https://[2606:4700::1111]/",
     ])
-    func urlsOfUsersMayBeWhatPeopleWrite(url: String) throws {
+    func commonFormsOfUserURLsAreAccepted(url: String) throws {
         _ = try PostURL(url, allowsPrivateAddresses: false)
     }
 }

@@ -35,7 +35,7 @@ import Testing
         #expect(answers(text) == expected)
     }
 
-    @Test func whatFollowsAMailWaitsUntilItIsKept() {
+    @Test func pipelinedCommandsWaitUntilTheMailIsStored() {
         var session = SMTPSession()
         let mail = "MAIL FROM:<a@b>\r\nRCPT TO:<c@d>\r\nDATA\r\n.\r\n"
         #expect(session.receive((mail + mail).utf8).count == 4)
@@ -43,7 +43,7 @@ import Testing
         #expect(session.kept(false) == [.reply("452 4.3.1 the mail cannot be written to the outbox")])
     }
 
-    @Test func tooLargeAMailIsReadToItsEndAndRefused() {
+    @Test func anOversizedMailIsDrainedAndRejected() {
         var session = SMTPSession(maxMailBytes: 1_000)
         _ = session.receive("MAIL FROM:<a@b>\r\nRCPT TO:<c@d>\r\nDATA\r\n".utf8)
         for _ in 0..<1_000 { #expect(session.receive("......\r\n".utf8).isEmpty) }
@@ -54,8 +54,8 @@ import Testing
         )
     }
 
-    /// Garbage gives errors; the same bytes in other pieces give the same answers.
-    @Test func piecesDoNotMatter() {
+    /// Garbage produces errors, and fragmenting it differently produces the same replies.
+    @Test func fragmentationDoesNotChangeReplies() {
         var random = SeededGenerator(seed: 4)
         let pieces = [
             "MAIL FROM:<a@b>", "RCPT TO:<c@d>", "DATA", "RSET", "\r\n", "\r\n", "\r\n.\r\n", ".", "<", ">", ":", " ",

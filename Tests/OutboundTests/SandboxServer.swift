@@ -11,7 +11,7 @@ import PaymentSandbox
 
 /// The sandbox's gateway on a loopback port, with a Stripe client for it.
 struct SandboxServer: Sendable {
-    /// For requests that are answered. Other tests may hold Swift's threads for many seconds.
+    /// For requests that get a response. Other tests may block Swift's threads for many seconds.
     static let timeout = Duration.seconds(100)
 
     let gateway: StripeGateway

@@ -8,7 +8,7 @@ import Testing
 @testable import Outbound
 @testable import gala
 
-/// From a call to the outside to the outbox, and back out of it.
+/// Sends outbound calls to the sandbox and reads them back from its outbox.
 @Suite(.timeLimit(.minutes(2))) final class SandboxTests {
     private let directory =
         "\(FileManager.default.temporaryDirectory.path)/gala-outbox-\(UInt64.random(in: 0 ... .max))"
@@ -26,20 +26,20 @@ import Testing
         return OutgoingMail(sender: "a@example.org", recipient: recipient, message: Array(message.utf8))
     }
 
-    @Test func mailsComeOutAsTheyWentIn() async throws {
+    @Test func mailsRoundTrip() async throws {
         let outbox = try Outbox(directory: directory)
         let server = try await SMTPServer.start(on: .init(host: "127.0.0.1", port: 0), outbox: outbox, threads: threads)
         let port = server.channel.localAddress?.port ?? 0
         let mailServer = MailServer(host: "127.0.0.1", port: port, security: .plainToLoopback)
-        let outside = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: true))
+        let outbound = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: true))
         var mails = ["ada@example.org", "ädä@example.org", "ada+tag@example.org", "o'neil@example.org"].map {
             mail(to: $0, "Grüße \($0)")
         }
         mails.append(mail(to: "large@example.org", String(repeating: "0123456789\r\n", count: 20_000)))
         await withTaskGroup { group in
-            for mail in mails { group.addTask { #expect(await outside.send(mail) == .done) } }
+            for mail in mails { group.addTask { #expect(await outbound.send(mail) == .done) } }
         }
-        await outside.shutDown()
+        await outbound.shutDown()
         await server.close()
         for mail in mails {
             let item = try #require(outbox.items.first { $0.details.to == [mail.recipient] })
@@ -65,7 +65,7 @@ import Testing
             #expect(texts(outbox) == ["4", "3", "2"])
             #expect(throws: StartFailure.self) { try Outbox(directory: directory) }
         }
-        // What a crash may leave.
+        // A crash may leave a partial file.
         try Data("half".utf8).write(to: URL(filePath: directory + "/9.eml.draft"))
         try Data("{}".utf8).write(to: URL(filePath: directory + "/9.json"))
         limits.items = 2

@@ -3,11 +3,11 @@ import NIOCore
 import NIOPosix
 import NIOSSL
 
-/// A server that follows a script with everybody who connects, and then stays as the script has left it.
+/// Runs a script on every connection, then leaves the connection as it is.
 final class ScriptedServer: Sendable {
     enum Step: Sendable {
         case say(String)
-        /// Waits until this has been received, and forgets everything up to its end.
+        /// Waits for this text and discards the input up to its end.
         case expect(String)
         case stopReading
         case startTLS
@@ -16,7 +16,6 @@ final class ScriptedServer: Sendable {
         case close
     }
 
-    /// What the server has seen.
     struct Log: Sendable {
         var connections = 0
         var received = ""

@@ -12,7 +12,7 @@ struct SeededGenerator: RandomNumberGenerator {
         return mixed ^ (mixed >> 31)
     }
 
-    /// Pieces put together by chance, of which parsers must not lose a byte.
+    /// Concatenates random fragments. Parsers must not lose a byte of them.
     mutating func bytes(of pieces: [String], upTo count: Int) -> [UInt8] {
         var bytes: [UInt8] = []
         for _ in 0..<Int.random(in: 0...count, using: &self) {

@@ -72,7 +72,7 @@ import Testing
             try await server.post("/dashboard/refund", "intent=\(refunded)")
             #expect(await refund(2, refunded).error?.code == "charge_already_refunded")
 
-            // The sandbox's clock is moved ahead and so stands still, which keeps the refund pending.
+            // Moving the sandbox's clock ahead freezes it, which keeps the refund pending.
             _ = try await server.journal.read { book, now in book.balance(at: now + 3_600_000).count }
             let disputed = try await server.charge(Money(1_200, "USD"), "tok_refund_late").id
             #expect(try await refund(3, disputed).get().status == .pending)

@@ -14,7 +14,8 @@ import Testing
     private let directory =
         "\(FileManager.default.temporaryDirectory.path)/gala-gateway-\(UInt64.random(in: 0 ... .max))"
     private static let usd = Currency("USD") ?? { preconditionFailure("the dollar is a currency") }()
-    /// For requests that are answered. The sandbox's routes run on Swift's threads, which other tests may hold for many seconds.
+    /// For requests that get a response. The sandbox's routes run on Swift's threads, which other tests may block for
+    /// many seconds.
     private static let patience = Duration.seconds(100)
 
     deinit { try? FileManager.default.removeItem(atPath: directory) }
@@ -38,7 +39,7 @@ import Testing
         CardCharge(payment: PaymentID(payment), money: Money(1_000, usd), source: source)
     }
 
-    @Test func aChargeIsMadeAndConfirmedAndTellsItsFee() async throws {
+    @Test func aChargeIsCreatedAndConfirmedAndReportsItsFee() async throws {
         try await test { gateway, journal in
             let patience = Self.patience
             guard case .done(let made) = await gateway.create(Self.charge("tok_ok"), attempt: 1, patience: patience)
@@ -48,16 +49,16 @@ import Testing
             }
             #expect(made.status == .requiresConfirmation && made.payment == PaymentID(7) && made.money?.amount == 1_000)
             for attempt in 2...3 as ClosedRange<UInt64> {
-                let answer = await gateway.confirm(made.id, returnURL: nil, attempt: attempt, patience: patience)
+                let response = await gateway.confirm(made.id, returnURL: nil, attempt: attempt, patience: patience)
                 if attempt == 2 {
-                    guard case .done(let paid) = answer else {
-                        Issue.record("not paid: \(answer)")
+                    guard case .done(let paid) = response else {
+                        Issue.record("not paid: \(response)")
                         return
                     }
                     #expect(paid.status == .succeeded && paid.fee == 10)
-                } else if case .refused = answer {
+                } else if case .refused = response {
                 } else {
-                    Issue.record("confirmed twice: \(answer)")
+                    Issue.record("confirmed twice: \(response)")
                 }
             }
             guard case .refused = await gateway.cancel(made.id, attempt: 4, patience: patience) else {
@@ -68,21 +69,21 @@ import Testing
             var expected = GatewayRefund(refund: RefundID(9), status: .succeeded)
             (expected.intent, expected.money) = (made.id, order.money)
             for isRepeated in [false, false, true] {
-                let answer = await gateway.refund(order, isRepeated: isRepeated, patience: patience)
+                let response = await gateway.refund(order, isRepeated: isRepeated, patience: patience)
                 expected.id = try await journal.read { book, now in book.refunds(of: made.id, at: now).last?.id }
-                #expect(answer == .done(expected))
+                #expect(response == .done(expected))
             }
             let balance = try await journal.read { book, now in book.balance(at: now).map(\.amount) }
             #expect(balance == [590])
         }
-        // Everything is there again after a restart.
+        // The state survives a restart.
         try await test { gateway, journal in
             let balance = try await journal.read { book, now in book.balance(at: now).map(\.amount) }
             #expect(balance == [590])
         }
     }
 
-    @Test func aJournalThatCannotBeReadIsNotHeld() throws {
+    @Test func anUnreadableJournalIsNotLeftLocked() throws {
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         try Data("{\n".utf8).write(to: URL(filePath: directory + "/journal"))
         for _ in 0..<2 {
@@ -91,7 +92,7 @@ import Testing
         }
     }
 
-    @Test func refusalsAndSilenceAreToldApart() async throws {
+    @Test func rejectionsAndTimeoutsAreDistinguished() async throws {
         try await test { gateway, journal in
             let patience = Self.patience
             guard case .refused = await gateway.create(Self.charge("tok_none"), attempt: 1, patience: patience),
@@ -106,16 +107,16 @@ import Testing
                     patience: patience
                 )
             else {
-                Issue.record("the sandbox answers something else")
+                Issue.record("unexpected response from the sandbox")
                 return
             }
-            let answer = await gateway.confirm(declined.id, returnURL: nil, attempt: 4, patience: patience)
-            guard case .done(let intent) = answer else {
-                Issue.record("a declined card comes to \(answer)")
+            let response = await gateway.confirm(declined.id, returnURL: nil, attempt: 4, patience: patience)
+            guard case .done(let intent) = response else {
+                Issue.record("a declined card comes to \(response)")
                 return
             }
             #expect(intent.status == .requiresPaymentMethod && intent.reason == "Your card was declined.")
-            // It may be given up before the sandbox has come to it: then it is sent again, as the same request.
+            // The call may time out before the sandbox handles it. It is then retried as the same request.
             repeat {
                 let nothing = await gateway.confirm(silent.id, returnURL: nil, attempt: 5, patience: .milliseconds(300))
                 guard case .unknown = nothing else {
@@ -136,15 +137,15 @@ import Testing
             }
             let stranger = StripeGateway(url: "http://127.0.0.1:9", apiKey: "sk_x")
             guard case .unknown = await stranger.intent("pi_1", patience: .seconds(1)) else {
-                Issue.record("nobody answers")
+                Issue.record("expected an unknown outcome")
                 return
             }
             await stranger.shutDown()
         }
     }
 
-    /// A card is kept with a first payment, charged without its owner, and forgotten.
-    @Test func aCardIsKeptChargedAgainAndForgotten() async throws {
+    /// A card is saved with the first payment, charged off-session, and detached.
+    @Test func aCardIsSavedChargedAgainAndDetached() async throws {
         try await test { gateway, journal in
             let patience = Self.patience
             var first = Self.charge("tok_ok")
@@ -193,16 +194,16 @@ import Testing
         #expect(StripeAmount.fault(in: money) == nil)
         #expect(StripeAmount.number(of: money) == theirs)
         #expect(StripeAmount.money(theirs, code.lowercased()) == money)
-        // What a bank takes back.
+        // Chargebacks are negative.
         #expect(StripeAmount.money(-theirs, code.lowercased()) == Money(-ours, money.currency))
     }
 
     @Test(arguments: [("KWD", 1_251), ("MGA", 1_250)])
-    func amountsThatCardsCannotPayAreFaults(code: String, amount: Int64) throws {
+    func amountsThatCardsCannotPayAreValidationErrors(code: String, amount: Int64) throws {
         #expect(StripeAmount.fault(in: Money(amount, try #require(Currency(code))))?.code == "unsupported-amount")
     }
 
-    /// A part of a payment can be an amount that Stripe cannot write. Rounded, it would not be what the ledger says.
+    /// A partial refund can be an amount that Stripe cannot represent. Rounding it would disagree with the ledger.
     @Test func aRefundIsNeverRounded() async throws {
         let ariary = try #require(Currency("MGA"))
         try await test { gateway, _ in

@@ -30,7 +30,7 @@ import Testing
         #expect(first.missing.isEmpty, "`make packages` installs fonts")
     }
 
-    @Test func aDocumentSaysWhatItIs() throws {
+    @Test func aDocumentHasMetadata() throws {
         let printed = try Self.document([.paragraph("Text")], language: .german).print()
         try Reader.read(printed.bytes) { reader in
             let properties = try reader.properties()
@@ -41,9 +41,9 @@ import Testing
         #expect(String(decoding: printed.bytes, as: UTF8.self).contains("/Lang (de)"))
     }
 
-    /// One row more each time, so that pages end at every place.
+    /// One more row each time, so that the page break falls at every position.
     @Test(arguments: 20...50)
-    func tablesGoOnOnTheNextPage(rows: Int) throws {
+    func tablesContinueOnTheNextPage(rows: Int) throws {
         let printed = try Self.document([.heading("Gifts"), .table(Self.table(rows: rows))]).print()
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
@@ -52,11 +52,11 @@ import Testing
             let text = pages.joined()
             for number in 1...rows { #expect(text.contains("Row \(number) of many")) }
             let last = try #require(pages.last)
-            #expect(last.contains("Sum") && last.contains("Row \(rows) of many"), "a sum does not stand alone")
+            #expect(last.contains("Sum") && last.contains("Row \(rows) of many"), "a sum is never alone on a page")
         }
     }
 
-    @Test func whatIsHigherThanAPageIsDivided() throws {
+    @Test func contentTallerThanAPageIsSplit() throws {
         let words = (1...4_000).map { "w\($0)" }
         let long = words.joined(separator: " ")
         let row = DocumentTable.Row([.text("\(long)"), .text("short")])
@@ -71,14 +71,14 @@ import Testing
         }
     }
 
-    @Test func emojiMayStandFirst() throws {
+    @Test func textMayStartWithAnEmoji() throws {
         let part = [Block.heading("🎉 Gala"), .paragraph("🎟️")]
         let document = Document(title: "A", language: .english, author: "Gala", madeAt: 0, parts: [part, part])
         #expect(try document.print().pages == 2)
     }
 
     /// A hundred columns do not fit on a sheet; still nothing may be lost beyond its edge.
-    @Test func figuresWrapWhereThereIsNoRoom() throws {
+    @Test func figuresWrapIfTheyDoNotFit() throws {
         let amount = DocumentTable.Cell.amount(Amount(123_456_789, decimals: 2, currency: "USD"))
         let columns = (0..<12).map { _ in DocumentTable.Column("Sum", .amount) }
         let rows = [DocumentTable.Row(columns.map { _ in amount })]
@@ -90,7 +90,7 @@ import Testing
     }
 }
 
-@Suite struct PressTests {
+@Suite struct DocumentRendererTests {
     private static let document = Document(
         title: "A",
         language: .english,
@@ -99,31 +99,31 @@ import Testing
         parts: [[.title("Title"), .paragraph("Some words, 学校, أمل.")]]
     )
 
-    @Test func manyWhoPrintGetTheSame() async throws {
-        let press = DocumentRenderer(waitingLimit: 100)
+    @Test func concurrentCallersGetIdenticalOutput() async throws {
+        let renderer = DocumentRenderer(waitingLimit: 100)
         let expected = try Self.document.print().bytes
         try await withThrowingTaskGroup(of: [UInt8].self) { group in
-            for _ in 0..<100 { group.addTask { try await press.print(Self.document).bytes } }
+            for _ in 0..<100 { group.addTask { try await renderer.print(Self.document).bytes } }
             for try await bytes in group { #expect(bytes == expected) }
         }
-        try await press.shutDown()
+        try await renderer.shutDown()
     }
 
-    @Test func whoComesToAFullQueueIsToldSoAtOnce() async throws {
-        let press = DocumentRenderer(waitingLimit: 0)
-        await #expect(throws: RenderError.busy) { try await press.print(Self.document) }
-        try await press.shutDown()
+    @Test func aFullQueueRejectsImmediately() async throws {
+        let renderer = DocumentRenderer(waitingLimit: 0)
+        await #expect(throws: RenderError.busy) { try await renderer.print(Self.document) }
+        try await renderer.shutDown()
     }
 
-    /// Without the lock in `Fonts`, this ends the process nearly each time.
-    @Test func threadsThatPrintAtOnceDoNotDisturbEachOther() async throws {
+    /// Without the lock in `Fonts`, this nearly always crashes.
+    @Test func renderingIsThreadSafe() async throws {
         let texts = ["Words", "学校", "أمل", "🎉", "Ωμέγα", "שלום", "हिन्दी", "ไทย", "한국어", "தமிழ்", "বাংলা", "አማርኛ"]
         let documents = texts.indices.map { first in
             let blocks = (0..<3).map { Block.heading("\(texts[(first + $0 * 5) % texts.count])") }
             return Document(title: "A", language: .english, author: "Gala", madeAt: 0, parts: [blocks])
         }
         let expected = try documents.map { try $0.print().bytes }
-        // Threads that end take what belongs to them along.
+        // Exiting threads free their thread-local state.
         for _ in 0..<4 {
             let threads = NIOThreadPool(numberOfThreads: 8)
             threads.start()

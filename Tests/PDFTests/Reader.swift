@@ -3,11 +3,11 @@ import Testing
 
 @testable import PDF
 
-/// Reads a PDF file as people do: with programs that we did not write.
+/// Reads a PDF file with independent tools.
 struct Reader {
     private let file: URL
 
-    /// Reads a document, for as long as a test takes.
+    /// The reader is valid only inside the closure.
     static func read(_ bytes: [UInt8], _ look: (Reader) throws -> Void) throws {
         let name = "paper-\(UInt64.random(in: 0 ... .max)).pdf"
         let file = FileManager.default.temporaryDirectory.appending(path: name)
@@ -16,13 +16,13 @@ struct Reader {
         try look(Reader(file: file))
     }
 
-    /// What can be copied from it, in lines as they stand on the pages; pages end with a form feed.
+    /// The extractable text in page layout. Pages end with a form feed.
     func text() throws -> String { try run("pdftotext", ["-layout", file.path, "-"]) }
 
-    /// What it says of itself, one value a line.
+    /// The document's metadata, one value per line.
     func properties() throws -> String { try run("pdfinfo", [file.path]) }
 
-    /// What a scanner finds in the QR code of a page.
+    /// Decodes the QR code on a page.
     func code(onPage page: Int) throws -> String {
         let picture = file.deletingPathExtension().path
         defer { try? FileManager.default.removeItem(atPath: picture + ".png") }

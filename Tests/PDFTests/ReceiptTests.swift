@@ -30,7 +30,7 @@ import Testing
         )
     }
 
-    @Test func aReceiptSaysWhoGaveWhatToWhom() throws {
+    @Test func aReceiptShowsDonorAmountAndRecipient() throws {
         try Reader.read(Self.receipt().document(in: .english).print().bytes) { reader in
             let text = try reader.text()
             for words in [
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test(arguments: DocumentLanguage.allCases)
-    func itPromisesNothingAboutTaxes(language: DocumentLanguage) throws {
+    func aReceiptMakesNoTaxClaims(language: DocumentLanguage) throws {
         try Reader.read(Self.receipt().document(in: language, .letter).print().bytes) { reader in
             let text = try reader.text().lowercased()
             for word in ["tax", "steuer", "fiscal", "impuesto", "impôt", "deducib", "déductib"] {
@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    @Test func itTellsWhatWentBackSince() throws {
+    @Test func aReceiptShowsLaterRefunds() throws {
         try Reader.read(Self.receipt(returned: 2_500).document(in: .english).print().bytes) { reader in
             let text = try reader.text()
             #expect(text.contains(/Returned to you +−25.00/) && text.contains(/Your gift +25.00/))
@@ -74,7 +74,7 @@ import Testing
     ]
 
     @Test(arguments: names)
-    func whateverNamesAreTheProgramsWordsStayTheirs(name: String) throws {
+    func namesCannotAlterTheFixedText(name: String) throws {
         let printed = try Self.receipt([name, "Plain"], donor: name).document(in: .english).print()
         #expect(printed.missing.isEmpty && printed.pages == 1)
         try Reader.read(printed.bytes) { reader in

@@ -36,7 +36,7 @@ import Testing
         )
     }
 
-    /// As long as the codes of tickets are, and on coarse pictures as cheap scanners take them.
+    /// Uses codes of realistic length, and low-resolution images like those of cheap scanners.
     @Test func aScannerReadsEachPagesCode() throws {
         let codes = ["A", "B"].map { String(repeating: $0 + "-x_9", count: 28).prefix(111) }.map(String.init)
         let tickets = try codes.map { Self.ticket(.valid(try Self.pattern($0))) }
@@ -52,7 +52,7 @@ import Testing
         }
     }
 
-    @Test func aTicketSaysWhenInTheEventsTimeZone() throws {
+    @Test func aTicketShowsTheTimeInTheEventsTimeZone() throws {
         let ticket = Self.ticket(.valid(try Self.pattern("code")))
         try Reader.read(TicketDocument.document([ticket], in: .english).print().bytes) { reader in
             let text = try reader.text().replacing("\u{A0}", with: " ")
@@ -65,7 +65,7 @@ import Testing
         }
     }
 
-    @Test func whatOpensNoDoorHasNoCode() throws {
+    @Test func anInvalidTicketHasNoCode() throws {
         for (code, reason) in [
             (TicketDocument.Code.used, "was used"), (.refunded, "was refunded"), (.cancelled, "was cancelled"),
             (.suspended, "is disputed"),
@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    /// Whatever it is called, the ticket stays on its page, and the code can be read.
+    /// With any name, the ticket fits on its page and the code stays readable.
     @Test(arguments: ReceiptTests.names + [String(repeating: "W", count: 200), String(repeating: "字", count: 200)])
     func namesDoNotCoverTheCode(name: String) throws {
         let printed = try TicketDocument.document(

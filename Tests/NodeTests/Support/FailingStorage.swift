@@ -3,7 +3,7 @@ import Synchronization
 
 @testable import GalaNode
 
-/// A real directory whose synchronising fails once it is told to.
+/// A real directory whose syncs fail on demand.
 final class FailingStorage: NodeStorage {
     private let base: DirectoryStorage
     private let fails: Switch

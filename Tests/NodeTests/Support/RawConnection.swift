@@ -6,7 +6,7 @@ import Synchronization
 
 @testable import GalaNode
 
-/// A socket that keeps to no rules, and never waits for longer than a few seconds.
+/// A raw socket with timeouts of a few seconds.
 final class RawConnection {
     let descriptor: Int32
 
@@ -24,7 +24,7 @@ final class RawConnection {
                 connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
             }
         }
-        guard status == 0 else { throw TooLate(what: "a connection, errno \(errno)") }
+        guard status == 0 else { throw TimeoutError(expectation: "a connection, errno \(errno)") }
     }
 
     deinit { close(descriptor) }
@@ -56,7 +56,7 @@ final class RawConnection {
         }
     }
 
-    /// True once the other side closes, whatever it says before.
+    /// True once the peer closes the connection. Discards any data.
     func isEnded() -> Bool {
         var chunk = [UInt8](repeating: 0, count: 4096)
         while true {
@@ -67,7 +67,7 @@ final class RawConnection {
     }
 }
 
-/// A peer that greets as it should, and then reads nothing any more.
+/// A peer that completes the handshake and then stops reading.
 final class DeafPeer: Sendable {
     let address: NodeAddress
     private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)

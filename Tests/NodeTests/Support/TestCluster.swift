@@ -8,7 +8,7 @@ import Testing
 
 @testable import GalaNode
 
-/// A directory that goes when the test is over.
+/// Removed when the test ends.
 final class TemporaryDirectory: Sendable {
     let path: String
 
@@ -23,21 +23,21 @@ final class TemporaryDirectory: Sendable {
     }
 }
 
-/// Waits until something holds, looking again and again; fails the test when the time is over.
+/// Polls until the condition holds. Fails the test on timeout.
 func eventually(
-    _ what: String,
+    _ expectation: String,
     within limit: Duration = .seconds(30),
     _ condition: () async throws -> Bool
 ) async throws {
     let clock = ContinuousClock()
     let end = clock.now + limit
     while try await !condition() {
-        if clock.now >= end { throw TooLate(what: what) }
+        if clock.now >= end { throw TimeoutError(expectation: expectation) }
         try await Task.sleep(for: .milliseconds(2))
     }
 }
 
-struct TooLate: Error { let what: String }
+struct TimeoutError: Error { let expectation: String }
 
 /// Real nodes on the loopback interface, with certificates of one authority and directories of their own.
 final class TestCluster {
@@ -70,7 +70,7 @@ final class TestCluster {
             peers: peers,
             security: .mutualTLS(files)
         )
-        // The disks of test machines may be fuller than a node likes.
+        // Test machines may have less free space than the default reserve.
         configuration.loop.reservedDiskBytes = 16 << 20
         configuration.loop.criticalDiskBytes = 4 << 20
         configuration.loop.resumeDiskBytes = 17 << 20
@@ -78,7 +78,7 @@ final class TestCluster {
         return configuration
     }
 
-    /// Starts a node, and tells the others where it is now.
+    /// Starts a node and gives the others its new address.
     @discardableResult
     func start(_ id: NodeID) async throws -> Node {
         let node = try await Node.start(try configuration(of: id), logger: quiet) { code in
@@ -89,7 +89,7 @@ final class TestCluster {
         return node
     }
 
-    /// Starts all, and makes a group of all of them.
+    /// Starts all nodes and creates one group on them.
     func startAll() async throws {
         for id in ids { try await start(id) }
         for id in ids {
@@ -120,14 +120,14 @@ final class TestCluster {
 
     func waitForLeader() async throws -> NodeID {
         var found: NodeID?
-        try await eventually("somebody leads") {
+        try await eventually("a leader is elected") {
             found = try await self.leader()
             return found != nil
         }
         return try #require(found)
     }
 
-    /// Writes, at whoever leads, until it is decided.
+    /// Retries at the current leader until the outcome is known.
     func put(_ key: String, _ value: String) async throws {
         lastCommand += 1
         let id = CommandID(UInt128(lastCommand))
@@ -140,7 +140,7 @@ final class TestCluster {
         }
     }
 
-    /// Reads at one node until that is confirmed.
+    /// Retries at one node until the read is confirmed.
     func read(_ key: String, at id: NodeID) async throws -> String? {
         let node = try #require(nodes[id])
         var value: [UInt8]?
@@ -168,7 +168,7 @@ extension Node {
     func hasFailed(_ matches: (ConnectionFailure) -> Bool) -> Bool { recentFailures.contains { matches($0.reason) } }
 }
 
-/// Logs nothing, unless somebody looks for a reason.
+/// Silent unless logging is enabled for debugging.
 let quiet: Logger = {
     var logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
     if getenv("GALA_TEST_LOG") != nil {

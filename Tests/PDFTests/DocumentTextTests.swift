@@ -2,22 +2,22 @@ import Testing
 
 @testable import PDF
 
-@Suite struct WordsTests {
-    @Test func whatSomebodyHasWrittenStandsInAnIsolate() {
+@Suite struct DocumentTextTests {
+    @Test func userTextIsWrappedInABidiIsolate() {
         let name = "أمل"
         let words: DocumentText = "Given by \(name), thank you"
         #expect(words.text == "Given by \u{2068}أمل\u{2069}, thank you")
         #expect(!words.isWritten)
     }
 
-    @Test func aTextThatIsAllWrittenRunsAsItLikes() {
+    @Test func standaloneUserTextKeepsItsOwnDirection() {
         let name = "أمل"
         let words: DocumentText = "\(name)"
         #expect(words.text == "أمل" && words.isWritten)
         #expect(DocumentText(written: name) == words)
     }
 
-    /// Each would otherwise reach beyond its own end, or end an isolate that it has not begun.
+    /// Each mark would otherwise affect the following text, or close an isolate that it did not open.
     @Test(arguments: [
         ("\u{2069}12.50", "12.50"), ("\u{2067}a", "\u{2067}a\u{2069}"),
         ("\u{2067}\u{2066}a\u{2069}", "\u{2067}\u{2066}a\u{2069}\u{2069}"),
@@ -27,14 +27,14 @@ import Testing
         #expect(Array(UserText.cleaned(written).unicodeScalars) == Array(cleaned.unicodeScalars))
     }
 
-    @Test func whatIsNoTextIsLeftOut() {
+    @Test func nonPrintableCharactersAreRemoved() {
         #expect(UserText.cleaned("a\u{0}\u{7}\u{1B}[1mb\u{FEFF}\u{FFFF}\u{85}c\td") == "a[1mb c d")
         #expect(UserText.cleaned("a\r\nb\nc\u{2028}d") == "a b c d")
         #expect(UserText.cleaned("a\r\nb\u{2067}\nc", lines: true) == "a\nb\u{2067}\u{2069}\nc")
     }
 
     /// Hebrew with vowels and accents, Vietnamese, Thai and Tibetan stay whole.
-    @Test func lettersMayHaveMarksButNoHeapsOfThem() {
+    @Test func combiningMarksPerLetterAreLimited() {
         for text in ["בְּרֵאשִׁ֖ית", "Tiếng Việt", "ที่นี่", "བསྒྲུབས", "👩🏽‍🚒"] {
             #expect(Array(UserText.cleaned(text).unicodeScalars) == Array(text.unicodeScalars))
         }
@@ -64,7 +64,7 @@ import Testing
     /// 12 June 2027, 17:00 UTC.
     private static let evening: Int64 = 1_812_819_600_000
 
-    @Test func aMomentIsToldAsClocksThereShowIt() {
+    @Test func aTimestampIsFormattedInLocalTime() {
         let berlin = LocalTime(milliseconds: Self.evening, zone: "Europe/Berlin")
         #expect(berlin.dateWithWeekday(in: .english) == "Saturday 12 June 2027")
         #expect(berlin.time(in: .english) == "7\u{A0}pm" && berlin.time(in: .german) == "19:00\u{A0}Uhr")
@@ -83,7 +83,7 @@ import Testing
         for (zone, label) in labels { #expect(LocalTime(milliseconds: Self.evening, zone: zone).zoneLabel == label) }
     }
 
-    @Test func withoutAZoneItIsUTC() {
+    @Test func theDefaultZoneIsUTC() {
         for zone in [nil, "Mars/Olympus"] {
             let time = LocalTime(milliseconds: Self.evening, zone: zone)
             #expect(time.iso8601 == "2027-06-12T17:00:00Z" && time.zone == nil && time.place == nil)

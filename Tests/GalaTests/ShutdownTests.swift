@@ -2,9 +2,9 @@ import Testing
 
 @testable import gala
 
-@Suite(.timeLimit(.minutes(1))) struct EndingTests {
-    /// A service that fails has all others cancelled: the node writes what it holds and says goodbye all the same.
-    @Test func whatIsCancelledEndsInGoodOrder() async throws {
+@Suite(.timeLimit(.minutes(1))) struct ShutdownTests {
+    /// A failing service cancels all others. The node must still flush its state and send its goodbye.
+    @Test func cancellationShutsDownGracefully() async throws {
         let (ends, end) = AsyncStream.makeStream(of: Bool.self)
         let service = CleanupService {
             end.yield(Task.isCancelled)
