@@ -1,8 +1,8 @@
 import ArgumentParser
 import Glibc
 
-/// Real processes under fire: a cluster of nodes as they are shipped, each in a network of its own, driven over HTTP
-/// alone, while a seed decides what is done to it.
+/// Fault injection on real processes: a cluster of nodes as they are shipped, each in a network of its own, driven over
+/// HTTP alone, while a seed decides the faults.
 ///
 ///     chaos ── HTTP ──▶ node 1   node 2   node 3 …      each: its own process, network namespace, data directory
 ///       │                  └────────┼────────┘
@@ -34,30 +34,29 @@ struct Chaos: AsyncParsableCommand {
 
 /// The codes that the harness exits with besides 0.
 enum Exit {
-    /// The cluster did something that it must not.
+    /// The cluster violated a guarantee.
     static let violation = ExitCode(1)
-    /// The harness does not work here, and says nothing about the cluster.
-    static let trouble = ExitCode(2)
-    /// Too little was tried to say anything.
+    /// The harness failed, which implies nothing about the cluster.
+    static let harnessError = ExitCode(2)
+    /// Too little was exercised for a conclusion.
     static let void = ExitCode(3)
 }
 
-/// Why the harness does not work.
-struct Trouble: Error, CustomStringConvertible {
+/// A failure of the harness itself.
+struct HarnessError: Error, CustomStringConvertible {
     let description: String
 
     init(_ description: String) { self.description = description }
 }
 
-/// What the cluster did and must not do.
+/// A guarantee that the cluster violated.
 struct Violation: Error, CustomStringConvertible {
     let description: String
 
     init(_ description: String) { self.description = description }
 }
 
-/// Prints a line at once, also into a pipe.
+/// Prints a line without buffering, even to a pipe.
 func say(_ text: String) { Files.writeAll(text + "\n", to: STDOUT_FILENO) }
 
-/// Writes a line to the standard error.
 func printError(_ text: String) { Files.writeAll(text + "\n", to: STDERR_FILENO) }

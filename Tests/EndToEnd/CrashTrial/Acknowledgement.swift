@@ -1,12 +1,11 @@
 import KVStore
 import Raft
 
-/// What a writer tells its parent, a line each.
+/// A line that a writer sends to its parent.
 enum WriterLine {
-    /// Recovery is over: of a partition so many commands are applied, the log's last entry has this index, and each
-    /// further entry will be one further command.
+    /// Recovery has finished with `number` commands applied and the log ending at `index`. Each later entry is one more
+    /// command.
     case ready(PartitionID, number: UInt64, index: LogIndex)
-    /// A command was answered.
     case acknowledged(PartitionID, Acknowledgement)
 
     var text: String {
@@ -33,7 +32,7 @@ enum WriterLine {
     }
 }
 
-/// A command's answer, and what is needed to propose it again.
+/// A command's outcome, and the data needed to propose it again.
 struct Acknowledgement: Hashable {
     let number: UInt64
     let index: LogIndex
@@ -45,7 +44,7 @@ struct Acknowledgement: Hashable {
             switch outcome {
             case .applied: 0
             case .conditionFailed(let operation): operation + 1
-            case .expired: preconditionFailure("a refused command is no answer that counts")
+            case .expired: preconditionFailure("a rejected command is not an acknowledgement")
             case .transaction: preconditionFailure("no transaction was proposed")
             }
         return "\(number) \(index.rawValue) \(mintedAt.rawValue) \(code)"

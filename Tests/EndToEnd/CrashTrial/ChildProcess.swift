@@ -1,8 +1,8 @@
 import Glibc
 
-/// A child with a pipe from its standard output. Its errors go to a file.
+/// A child process with piped standard output. Its standard error goes to a file.
 ///
-/// Whoever makes one ends it with ``wait()``, after ``kill()`` where it would not end by itself.
+/// The owner must call ``wait()``, after ``kill()`` if the child would not exit by itself.
 final class ChildProcess {
     private let id: pid_t
     private var output: CInt
@@ -16,7 +16,9 @@ final class ChildProcess {
 
     /// This program's own path.
     static func ownPath() throws -> String {
-        guard let path = realpath("/proc/self/exe", nil) else { throw Trouble("cannot tell the program's own path") }
+        guard let path = realpath("/proc/self/exe", nil) else {
+            throw HarnessError("cannot determine the program's own path")
+        }
         defer { free(path) }
         return String(cString: path)
     }
@@ -24,7 +26,7 @@ final class ChildProcess {
     /// Starts a program, found by the search path, with variables added to the environment.
     init(_ arguments: [String], errors: String, environment: [String] = []) throws {
         var ends: [CInt] = [0, 0]
-        guard pipe(&ends) == 0 else { throw Trouble("cannot make a pipe") }
+        guard pipe(&ends) == 0 else { throw HarnessError("cannot make a pipe") }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
@@ -39,7 +41,7 @@ final class ChildProcess {
             if !text.hasPrefix("SWIFT_BACKTRACE=") { inherited.append(text) }
             next += 1
         }
-        // A process that traps must end, not explain itself while its descriptors stay open.
+        // A process that traps must exit, not print a backtrace while its descriptors stay open.
         inherited.append("SWIFT_BACKTRACE=enable=no")
         var argv = arguments.map { strdup($0) } + [nil]
         var envp = (inherited + environment).map { strdup($0) } + [nil]
@@ -49,7 +51,7 @@ final class ChildProcess {
         close(ends[1])
         guard code == 0 else {
             close(ends[0])
-            throw Trouble("cannot start \(arguments[0]): \(String(cString: strerror(code)))")
+            throw HarnessError("cannot start \(arguments[0]): \(String(cString: strerror(code)))")
         }
         self.id = id
         output = ends[0]
@@ -68,11 +70,11 @@ final class ChildProcess {
         return signal == 0 ? .exit(status >> 8 & 0xFF) : .signal(signal)
     }
 
-    /// Waits for output until a moment, and returns the lines that are whole; nil at the end of the output.
+    /// Waits for output until the deadline and returns the complete lines; nil at end of file.
     func lines(until deadline: ContinuousClock.Instant) -> [Substring]? {
         var poller = pollfd(fd: output, events: Int16(POLLIN), revents: 0)
         let rest = max(.zero, deadline - .now)
-        // Rounded down: a moment's busy waiting keeps the deadline to the microsecond.
+        // Rounded down: brief busy waiting meets the deadline to the microsecond.
         let count = poll(&poller, 1, CInt(min(rest / .milliseconds(1), 60_000)))
         if count <= 0 { return [] }
         guard let more = readSome(output), !more.isEmpty else { return nil }
@@ -82,7 +84,7 @@ final class ChildProcess {
         return String(decoding: buffered[..<end], as: UTF8.self).split(separator: "\n")
     }
 
-    /// Runs a program to its end and returns what it has printed.
+    /// Runs a program to completion and returns its output.
     static func run(_ arguments: [String], errors: String) throws -> (end: End, output: String) {
         let child = try ChildProcess(arguments, errors: errors)
         let output = String(decoding: readToEnd(child.output), as: UTF8.self)

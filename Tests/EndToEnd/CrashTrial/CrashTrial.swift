@@ -4,14 +4,14 @@ import ArgumentParser
 ///
 ///     parent ── spawns ──▶ writer: a store on log/ and engine/, takes turns as fast as it can
 ///       ▲                    │
-///       └─ acknowledgements ─┘  each written after the turn that gave the answer was complete
+///       └─ acknowledgements ─┘  each written after the turn that gave the result was complete
 ///
-///     kill -9, or the power fails          parent ── spawns ──▶ inspector: opens what is left
+///     kill -9, or the power fails          parent ── spawns ──▶ inspector: reopens the store
 ///       ▲                                    │                    │
 ///       └───── and on with the next writer ──┴──── compares ──────┘
 ///
-/// Every command is a function of the seed, its partition and its number, so the parent computes by itself what each
-/// partition must hold. It must be the state after some prefix of the commands, with every acknowledged one in it.
+/// Every command is a function of the seed, its partition and its number, so the parent computes each partition's
+/// expected contents. It must be the state after some prefix of the commands, with every acknowledged one in it.
 @main
 struct CrashTrial: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -31,22 +31,22 @@ struct CrashTrial: ParsableCommand {
 
 /// The codes that a trial exits with besides 0.
 enum Exit {
-    /// Something acknowledged was lost, or a store did something that it must not.
+    /// Acknowledged data was lost, or the store violated another guarantee.
     static let loss = ExitCode(1)
-    /// The trial itself did not work, and says nothing about the store.
-    static let trouble = ExitCode(2)
+    /// The harness failed, which implies nothing about the store.
+    static let harnessError = ExitCode(2)
     /// The trial cannot run here.
     static let skipped = ExitCode(77)
 }
 
-/// Why the trial itself does not work.
-struct Trouble: Error, CustomStringConvertible {
+/// A failure of the harness itself.
+struct HarnessError: Error, CustomStringConvertible {
     let description: String
 
     init(_ description: String) { self.description = description }
 }
 
-/// What a store did and must not do.
+/// A guarantee that the store violated.
 struct Violation: Error, CustomStringConvertible {
     let description: String
 

@@ -3,8 +3,7 @@ import Glibc
 import KVStore
 import Raft
 
-/// The process that looks at what a crash has left: opens it as the next start of a node would, lets the replicas lead,
-/// and tells what they hold.
+/// Opens a crashed store as a restarting node would, waits for its replicas to lead, and reports their contents.
 struct InspectCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "inspect",
@@ -24,12 +23,12 @@ struct InspectCommand: ParsableCommand {
     func run() throws {
         do {
             let text = try inspect()
-            guard writeAll(text, to: STDOUT_FILENO) else { throw Exit.trouble }
+            guard writeAll(text, to: STDOUT_FILENO) else { throw Exit.harnessError }
         } catch let violation as Violation {
             printError(violation.description)
             throw Exit.loss
         } catch {
-            printError("what is left cannot be opened: \(error)")
+            printError("the crashed store cannot be opened: \(error)")
             throw Exit.loss
         }
     }
@@ -71,7 +70,7 @@ struct InspectCommand: ParsableCommand {
         let path = Contents.path(contents, partition)
         let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         defer { close(file) }
-        guard file >= 0, writeAll(bytes, to: file) else { throw Trouble("cannot write \(path)") }
+        guard file >= 0, writeAll(bytes, to: file) else { throw HarnessError("cannot write \(path)") }
     }
 }
 
@@ -92,11 +91,11 @@ enum Contents {
         let bytes = try readFile(path)
         var offset = 0
         func next() throws -> [UInt8] {
-            guard offset + 4 <= bytes.count else { throw Trouble("\(path) ends too early") }
+            guard offset + 4 <= bytes.count else { throw HarnessError("\(path) ends too early") }
             let count = bytes.withUnsafeBytes {
                 Int(UInt32(littleEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt32.self)))
             }
-            guard offset + 4 + count <= bytes.count else { throw Trouble("\(path) ends too early") }
+            guard offset + 4 + count <= bytes.count else { throw HarnessError("\(path) ends too early") }
             defer { offset += 4 + count }
             return Array(bytes[offset + 4..<offset + 4 + count])
         }

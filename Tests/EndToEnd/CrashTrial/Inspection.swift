@@ -2,7 +2,7 @@ import Glibc
 import KVStore
 import Raft
 
-/// What an inspector says of a directory.
+/// An inspector's report on a directory.
 struct Inspection {
     private(set) var partitions: [PartitionID: PartitionHistory.Found] = [:]
     /// How long it took to open log, engine and store.
@@ -11,7 +11,7 @@ struct Inspection {
     private(set) var ready = Duration.zero
     /// Entries that the engine had lost and that were applied again.
     private(set) var replayed = 0
-    /// The highest index that a replica's log was cut at.
+    /// The highest index up to which a replica's log was compacted.
     private(set) var base = 0
     /// The log's oldest and newest segment.
     let segments: (oldest: Int, newest: Int)
@@ -47,7 +47,7 @@ struct Inspection {
             )
             replayed += Int(numbers[3])
             base = max(base, Int(numbers[4]))
-        default: throw Trouble("the inspector said: \(line)")
+        default: throw HarnessError("unexpected inspector output: \(line)")
         }
     }
 

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Glibc
 
-/// Kills processes. What they have written is in the page cache and stays there.
+/// Kills processes. Their writes survive in the page cache.
 struct KillCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "kill",
@@ -15,7 +15,7 @@ struct KillCommand: ParsableCommand {
     }
 }
 
-/// What both kinds of trial take.
+/// Options shared by both kinds of trial.
 struct TrialOptions: ParsableArguments {
     @Option(help: "Number of crashes.")
     var rounds = 20
@@ -43,14 +43,14 @@ struct TrialOptions: ParsableArguments {
             defer { scene.leave() }
             var trial = Trial(scene: scene, seed: seed, notes: place, keepsGoing: keepGoing)
             isHeld = try trial.run(rounds: rounds)
-        } catch let trouble as Trouble {
-            printError("crash-trial: the trial does not work: \(trouble)")
-            throw Exit.trouble
+        } catch let harnessError as HarnessError {
+            printError("crash-trial: the trial does not work: \(harnessError)")
+            throw Exit.harnessError
         }
         if isHeld || keepGoing {
             if directory == nil { try removeTree(place) }
         } else {
-            say("what is left is in \(place)")
+            say("files are kept in \(place)")
         }
         if !isHeld { throw Exit.loss }
     }
@@ -72,7 +72,7 @@ struct TrialOptions: ParsableArguments {
 /// Removes a directory and everything in it.
 func removeTree(_ directory: String) throws {
     let (end, _) = try ChildProcess.run(["rm", "-rf", "--one-file-system", directory], errors: "/dev/null")
-    guard end == .exit(0) else { throw Trouble("cannot remove \(directory)") }
+    guard end == .exit(0) else { throw HarnessError("cannot remove \(directory)") }
 }
 
 /// A store in an ordinary directory.
@@ -82,7 +82,7 @@ private final class KillScene: Scene {
 
     init(directory: String) { dataDirectory = "\(directory)/data" }
 
-    func environment(hasAnswered: Bool) -> [String] { [] }
+    func environment(hasAcknowledged: Bool) -> [String] { [] }
 
     func strike() -> Crash { .kill }
 

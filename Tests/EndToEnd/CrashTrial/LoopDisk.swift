@@ -18,9 +18,9 @@ final class LoopDisk {
         mountPoint = "\(directory)/disk"
         image = "\(directory)/disk.image"
         errors = "\(directory)/mount-errors"
-        guard mkdir(mountPoint, 0o700) == 0 || errno == EEXIST else { throw Trouble("cannot make \(mountPoint)") }
+        guard mkdir(mountPoint, 0o700) == 0 || errno == EEXIST else { throw HarnessError("cannot make \(mountPoint)") }
         let file = open(image, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard file >= 0, ftruncate(file, Self.bytes) == 0 else { throw Trouble("cannot make \(image)") }
+        guard file >= 0, ftruncate(file, Self.bytes) == 0 else { throw HarnessError("cannot make \(image)") }
         close(file)
         try run(["mkfs.ext4", "-q", "-F", image])
         try mount()
@@ -53,13 +53,13 @@ final class LoopDisk {
     func cutPower() throws {
         try checkItIsOurs()
         let directory = open(mountPoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard directory >= 0 else { throw Trouble("cannot open \(mountPoint)") }
+        guard directory >= 0 else { throw HarnessError("cannot open \(mountPoint)") }
         defer { close(directory) }
         // _IOR('X', 125, __u32) of linux/fs.h, and its flag for not writing the journal.
         let shutdownRequest: UInt = 0x8004_587D
         var withoutJournal: UInt32 = 2
         guard ioctl(directory, shutdownRequest, &withoutJournal) == 0 else {
-            throw Trouble("cannot cut the power of \(mountPoint): \(String(cString: strerror(errno)))")
+            throw HarnessError("cannot cut the power of \(mountPoint): \(String(cString: strerror(errno)))")
         }
     }
 
@@ -69,7 +69,7 @@ final class LoopDisk {
         var outside = stat()
         guard isMounted, stat(mountPoint, &inside) == 0, stat(image, &outside) == 0, inside.st_dev != outside.st_dev,
             try isLoopDevice(inside.st_dev)
-        else { throw Trouble("\(mountPoint) is not the trial's own file system") }
+        else { throw HarnessError("\(mountPoint) is not the trial's own file system") }
     }
 
     private func isLoopDevice(_ device: dev_t) throws -> Bool {
@@ -81,7 +81,7 @@ final class LoopDisk {
         let (end, _) = try ChildProcess.run(arguments, errors: errors)
         guard end == .exit(0) else {
             let reason = String(decoding: (try? readFile(errors)) ?? [], as: UTF8.self)
-            throw Trouble("\(arguments[0]) failed: \(reason)")
+            throw HarnessError("\(arguments[0]) failed: \(reason)")
         }
     }
 }

@@ -1,7 +1,7 @@
 import KVStore
 import Raft
 
-/// What a partition must hold after a number of commands, in the plainest form.
+/// A partition's expected contents after a number of commands.
 struct Model {
     let workload: Workload
     let partition: PartitionID
@@ -14,7 +14,7 @@ struct Model {
         self.partition = partition
     }
 
-    /// Applies the next command and tells what it comes to.
+    /// Applies the next command and returns its outcome.
     mutating func applyNext() -> CommandOutcome {
         number += 1
         let operations = workload.operations(number, of: partition)

@@ -1,21 +1,21 @@
 import KVStore
 import Raft
 
-/// What the parent knows of a partition, and holds against what a crash has left.
+/// The parent's record of a partition, which it compares with the recovered state.
 ///
-/// In one life of a writer, each entry behind the one that it has announced is one further command. So the index of the
-/// last entry that was found tells how many commands there are, and the model what they must have come to.
+/// Within one run of a writer, each entry after the announced one is one more command. So the last recovered index
+/// gives the number of commands, and the model gives their expected result.
 struct PartitionHistory {
     let partition: PartitionID
-    /// As it was found last.
+    /// The last recovered state.
     private(set) var model: Model
     /// The last command that was ever acknowledged.
     private(set) var last: Acknowledgement?
     /// The last index that was found.
     private var index = LogIndex.zero
-    /// What the writer has announced in this round.
+    /// The writer's announcement in this round.
     private var ready: (number: UInt64, index: LogIndex)?
-    /// What it has acknowledged in this round.
+    /// The writer's acknowledgements in this round.
     private var acknowledged: [Acknowledgement] = []
 
     init(_ workload: Workload, _ partition: PartitionID) {
@@ -23,7 +23,7 @@ struct PartitionHistory {
         model = Model(workload, partition)
     }
 
-    /// What an inspector has found.
+    /// The state that an inspector recovered.
     struct Found {
         /// The last entry before the inspector's own.
         let last: LogIndex
@@ -40,7 +40,7 @@ struct PartitionHistory {
     }
 
     mutating func take(_ acknowledgement: Acknowledgement) throws {
-        guard let ready else { throw Violation("an answer came before partition \(partition) was ready") }
+        guard let ready else { throw Violation("an acknowledgement came before partition \(partition) was ready") }
         let number = (acknowledged.last?.number ?? ready.number) + 1
         let index = LogIndex(ready.index.rawValue + number - ready.number)
         guard acknowledgement.number == number, acknowledgement.index == index else {
@@ -49,9 +49,9 @@ struct PartitionHistory {
         acknowledged.append(acknowledgement)
     }
 
-    /// Compares the round with what was found after it, and makes that the beginning of the next.
+    /// Compares the round with the recovered state, which becomes the start of the next round.
     ///
-    /// - Returns: How many commands were acknowledged, and how many more were found.
+    /// - Returns: How many commands were acknowledged, and how many more were recovered.
     mutating func settle(_ found: Found?) throws -> (acknowledged: Int, beyond: Int) {
         defer {
             ready = nil
@@ -87,15 +87,15 @@ struct PartitionHistory {
                 """
             )
         }
-        guard recovered <= promised + UInt64(Workload.mostInFlight) else {
+        guard recovered <= promised + UInt64(Workload.maxInFlight) else {
             throw Violation(
-                "partition \(partition) has \(recovered) commands, of which no more than \(promised) were answered"
+                "partition \(partition) has \(recovered) commands, of which no more than \(promised) were acknowledged"
             )
         }
         return recovered
     }
 
-    /// Applies what is there now, and compares the data and the answers.
+    /// Advances the model, and compares the data and the outcomes.
     private mutating func advance(to number: UInt64, _ contents: [[UInt8]: [UInt8]]) throws {
         var matching = model.data == contents ? model.number : nil
         var answers = acknowledged[...]
@@ -104,7 +104,7 @@ struct PartitionHistory {
             if matching == nil, model.data == contents { matching = model.number }
             if let answer = answers.popFirst(), answer.outcome != outcome {
                 throw Violation(
-                    "partition \(partition), command \(answer.number): answered \(answer.outcome), should be \(outcome)"
+                    "partition \(partition), command \(answer.number): returned \(answer.outcome), should be \(outcome)"
                 )
             }
         }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Glibc
 
-/// Cuts the power of a file system. What was not synchronised is gone.
+/// Cuts the power of a file system, which loses unsynced writes.
 struct PowerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "power",
@@ -35,14 +35,14 @@ struct PowerCommand: ParsableCommand {
 }
 
 extension PowerCommand {
-    /// Goes on as another program, which starts this one again where no mount is seen by others.
+    /// Re-executes this program in a private mount namespace.
     private func enterOwnNamespace() throws {
         var arguments = ["unshare", "--mount", "--propagation", "private", try ChildProcess.ownPath()]
         arguments += CommandLine.arguments.dropFirst() + ["--has-own-namespace"]
         var argv = arguments.map { strdup($0) } + [nil]
         execvp("unshare", &argv)
         printError("crash-trial: cannot start unshare: \(String(cString: strerror(errno)))")
-        throw Exit.trouble
+        throw Exit.harnessError
     }
 }
 
@@ -62,16 +62,16 @@ private final class PowerScene: Scene {
         lying = library.map { ["LD_PRELOAD=\($0)", "LYING_DIRECTORY=\(disk.mountPoint)/"] } ?? []
     }
 
-    /// The first writers are not lied to, so that there is something to lose.
-    func environment(hasAnswered: Bool) -> [String] { hasAnswered ? lying : [] }
+    /// The first writers get real syncs, so that there is data to lose.
+    func environment(hasAcknowledged: Bool) -> [String] { hasAcknowledged ? lying : [] }
 
-    /// Now and then the process dies alone. What its successor then finds in the page cache and goes on from must last
-    /// when the power fails next, although nobody has synchronised it but the recovery.
+    /// Sometimes only the process dies. Data that its successor recovers from the page cache must survive the next
+    /// power cut, although only recovery has synced it.
     func strike() throws -> Crash {
         isCut = Int.random(in: 0..<3, using: &random) > 0
         guard isCut else { return .kill }
         try disk.cutPower()
-        // For a moment the writer meets a disk that fails, and must not take that for success.
+        // The writer briefly sees a failing disk, and must not mistake that for success.
         usleep(UInt32.random(in: 0...10_000, using: &random))
         return .powerCut
     }
@@ -82,7 +82,7 @@ private final class PowerScene: Scene {
         try disk.mount()
     }
 
-    /// The image stays for whoever wants to look into it.
+    /// The image is kept for inspection.
     func leave() { try? disk.unmount() }
 
     func clear() throws { try removeTree(dataDirectory) }

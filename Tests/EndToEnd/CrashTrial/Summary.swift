@@ -1,4 +1,3 @@
-/// What a round has come to.
 struct RoundReport {
     var acknowledged = 0
     var beyond = 0
@@ -16,7 +15,6 @@ struct RoundReport {
     }
 }
 
-/// What a trial has come to.
 struct Summary {
     var violations = 0
     private var rounds: [RoundReport] = []

@@ -2,7 +2,7 @@ import Glibc
 import KVStore
 import Raft
 
-/// Where a trial's store lies, and how it is crashed there.
+/// The location of a trial's store, and the way to crash it.
 protocol Scene: AnyObject {
     /// Where the log and the engine are.
     var dataDirectory: String { get }
@@ -11,32 +11,31 @@ protocol Scene: AnyObject {
     /// Variables for a writer's environment.
     ///
     /// - Parameter hasAnswered: true when there is something that can be lost.
-    func environment(hasAnswered: Bool) -> [String]
-    /// The first half of a crash: what happens while the writer runs, which is killed next. It may go on for a moment.
+    func environment(hasAcknowledged: Bool) -> [String]
+    /// The first half of a crash, while the writer still runs. The writer is killed shortly afterwards.
     func strike() throws -> Crash
     /// The second half, when no process is left: makes the directory usable again.
     func restore() throws
-    /// Lets go of what the trial has taken, when it is over.
+    /// Releases the trial's resources.
     func leave()
     /// Empties the directory.
     func clear() throws
 }
 
-/// What a writer can meet.
 enum Crash: String {
-    /// The process ends. What it has written stays in the page cache.
+    /// The process dies. Its writes stay in the page cache.
     case kill
-    /// What was not synchronised is gone.
+    /// Unsynced writes are lost.
     case powerCut = "power cut"
 }
 
-/// Crashes one writer after the other and compares what is left with what was acknowledged.
+/// Crashes writers one after another, and compares the recovered state with their acknowledgements.
 struct Trial {
     let scene: any Scene
     let seed: UInt64
-    /// Where everything goes that is not the store's.
+    /// The directory for files that are not the store's.
     let notes: String
-    /// Begin anew after a loss, instead of ending.
+    /// Whether to start over after a loss instead of stopping.
     let keepsGoing: Bool
     private var random: SplitMix
     private var histories: [PartitionHistory] = []
@@ -62,7 +61,7 @@ struct Trial {
         var round = 0
         while crashes < rounds {
             round += 1
-            // What ends before its crash counts as one.
+            // A round that ends before its crash still counts as one.
             var kind = type(of: scene).crash
             defer { if kind == type(of: scene).crash { crashes += 1 } }
             do {
@@ -85,9 +84,9 @@ struct Trial {
 
     // MARK: Crashing
 
-    /// Runs a writer, crashes it, and tells when.
+    /// Runs a writer, crashes it, and describes the timing.
     private mutating func crash(_ round: Int) throws -> (Crash, String) {
-        let environment = scene.environment(hasAnswered: histories.contains { $0.last != nil })
+        let environment = scene.environment(hasAcknowledged: histories.contains { $0.last != nil })
         let writer = try ChildProcess(writerArguments(round), errors: errors, environment: environment)
         var isOver = false
         defer {
@@ -105,15 +104,15 @@ struct Trial {
             text = "\(milliseconds(time)) ms after the start"
         } else {
             let time = Duration.microseconds(Int.random(in: 5_000...300_000, using: &random))
-            let deadline = try awaitFirstAnswer(of: writer) + time
+            let deadline = try awaitFirstAcknowledgement(of: writer) + time
             while ContinuousClock.now < deadline { try listen(to: writer, until: deadline) }
-            text = "\(milliseconds(time)) ms after the first answer"
+            text = "\(milliseconds(time)) ms after the first acknowledgement"
         }
         let kind = try scene.strike()
         writer.kill()
         let limit = ContinuousClock.now + .seconds(10)
         while let lines = writer.lines(until: limit) {
-            guard ContinuousClock.now < limit else { throw Trouble("a killed writer's output does not end") }
+            guard ContinuousClock.now < limit else { throw HarnessError("a killed writer's output does not end") }
             for line in lines { try take(line) }
         }
         _ = writer.wait()
@@ -132,29 +131,29 @@ struct Trial {
         return arguments
     }
 
-    private mutating func awaitFirstAnswer(of writer: ChildProcess) throws -> ContinuousClock.Instant {
+    private mutating func awaitFirstAcknowledgement(of writer: ChildProcess) throws -> ContinuousClock.Instant {
         let limit = ContinuousClock.now + .seconds(60)
         while ContinuousClock.now < limit {
             if try listen(to: writer, until: limit) { return .now }
         }
-        throw Violation("there was no answer for 60 s")
+        throw Violation("there was no acknowledgement for 60 s")
     }
 
-    /// Takes what the writer says; true if there was an answer in it.
+    /// Processes the writer's output; true if it contained an acknowledgement.
     @discardableResult
     private mutating func listen(to writer: ChildProcess, until deadline: ContinuousClock.Instant) throws -> Bool {
         guard let lines = writer.lines(until: deadline) else {
             let reason = String(decoding: try readFile(errors), as: UTF8.self)
             throw Violation("the writer has ended by itself: \(reason)")
         }
-        var isAnswered = false
-        for line in lines { isAnswered = try take(line) || isAnswered }
-        return isAnswered
+        var isAcknowledged = false
+        for line in lines { isAcknowledged = try take(line) || isAcknowledged }
+        return isAcknowledged
     }
 
     @discardableResult
     private mutating func take(_ text: Substring) throws -> Bool {
-        guard let line = WriterLine(text) else { throw Trouble("the writer said: \(text)") }
+        guard let line = WriterLine(text) else { throw HarnessError("unexpected writer output: \(text)") }
         switch line {
         case .ready(let partition, let number, let index):
             try histories[try place(of: partition)].begin(number: number, index: index)
@@ -167,12 +166,12 @@ struct Trial {
 
     private func place(of partition: PartitionID) throws -> Int {
         guard let place = histories.firstIndex(where: { $0.partition == partition }) else {
-            throw Trouble("there is no partition \(partition)")
+            throw HarnessError("there is no partition \(partition)")
         }
         return place
     }
 
-    // MARK: Looking at what is left
+    // MARK: Inspection
 
     private mutating func inspect(_ round: Int) throws -> RoundReport {
         let inspection = try Inspection(directory: scene.dataDirectory, seed: seed &+ UInt64(round), notes: notes)
@@ -186,7 +185,7 @@ struct Trial {
     }
 }
 
-/// A duration in milliseconds with one place behind the point.
+/// A duration in milliseconds with one decimal.
 func milliseconds(_ duration: Duration) -> String {
     let tenths = Int((duration / .microseconds(100)).rounded())
     return "\(tenths / 10).\(tenths % 10)"

@@ -6,15 +6,15 @@ import Raft
 final class TrialNode {
     let store: Store
     let engine: RocksEngine
-    /// What was found in the log; nil where it was made.
+    /// The log's recovery result; nil for a new log.
     let found: LogRecovery?
 
     private static let node = NodeID(1)
     private static let configuration = Configuration(voters: [node])
 
-    /// Opens what is in a directory; makes it, where there is nothing and `creates` says so.
+    /// Opens the store in a directory, or creates it if there is none and `creates` is true.
     ///
-    /// - Throws: `LogError.missing` where there is no log and none is to be made.
+    /// - Throws: `LogError.missing` if there is no log and `creates` is false.
     init(directory: String, seed: UInt64, creates: Bool) throws {
         let logDirectory = "\(directory)/log"
         if creates {
@@ -68,7 +68,7 @@ final class TrialNode {
         return options
     }
 
-    /// A crash is no damage, and keeps no replica from running.
+    /// A crash must not count as damage or keep a replica from running.
     private func checkRecovery() throws {
         guard let found else { return }
         guard found.damage.isEmpty, !found.mayMissGroups else {
@@ -108,7 +108,6 @@ final class TrialNode {
         return answers
     }
 
-    /// Takes one turn.
     func turn() throws -> [StoreResult] {
         let turn = try store.prepare()
         if turn.needsSync { try store.sync() }
@@ -125,10 +124,10 @@ final class TrialNode {
 
     /// Makes a directory whose name outlives a power cut.
     private static func makeDirectory(_ path: String) throws {
-        guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw Trouble("cannot make \(path)") }
+        guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw HarnessError("cannot make \(path)") }
         let parent = open("\(path)/..", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard parent >= 0 else { throw Trouble("cannot open the directory of \(path)") }
+        guard parent >= 0 else { throw HarnessError("cannot open the directory of \(path)") }
         defer { close(parent) }
-        guard fsync(parent) == 0 else { throw Trouble("cannot synchronise the directory of \(path)") }
+        guard fsync(parent) == 0 else { throw HarnessError("cannot synchronise the directory of \(path)") }
     }
 }

@@ -1,12 +1,12 @@
 import KVStore
 import Raft
 
-/// The commands of a trial. Each is a function of the seed, its partition and its number, so that whoever knows how
-/// many there were knows what they have left.
+/// The commands of a trial. Each is a function of the seed, its partition and its number, so their count determines the
+/// state.
 struct Workload {
     static let partitions = (1...4).map { PartitionID($0) }
-    /// The most commands of one partition that are on their way together.
-    static let mostInFlight = 64
+    /// The limit for each partition.
+    static let maxInFlight = 64
 
     let seed: UInt64
 
@@ -15,7 +15,6 @@ struct Workload {
         Command(id: CommandID(UInt128(number)), mintedAt: mintedAt, operations: operations(number, of: partition))
     }
 
-    /// What the command with this number does.
     func operations(_ number: UInt64, of partition: PartitionID) -> [Command.Operation] {
         var outer = SplitMix(seed: seed ^ partition.rawValue << 56)
         var random = SplitMix(seed: outer.next() ^ number &* 0xD6E8_FEB8_6659_FD93)
@@ -62,7 +61,7 @@ struct Workload {
     /// Two bytes, ordered as the numbers are.
     private func key(_ number: Int) -> ArraySlice<UInt8> { [UInt8(number >> 4), UInt8(number & 15)][...] }
 
-    /// Bytes of which the first tell the command, and about half can be compressed away.
+    /// The first bytes identify the command, and about half are compressible.
     private func value(_ number: UInt64, _ count: Int, _ random: inout SplitMix) -> ArraySlice<UInt8> {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(count + 16)

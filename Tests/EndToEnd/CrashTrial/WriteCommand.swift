@@ -3,7 +3,7 @@ import Glibc
 import KVStore
 import Raft
 
-/// The process that is crashed: takes turns as fast as it can, and tells each answer that it got.
+/// The process that is crashed. It runs turns as fast as it can and reports each result.
 struct WriteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "write",
@@ -32,7 +32,7 @@ struct WriteCommand: ParsableCommand {
             try node.createReplicas()
             try node.lead()
             var writer = Writer(node: node, workload: Workload(seed: seed), round: round)
-            for text in last { try writer.askAgain(text) }
+            for text in last { try writer.repropose(text) }
             try writer.announce(applied)
             while true { try writer.takeTurn() }
         } catch let violation as Violation {
@@ -40,12 +40,12 @@ struct WriteCommand: ParsableCommand {
             throw Exit.loss
         } catch {
             printError("the writer's store failed: \(error)")
-            throw Exit.trouble
+            throw Exit.harnessError
         }
     }
 }
 
-/// Feeds a store and passes its answers on.
+/// Feeds a store and forwards its results.
 private struct Writer {
     let node: TrialNode
     let workload: Workload
@@ -59,9 +59,9 @@ private struct Writer {
         let partition: PartitionID
         /// The last command that was submitted.
         var submitted: UInt64
-        /// Those that were submitted and are not answered, ascending.
+        /// Submitted commands without a result yet, ascending.
         var mintedAt: [LogIndex] = []
-        /// How many may be on their way together.
+        /// The maximum number in flight.
         var window = 8
 
         var answered: UInt64 { submitted - UInt64(mintedAt.count) }
@@ -73,34 +73,34 @@ private struct Writer {
         random = SplitMix(seed: workload.seed ^ round << 32)
     }
 
-    /// Proposes a command again that was answered before the crash, unchanged. The answer is the same, for ever.
-    mutating func askAgain(_ text: String) throws {
+    /// Proposes again a command that was acknowledged before the crash. Its outcome must never change.
+    mutating func repropose(_ text: String) throws {
         let numbers = text.split(separator: " ").compactMap { UInt64($0) }
         guard let first = numbers.first, let known = Acknowledgement(Array(numbers.dropFirst())) else {
-            throw Trouble("\(text) is no answer")
+            throw HarnessError("\(text) is not an acknowledgement")
         }
         let partition = PartitionID(first)
         let command = workload.command(known.number, of: partition, mintedAt: known.mintedAt)
         try node.store.submit(command, to: partition, token: RequestToken(0))
         guard case .command(_, .decided(let outcome, _, let firstIndex))? = try node.settle().last,
             outcome == known.outcome, firstIndex == known.index
-        else { throw Violation("command \(known.number) of partition \(partition) was answered otherwise before") }
+        else { throw Violation("command \(known.number) of partition \(partition) had another outcome before") }
     }
 
-    /// Says where each partition begins to grow.
+    /// Reports each partition's starting position.
     mutating func announce(_ applied: [UInt64]) throws {
         for (place, partition) in Workload.partitions.enumerated() {
             let number = place < applied.count ? applied[place] : 0
             streams.append(Stream(partition: partition, submitted: number))
             lines += WriterLine.ready(partition, number: number, index: try node.applied(partition)).text
         }
-        tell()
+        flushLines()
     }
 
     mutating func takeTurn() throws {
         for place in streams.indices { try submit(from: place) }
         for answer in try node.turn() { try take(answer) }
-        tell()
+        flushLines()
         if chance(1, of: 50) { node.store.tick() }
         if chance(1, of: 60) { try node.store.maintain(maxBytes: 256 << 10) }
         if chance(1, of: 150) { try node.engine.flush() }
@@ -109,7 +109,7 @@ private struct Writer {
     private mutating func submit(from place: Int) throws {
         var stream = streams[place]
         defer { streams[place] = stream }
-        if chance(1, of: 20) { stream.window = Int.random(in: 1...Workload.mostInFlight, using: &random) }
+        if chance(1, of: 20) { stream.window = Int.random(in: 1...Workload.maxInFlight, using: &random) }
         let mintedAt = try node.applied(stream.partition)
         while stream.mintedAt.count < stream.window {
             let number = stream.submitted + 1
@@ -128,12 +128,12 @@ private struct Writer {
 
     private mutating func take(_ answer: StoreResult) throws {
         guard case .command(let token, .decided(let outcome, let position, let firstIndex)) = answer else {
-            throw Violation("a leader without rivals gave the answer \(answer)")
+            throw Violation("a leader without rivals returned \(answer)")
         }
         let number = token.rawValue & (1 << 48 - 1)
         guard let place = streams.firstIndex(where: { $0.partition.rawValue == token.rawValue >> 48 }),
             number == streams[place].answered + 1, firstIndex == position.index, outcome != .expired
-        else { throw Violation("an answer came out of order, or to a command that was never new: \(answer)") }
+        else { throw Violation("a result came out of order, or for a command that was never new: \(answer)") }
         let mintedAt = streams[place].mintedAt.removeFirst()
         let acknowledgement = Acknowledgement(
             number: number,
@@ -148,8 +148,8 @@ private struct Writer {
         Int.random(in: 0..<whole, using: &random) < part
     }
 
-    /// Writes the lines to the parent; without one the process has no business any more.
-    private mutating func tell() {
+    /// Writes the lines to the parent, and exits if the parent is gone.
+    private mutating func flushLines() {
         if !lines.isEmpty, !writeAll(lines, to: STDOUT_FILENO) { exit(0) }
         lines = ""
     }

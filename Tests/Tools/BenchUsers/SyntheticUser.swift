@@ -1,7 +1,7 @@
 import Domain
 import IDGen
 
-/// A user who is determined by a number, with details that vary enough not to compress better than real ones.
+/// A user derived from a number, with details varied enough not to compress better than real ones.
 struct SyntheticUser {
     /// The users' ids stay within 2025, so that they differ from all ids that a running cluster mints.
     static let numbers = 0..<100_000_000

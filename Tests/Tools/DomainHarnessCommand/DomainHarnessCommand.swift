@@ -1,7 +1,7 @@
 import ArgumentParser
 import DomainHarness
 
-/// Runs campaigns of givers over a store that fails, one a seed, until one shows something wrong.
+/// Runs one donor campaign per seed on a faulty store, until one finds a violation.
 @main
 struct DomainHarnessCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

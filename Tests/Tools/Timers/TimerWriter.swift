@@ -29,7 +29,7 @@ struct TimerWriter {
                         let timers = (0..<share).map { place in
                             let subject = UInt64(place * homes + number + 1)
                             let due = year.advanced(by: .milliseconds(Int64(place) * 2_592_000_000 / Int64(share)))
-                            return (Forgotten(subject: subject), due)
+                            return (ResetCleanupJob(subject: subject), due)
                         }
                         try await write(timers, at: Home(UInt8(number)))
                     }
@@ -44,7 +44,7 @@ struct TimerWriter {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for user in users {
                 group.addTask {
-                    let timers = (1...each).map { (Told(user: user, revision: UInt64($0), at: due), due) }
+                    let timers = (1...each).map { (PasswordChangedJob(user: user, revision: UInt64($0), at: due), due) }
                     try await write(timers, at: Home(of: user))
                 }
             }
@@ -65,12 +65,12 @@ struct TimerWriter {
                     }
                     isWritten = true
                 } catch TransactionError.refused(.checkFailed, _) {
-                    // An earlier try, of which nobody could tell, was committed.
+                    // An earlier attempt with an unknown outcome has committed.
                     isWritten = true
                 } catch TransactionError.unknown, TransactionError.conflict, TransactionError.noLeader,
                     TransactionError.overloaded
                 {
-                    // An earlier try may still stand in the way.
+                    // An earlier attempt may still block this one.
                     continue
                 }
             }
@@ -79,7 +79,7 @@ struct TimerWriter {
 }
 
 /// A job of the kind that removes the record of an old password reset, of which there is none.
-private struct Forgotten: Job {
+private struct ResetCleanupJob: Job {
     static let kind = JobKind(6, "password-reset-over")
     let subject: UInt64
     var unknownFields = UnknownFields()
@@ -97,8 +97,8 @@ private struct Forgotten: Job {
     }
 }
 
-/// A job of the kind that tells a user that the password was changed.
-private struct Told: Job {
+/// A job of the kind that notifies a user of a password change.
+private struct PasswordChangedJob: Job {
     static let kind = JobKind(2, "password-changed")
     let user: UserID
     let revision: UInt64

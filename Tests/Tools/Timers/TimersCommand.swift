@@ -7,8 +7,8 @@ import Logging
 
 /// Fills a cluster's store with timers, for `Benchmarks/HTTP/timers.py`.
 ///
-/// It runs as one of the cluster's nodes, in place of that node's `gala`, and writes jobs by ordinary transactions: what it
-/// leaves behind is what years of use would. The other nodes must be running.
+/// It runs as one of the cluster's nodes, instead of that node's `gala`, and writes jobs by ordinary transactions: the
+/// result resembles years of use. The other nodes must be running.
 @main
 struct TimersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

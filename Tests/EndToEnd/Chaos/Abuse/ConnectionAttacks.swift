@@ -1,11 +1,11 @@
 import Glibc
 
 extension Attack {
-    /// What clients can do to a node's HTTP port with connections alone.
+    /// Connection-level abuse of a node's HTTP port.
     static let connections: [Attack] = [
         Attack("64 KiB of random bytes") { target in
-            let heard = try await target.http((0..<65_536).map { _ in UInt8.random(in: 0...255) })
-            return try refusal(heard, "random bytes")
+            let received = try await target.http((0..<65_536).map { _ in UInt8.random(in: 0...255) })
+            return try refusal(received, "random bytes")
         },
         Attack("a TLS greeting at the plain port") { target in
             let greeting: [UInt8] = [0x16, 3, 1, 2, 0, 1, 0, 1, 0xFC, 3, 3] + Array(repeating: 7, count: 500)
@@ -14,7 +14,7 @@ extension Attack {
         Attack("a head that never ends, 16 MiB") { try await endlessHead($0) },
         Attack("a body that never ends, in chunks") { try await endlessBody($0) },
         Attack("1,000 requests at once on one connection") { try await pipeline($0, count: 1_000) },
-        Attack("50,000 requests whose answers nobody reads") { try await unread($0, count: 50_000) },
+        Attack("50,000 requests whose responses are never read") { try await unread($0, count: 50_000) },
         Attack("2,000 connections that are reset at once") { target in
             let (host, port) = (target.host, target.httpPort)
             try await offload {
@@ -30,10 +30,10 @@ extension Attack {
         Attack("12,000 connections at once") { try await crowd($0, count: 12_000) },
     ]
 
-    /// What a node said to what is no request.
-    private static func refusal(_ heard: Heard, _ what: String) throws -> String {
-        guard heard.isClosed || heard.statuses.first == 400 else { throw Violation("\(what): not refused") }
-        return heard.statuses.first.map { "\($0)" } ?? "closed"
+    /// Describes a node's response to a malformed request.
+    private static func refusal(_ received: Received, _ what: String) throws -> String {
+        guard received.isClosed || received.statuses.first == 400 else { throw Violation("\(what): not refused") }
+        return received.statuses.first.map { "\($0)" } ?? "closed"
     }
 
     private static func endlessHead(_ target: Target) async throws -> String {
@@ -44,9 +44,11 @@ extension Attack {
             let part = [UInt8](repeating: 97, count: 64 << 10)
             var sent = 0
             while sent < 16 << 20, connection.say(part) { sent += part.count }
-            let heard = connection.hear()
-            guard heard.isClosed || heard.statuses.first != nil else { throw Violation("an endless head is taken") }
-            return "\(heard.statuses.first.map { "\($0)" } ?? "closed") after \(sent >> 10) KiB"
+            let received = connection.receive()
+            guard received.isClosed || received.statuses.first != nil else {
+                throw Violation("an endless head is taken")
+            }
+            return "\(received.statuses.first.map { "\($0)" } ?? "closed") after \(sent >> 10) KiB"
         }
     }
 
@@ -59,9 +61,11 @@ extension Attack {
             let chunk = Array("10000\r\n".utf8) + [UInt8](repeating: 97, count: 0x10000) + Array("\r\n".utf8)
             var sent = 0
             while sent < 64 << 20, connection.say(chunk) { sent += chunk.count }
-            let heard = connection.hear()
-            guard heard.statuses.first == 413 || heard.isClosed else { throw Violation("an endless body is taken") }
-            return "\(heard.statuses.first.map { "\($0)" } ?? "closed") after \(sent >> 10) KiB"
+            let received = connection.receive()
+            guard received.statuses.first == 413 || received.isClosed else {
+                throw Violation("an endless body is taken")
+            }
+            return "\(received.statuses.first.map { "\($0)" } ?? "closed") after \(sent >> 10) KiB"
         }
     }
 
@@ -72,11 +76,11 @@ extension Attack {
             let last = "GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
             let all = String(repeating: "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n", count: count - 1) + last
             connection.say(all)
-            let statuses = connection.hear(atMost: 16 << 20).statuses
+            let statuses = connection.receive(atMost: 16 << 20).statuses
             guard statuses == Array(repeating: 200, count: count) else {
-                throw Violation("\(count) requests at once got \(statuses.count) answers")
+                throw Violation("\(count) requests at once got \(statuses.count) responses")
             }
-            return "\(count) answers"
+            return "\(count) responses"
         }
     }
 
@@ -97,8 +101,8 @@ extension Attack {
         let head = Array(target.head("PUT", "/v1/kv/slow", "Content-Length: 1000\r\n").utf8)
         async let slow: Int = offload {
             let connections = try (0..<count).map { _ in try RawConnection(host, port) }
-            for place in 0..<60 {
-                for connection in connections { connection.say([head[place]]) }
+            for index in 0..<60 {
+                for connection in connections { connection.say([head[index]]) }
                 usleep(100_000)
             }
             return connections.count
@@ -113,7 +117,7 @@ extension Attack {
         return "\(try await slow) served beside others; slowest write and read \(Int(slowest / .milliseconds(1))) ms"
     }
 
-    /// More connections than a node serves: those beyond must be told so, and all others served.
+    /// Exceeds the connection limit. Excess connections must be rejected, and all others served.
     private static func crowd(_ target: Target, count: Int) async throws -> String {
         var limit = rlimit()
         getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
@@ -129,9 +133,9 @@ extension Attack {
                 connections.append(connection)
             }
             var (served, refused, silent) = (0, 0, 0)
-            let places = stride(from: 0, to: connections.count, by: max(1, connections.count / 200))
-            for place in places {
-                switch answer(connections[place]) {
+            let indexes = stride(from: 0, to: connections.count, by: max(1, connections.count / 200))
+            for index in indexes {
+                switch reply(connections[index]) {
                 case 200: served += 1
                 case 503: refused += 1
                 default: silent += 1
@@ -145,13 +149,13 @@ extension Attack {
             + "\(before >> 10) MiB before, \(after >> 10) MiB with them"
     }
 
-    /// The status of the answer to a request, 503 if the connection was closed instead; nil if there was none for long.
-    private static func answer(_ connection: RawConnection) -> Int? {
+    /// The response status; 503 if the connection was closed instead, and nil on timeout.
+    private static func reply(_ connection: RawConnection) -> Int? {
         connection.say("GET /livez HTTP/1.1\r\nHost: a\r\n\r\n")
         for _ in 0..<3 {
-            let heard = connection.hear { $0.contains(UInt8(ascii: "}")) || $0.suffix(3) == Array("ok\n".utf8) }
-            if let status = heard.statuses.first { return status }
-            if heard.isClosed { return 503 }
+            let received = connection.receive { $0.contains(UInt8(ascii: "}")) || $0.suffix(3) == Array("ok\n".utf8) }
+            if let status = received.statuses.first { return status }
+            if received.isClosed { return 503 }
         }
         return nil
     }

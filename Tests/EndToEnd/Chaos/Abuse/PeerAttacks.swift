@@ -6,7 +6,7 @@ import NIOSSL
 import Raft
 
 extension Attack {
-    /// What comes to the port for other nodes from who is none.
+    /// Input to the peer port from clients that are not peers.
     static let peers: [Attack] = [
         plain("plain HTTP at the port for nodes", Array("GET / HTTP/1.1\r\nHost: a\r\n\r\n".utf8)),
         plain("random bytes at the port for nodes", (0..<4_096).map { UInt8(truncatingIfNeeded: $0 &* 167 ^ $0 >> 3) }),
@@ -20,41 +20,41 @@ extension Attack {
         called("a node of another cluster", .valid, hello(cluster: 4_711)),
         called("another node's name", .valid, hello(node: 3)),
         called("the node's own name", .valid, hello(node: 1)),
-        called("a node that nobody knows", .valid, hello(node: 77)),
+        called("an unknown node", .valid, hello(node: 77)),
         Attack("400 silent connections at the port for nodes") { target in
             let (host, port) = (target.host, target.peerPort)
             return try await offload {
                 let connections = (0..<400).compactMap { _ in try? RawConnection(host, port) }
-                let closed = connections.count { $0.hear(atMost: 1).isClosed }
+                let closed = connections.count { $0.receive(atMost: 1).isClosed }
                 return "\(connections.count) accepted, \(closed) closed by the node within their time"
             }
         },
     ]
 
-    /// Something that is no TLS: the node must close.
+    /// Sends plaintext. The node must close the connection.
     private static func plain(_ name: String, _ bytes: [UInt8]) -> Attack {
         Attack(name) { target in
             let (host, port) = (target.host, target.peerPort)
             return try await offload {
                 let connection = try RawConnection(host, port)
                 connection.say(bytes)
-                for _ in 0..<3 where connection.hear().isClosed { return "closed" }
+                for _ in 0..<3 where connection.receive().isClosed { return "closed" }
                 throw Violation("\(name): the connection stays open")
             }
         }
     }
 
-    /// Something behind TLS: the node must close, and must not have agreed.
+    /// Sends bytes over TLS. The node must close without accepting the handshake.
     private static func called(_ name: String, _ identity: PeerCaller.Identity?, _ bytes: [UInt8] = []) -> Attack {
         Attack(name) { target in
             let caller = try PeerCaller(target, identity)
-            let (isClosed, reason) = try await caller.call(bytes, patience: .seconds(15))
+            let (isClosed, reason) = try await caller.call(bytes, maxWait: .seconds(15))
             guard isClosed else { throw Violation("\(name): the connection stays open") }
             return reason
         }
     }
 
-    /// The first frame of somebody who says that he is such a node.
+    /// A hello frame that claims the given identity.
     private static func hello(
         versions: ClosedRange<UInt8> = Hello.knownVersions,
         cluster: UInt128? = nil,

@@ -4,13 +4,13 @@ import NIOCore
 import NIOPosix
 import NIOSSL
 
-/// Calls a node at its port for other nodes, with TLS, as somebody who may not.
+/// An unauthorized TLS client of a node's peer port.
 struct PeerCaller {
-    /// What the caller shows.
+    /// The certificate that the caller presents.
     enum Identity {
         /// Node 2's certificate, from the cluster's own authority.
         case valid
-        /// One for node 2, from the cluster's own authority, which was good until some years ago.
+        /// An expired certificate for node 2, from the cluster's own authority.
         case expired
         /// One for node 2, from another authority.
         case foreign
@@ -50,8 +50,8 @@ struct PeerCaller {
         }
     }
 
-    /// Says something, and returns whether the node has closed in time, and what was seen of it.
-    func call(_ bytes: [UInt8], patience: TimeAmount) async throws -> (isClosed: Bool, reason: String) {
+    /// Sends bytes. Returns whether the node closed in time, and a description of its response.
+    func call(_ bytes: [UInt8], maxWait: TimeAmount) async throws -> (isClosed: Bool, reason: String) {
         let eventLoop = MultiThreadedEventLoopGroup.singleton.any()
         let ended = eventLoop.makePromise(of: String.self)
         let context = context
@@ -61,7 +61,7 @@ struct PeerCaller {
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
                         let tls = try NIOSSLClientHandler(context: context, serverHostname: nil)
-                        try channel.pipeline.syncOperations.addHandlers([tls, Ear(bytes, ended)])
+                        try channel.pipeline.syncOperations.addHandlers([tls, RecordingHandler(bytes, ended)])
                     }
                 }
                 .connect(host: host, port: port).get()
@@ -69,7 +69,7 @@ struct PeerCaller {
             ended.succeed("refused")
             return (true, "refused")
         }
-        let alarm = eventLoop.scheduleTask(in: patience) { ended.succeed("") }
+        let alarm = eventLoop.scheduleTask(in: maxWait) { ended.succeed("") }
         let reason = try await ended.futureResult.get()
         alarm.cancel()
         try? await channel.close()
@@ -77,8 +77,8 @@ struct PeerCaller {
     }
 }
 
-/// Says something once TLS is there, and hears until the end.
-private final class Ear: ChannelInboundHandler {
+/// Sends bytes after the TLS handshake and reads until the connection closes.
+private final class RecordingHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
     private let bytes: [UInt8]

@@ -1,18 +1,18 @@
 import Glibc
 import NIOPosix
 
-/// A connection that says whatever one likes. Its calls block, so they belong on a thread of their own: see ``offload``.
+/// A connection for arbitrary bytes. Its calls block, so run them with ``offload``.
 final class RawConnection {
     private let socket: CInt
 
     /// Connects within some seconds.
     init(_ host: String, _ port: Int) throws {
         socket = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-        guard socket >= 0 else { throw Trouble("cannot make a socket: \(Files.reason())") }
-        var patience = timeval(tv_sec: 5, tv_usec: 0)
+        guard socket >= 0 else { throw HarnessError("cannot make a socket: \(Files.reason())") }
+        var maxWait = timeval(tv_sec: 5, tv_usec: 0)
         let size = socklen_t(MemoryLayout<timeval>.size)
-        setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &patience, size)
-        setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &patience, size)
+        setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &maxWait, size)
+        setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &maxWait, size)
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
         address.sin_port = in_port_t(port).bigEndian
@@ -33,7 +33,7 @@ final class RawConnection {
         let reason: String
     }
 
-    /// Sends everything; false where the other side takes no more.
+    /// Sends all bytes; false if the peer stops accepting them.
     @discardableResult
     func say(_ bytes: [UInt8]) -> Bool {
         var rest = bytes[...]
@@ -49,18 +49,18 @@ final class RawConnection {
     @discardableResult
     func say(_ text: String) -> Bool { say(Array(text.utf8)) }
 
-    /// What the other side has said when it closes, falls silent for five seconds, or has said enough.
-    func hear(atMost limit: Int = 1 << 20, until isEnough: ([UInt8]) -> Bool = { _ in false }) -> Heard {
+    /// Reads until the peer closes, is silent for five seconds, or has sent enough.
+    func receive(atMost limit: Int = 1 << 20, until isEnough: ([UInt8]) -> Bool = { _ in false }) -> Received {
         var bytes: [UInt8] = []
         var part = [UInt8](repeating: 0, count: 64 << 10)
         while bytes.count < limit, !isEnough(bytes) {
             let count = recv(socket, &part, part.count, 0)
             if count < 0, errno == EINTR { continue }
-            if count < 0, errno == EAGAIN { return Heard(bytes: bytes, isClosed: false) }
-            guard count > 0 else { return Heard(bytes: bytes, isClosed: true) }
+            if count < 0, errno == EAGAIN { return Received(bytes: bytes, isClosed: false) }
+            guard count > 0 else { return Received(bytes: bytes, isClosed: true) }
             bytes += part[..<count]
         }
-        return Heard(bytes: bytes, isClosed: false)
+        return Received(bytes: bytes, isClosed: false)
     }
 
     /// Lets the next close be a reset.
@@ -70,14 +70,14 @@ final class RawConnection {
     }
 }
 
-/// What was heard on a connection.
-struct Heard {
+/// The data received on a connection.
+struct Received {
     let bytes: [UInt8]
     let isClosed: Bool
 
     var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    /// The statuses of the answers, one after the other.
+    /// The response statuses, in order.
     var statuses: [Int] {
         text.split(separator: "HTTP/1.1 ", omittingEmptySubsequences: true).compactMap { part in
             part.prefix(4).hasSuffix(" ") ? Int(part.prefix(3)) : nil
@@ -85,7 +85,7 @@ struct Heard {
     }
 }
 
-/// Does what blocks on a thread that is there for it.
+/// Runs blocking work on a dedicated thread.
 func offload<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
     try await NIOThreadPool.singleton.runIfActive(body)
 }

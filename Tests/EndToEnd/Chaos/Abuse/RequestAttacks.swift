@@ -1,11 +1,11 @@
 extension Attack {
-    /// Requests that break a rule, each of which must be refused in words.
+    /// Invalid requests, each of which must be rejected with an explanation.
     static let requests: [Attack] = [
         refused("unknown route", [404]) { $0.head("GET", "/v1/nothing-here") },
         refused("unknown method", [501, 400]) { $0.head("BREW", "/v1/kv/a") },
         refused("method that a resource has not", [405]) { $0.head("POST", "/livez", "Content-Length: 0\r\n") },
         refused("no token", [401]) { _ in "GET /v1/kv/a HTTP/1.1\r\nHost: a\r\n\r\n" },
-        refused("token of nobody", [401]) { _ in
+        refused("unknown token", [401]) { _ in
             "GET /v1/kv/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer eyJhbGciOiJub25lIn0.e30.\r\n\r\n"
         },
         refused("malformed JSON", [400]) { json($0, "{\"username\": ") },
@@ -14,9 +14,9 @@ extension Attack {
         Attack("JSON with bytes that are no UTF-8") { target in
             let body = Array("{\"username\": \"".utf8) + [0xFF, 0xC0, 0x80] + Array("\", \"password\": \"a\"}".utf8)
             let head = "POST /v1/sessions HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
-            let heard = try await target.http(Array("\(head)Content-Length: \(body.count)\r\n\r\n".utf8) + body)
-            guard let status = heard.statuses.first, [400, 401, 422].contains(status) else {
-                throw Violation("JSON with bytes that are no UTF-8: \(heard.text.prefix(100))")
+            let received = try await target.http(Array("\(head)Content-Length: \(body.count)\r\n\r\n".utf8) + body)
+            guard let status = received.statuses.first, [400, 401, 422].contains(status) else {
+                throw Violation("JSON with bytes that are no UTF-8: \(received.text.prefix(100))")
             }
             return "\(status)"
         },
@@ -44,7 +44,7 @@ extension Attack {
             $0.head("GET", "/livez", (0..<1_000).map { "X-\($0): a\r\n" }.joined())
         },
         refused("page of a million", [422]) { $0.head("GET", "/v1/kv?limit=1000000") },
-        refused("cursor of nobody", [422]) { $0.head("GET", "/v1/kv?cursor=abc") },
+        refused("invalid cursor", [422]) { $0.head("GET", "/v1/kv?cursor=abc") },
         refused("HTTP/9.9", [400, 505]) { _ in "GET / HTTP/9.9\r\n\r\n" },
         refused("text that is no request", [400]) { _ in "GET\r\n\r\n" },
     ]
@@ -54,22 +54,22 @@ extension Attack {
             + "\r\n\r\n" + body
     }
 
-    /// A request that must be answered with one of these statuses, or by closing where it is not even HTTP.
+    /// Expects one of these statuses, or a closed connection if the request is not valid HTTP.
     private static func refused(
         _ name: String,
         _ statuses: [Int],
         _ text: @escaping @Sendable (Target) -> String
     ) -> Attack {
         Attack(name) { target in
-            let heard = try await target.http(text(target))
-            if let status = heard.statuses.first {
+            let received = try await target.http(text(target))
+            if let status = received.statuses.first {
                 guard statuses.contains(status) else {
-                    throw Violation("\(name): answered with \(status), not \(statuses)")
+                    throw Violation("\(name): returned \(status), not \(statuses)")
                 }
                 return "\(status)"
             }
-            guard heard.isClosed else { throw Violation("\(name): neither answered nor closed") }
-            guard statuses.contains(400) else { throw Violation("\(name): closed without an answer") }
+            guard received.isClosed else { throw Violation("\(name): neither responded nor closed") }
+            guard statuses.contains(400) else { throw Violation("\(name): closed without a response") }
             return "closed"
         }
     }

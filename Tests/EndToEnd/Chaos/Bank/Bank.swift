@@ -2,7 +2,7 @@ import FoundationEssentials
 import NIOHTTP1
 import Synchronization
 
-/// Accounts in the store, and clients who move money among them.
+/// Accounts in the store, and clients that transfer money between them.
 final class Bank: Sendable {
     /// A transfer as its client saw it.
     private struct Transfer: Sendable {
@@ -12,7 +12,7 @@ final class Bank: Sendable {
         let amount: Int64
         let callNs: Int64
         var returnNs: Int64?
-        /// Nil while nobody has told.
+        /// Nil while the outcome is unknown.
         var hasCommitted: Bool?
         var sends = 0
     }
@@ -23,8 +23,8 @@ final class Bank: Sendable {
         var violations: [String] = []
     }
 
-    /// What a run has come to.
-    struct Judgement: Sendable {
+    /// The result of a run.
+    struct Verdict: Sendable {
         var committed = 0
         var refused = 0
         var open = 0
@@ -40,7 +40,7 @@ final class Bank: Sendable {
     private let accounts: Int
     private let state = Mutex(State())
     private static let opening: Int64 = 1_000
-    /// The most operations of one request are a thousand.
+    /// A request has at most a thousand operations.
     private static let accountsOfRequest = 500
 
     init(_ cluster: Cluster, accounts: Int) {
@@ -48,10 +48,10 @@ final class Bank: Sendable {
         self.accounts = accounts
     }
 
-    /// Keys that differ in their first bytes lie in different partitions.
+    /// Keys with different first bytes fall into different partitions.
     private func key(_ account: Int) -> String { "\(String(account % 36, radix: 36))/account-\(account)" }
 
-    /// The keys of a few accounts, which lie between those of others.
+    /// The keys of a few accounts, spread among the others.
     var sampleKeys: [String] { stride(from: 1, to: min(accounts, 36), by: 6).map(key) }
 
     // MARK: Clients
@@ -68,7 +68,7 @@ final class Bank: Sendable {
         }
     }
 
-    /// Moves money until it is over. A transfer whose outcome is unknown is sent again under its id, to any node.
+    /// Transfers money until stopped. A transfer with an unknown outcome is retried under its id, at any node.
     func move(as client: Int, _ dice: Dice, pausing pause: Duration = .zero, until isOver: @Sendable () -> Bool) async {
         var dice = dice
         var number = 0
@@ -97,17 +97,17 @@ final class Bank: Sendable {
         let giveUp = Ledger.now() + 60_000_000_000
         while Ledger.now() < giveUp {
             transfer.sends += 1
-            let answer = await send(body, to: dice.pick(cluster.nodes))
-            switch answer?.status {
+            let reply = await send(body, to: dice.pick(cluster.nodes))
+            switch reply?.status {
             case 200: transfer.hasCommitted = true
-            case 409: transfer.hasCommitted = answer?.text.contains("\"conflict\"") == true ? nil : false
+            case 409: transfer.hasCommitted = reply?.text.contains("\"conflict\"") == true ? nil : false
             case nil, 503, 504, 429, 500: break
             case let status?:
                 state.withLock {
-                    $0.violations.append("transfer \(transfer.id) was answered with \(status): \(answer?.text ?? "")")
+                    $0.violations.append("transfer \(transfer.id) returned \(status): \(reply?.text ?? "")")
                 }
             }
-            if answer?.status == 409, transfer.hasCommitted == nil { transfer.hasCommitted = false }
+            if reply?.status == 409, transfer.hasCommitted == nil { transfer.hasCommitted = false }
             if transfer.hasCommitted != nil { break }
             try? await Task.sleep(for: .milliseconds(dice.from(5...50)))
         }
@@ -115,7 +115,7 @@ final class Bank: Sendable {
         state.withLock { $0.transfers.append(transfer) }
     }
 
-    /// Looks at all accounts at one moment, again and again.
+    /// Repeatedly checks a snapshot of all accounts.
     func audit(pausing pause: Duration = .milliseconds(200), until isOver: @Sendable () -> Bool) async {
         while !isOver(), !Interruption.isRequested {
             for node in cluster.nodes {
@@ -138,7 +138,7 @@ final class Bank: Sendable {
         }
     }
 
-    /// Every account at one timestamp, page by page; nil where a node did not answer.
+    /// Every account at one timestamp, page by page; nil if the node did not respond.
     private func balances(from node: Int) async -> [Int: Int64]? {
         struct Page: Decodable {
             struct Item: Decodable {
@@ -153,9 +153,14 @@ final class Bank: Sendable {
         var cursor: String?
         repeat {
             let path = "/v1/kv?limit=1000" + (cursor.map { "&cursor=\($0)" } ?? "")
-            let outcome = await cluster.door.ask(cluster.endpoint(of: node), .GET, path, timeout: .seconds(5))
-            guard case .answer(let answer) = outcome, answer.status == 200,
-                let page = try? JSONDecoder().decode(Page.self, from: Data(answer.body))
+            let outcome = await cluster.nodeClient.sendRequest(
+                cluster.endpoint(of: node),
+                .GET,
+                path,
+                timeout: .seconds(5)
+            )
+            guard case .reply(let reply) = outcome, reply.status == 200,
+                let page = try? JSONDecoder().decode(Page.self, from: Data(reply.body))
             else { return nil }
             for item in page.items {
                 guard let number = item.key.split(separator: "-").last.flatMap({ Int($0) }),
@@ -168,59 +173,59 @@ final class Bank: Sendable {
         return balances
     }
 
-    // MARK: Judgement
+    // MARK: Verification
 
-    /// What transfers and audits have found so far.
+    /// Violations found so far by transfers and audits.
     var violations: [String] { state.withLock { $0.violations } }
 
-    /// Reads every account once more, and compares with what clients were told.
-    func judge() async -> Judgement {
+    /// Reads every account again and compares it with the clients' outcomes.
+    func verifyState() async -> Verdict {
         var expected = [Int64](repeating: Self.opening, count: accounts)
         let (transfers, audits, known) = state.withLock { ($0.transfers, $0.audits, $0.violations) }
-        var judgement = Judgement(audits: audits, violations: known)
+        var verdict = Verdict(audits: audits, violations: known)
         var undecided: Set<Int> = []
         var latencies: [Int64] = []
         for transfer in transfers {
-            judgement.retries += transfer.sends - 1
+            verdict.retries += transfer.sends - 1
             switch transfer.hasCommitted {
             case true?:
-                judgement.committed += 1
+                verdict.committed += 1
                 expected[transfer.from] -= transfer.amount
                 expected[transfer.to] += transfer.amount
-            case false?: judgement.refused += 1
+            case false?: verdict.refused += 1
             case nil:
-                judgement.open += 1
+                verdict.open += 1
                 undecided.formUnion([transfer.from, transfer.to])
             }
             if let returnNs = transfer.returnNs { latencies.append((returnNs - transfer.callNs) / 1_000_000) }
         }
         latencies.sort()
         if !latencies.isEmpty {
-            judgement.p50 = Int(latencies[latencies.count / 2])
-            judgement.p99 = Int(latencies[latencies.count * 99 / 100])
-            judgement.longest = Int(latencies[latencies.count - 1])
+            verdict.p50 = Int(latencies[latencies.count / 2])
+            verdict.p99 = Int(latencies[latencies.count * 99 / 100])
+            verdict.longest = Int(latencies[latencies.count - 1])
         }
         for node in cluster.nodes {
             guard let balances = await balances(from: node) else {
-                judgement.violations.append("node \(node) does not show the accounts at the end")
+                verdict.violations.append("node \(node) does not show the accounts at the end")
                 continue
             }
             check(balances, "the last look by node \(node)")
             for account in 0..<accounts where !undecided.contains(account) && balances[account] != expected[account] {
-                judgement.violations.append(
+                verdict.violations.append(
                     "account \(account) has \(balances[account].map(String.init) ?? "nothing") by node \(node), "
                         + "and transfers come to \(expected[account])"
                 )
             }
         }
-        judgement.violations = state.withLock { $0.violations }.filter { !known.contains($0) } + judgement.violations
-        if judgement.open > 0 {
-            judgement.violations.append("\(judgement.open) transfers were not decided in a minute")
+        verdict.violations = state.withLock { $0.violations }.filter { !known.contains($0) } + verdict.violations
+        if verdict.open > 0 {
+            verdict.violations.append("\(verdict.open) transfers were not decided in a minute")
         }
-        return judgement
+        return verdict
     }
 
-    /// The transfers, a line each.
+    /// One line per transfer.
     var history: String {
         state.withLock { state in
             state.transfers.map { transfer in
@@ -240,8 +245,8 @@ final class Bank: Sendable {
         "{\"key\": \"\(key(account))\", \"delta\": \(delta)\(floor.map { ", \"floor\": \($0)" } ?? "")}"
     }
 
-    private func send(_ body: String, to node: Int) async -> Door.Answer? {
-        let outcome = await cluster.door.ask(
+    private func send(_ body: String, to node: Int) async -> NodeClient.Reply? {
+        let outcome = await cluster.nodeClient.sendRequest(
             cluster.endpoint(of: node),
             .POST,
             "/v1/kv/transactions",
@@ -249,7 +254,7 @@ final class Bank: Sendable {
             body: Array(body.utf8),
             timeout: .seconds(5)
         )
-        if case .answer(let answer) = outcome { return answer }
+        if case .reply(let reply) = outcome { return reply }
         return nil
     }
 }

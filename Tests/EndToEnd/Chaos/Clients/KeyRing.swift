@@ -1,9 +1,9 @@
 import Synchronization
 
-/// Which keys clients meet at.
+/// The keys on which clients contend.
 ///
-/// A few at a time, so that they meet often; each is given up for a new one after a while, so that a key's operations
-/// can be put in order. All keys ever used are read at the end, and old ones now and then before.
+/// Few are active at a time, for high contention. Each is replaced after a while, so that its history stays short
+/// enough to check. Retired keys are read occasionally, and all keys at the end.
 final class KeyRing: Sendable {
     private struct Slot {
         var generation = 0
@@ -42,7 +42,7 @@ final class KeyRing: Sendable {
     /// Every key that was ever used.
     var all: [String] {
         slots.withLock { slots in
-            slots.enumerated().flatMap { place, slot in (0...slot.generation).map { Self.name(place, $0) } }
+            slots.enumerated().flatMap { index, slot in (0...slot.generation).map { Self.name(index, $0) } }
         }
     }
 

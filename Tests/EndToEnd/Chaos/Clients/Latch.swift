@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Something that is not so, and then is for ever.
+/// A flag that stays set once it is set.
 final class Latch: Sendable {
     private let value = Atomic<Bool>(false)
 
@@ -9,11 +9,10 @@ final class Latch: Sendable {
     func set() { value.store(true, ordering: .relaxed) }
 }
 
-/// Numbers from 0 on, each for one taker.
+/// Hands out unique numbers from 0.
 final class Counter: Sendable {
     private let value = Atomic<Int>(0)
 
-    /// How many were taken.
     var count: Int { value.load(ordering: .relaxed) }
 
     func next() -> Int { value.add(1, ordering: .relaxed).oldValue }

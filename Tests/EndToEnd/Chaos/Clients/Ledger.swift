@@ -2,9 +2,9 @@ import Glibc
 import Simulation
 import Synchronization
 
-/// Everything that clients did and were told, with one clock's times; and how long nobody was told anything.
+/// The clients' operations and results, timed by one clock, and the periods of unavailability.
 ///
-/// What had no effect is left out. A write whose outcome is unknown stays open for ever.
+/// Operations without effect are omitted. A write with an unknown outcome stays open forever.
 final class Ledger: Sendable {
     /// A time without any acknowledged write.
     struct Gap: Sendable {
@@ -23,7 +23,7 @@ final class Ledger: Sendable {
     }
 
     private let state = Mutex(State())
-    private static let mostUnexpected = 20
+    private static let maxUnexpected = 20
 
     /// Nanoseconds of the clock that all times here come from.
     static func now() -> Int64 {
@@ -40,7 +40,7 @@ final class Ledger: Sendable {
         }
     }
 
-    /// The moment of a call, later than that of everything noted before.
+    /// A call's timestamp, later than all recorded ones.
     func call() -> Int64 { state.withLock { Self.tick(&$0) } }
 
     private static func tick(_ state: inout State) -> Int64 {
@@ -48,7 +48,7 @@ final class Ledger: Sendable {
         return state.lastNs
     }
 
-    func answered(client: Int, _ operation: RegisterOperation, callNs: Int64, _ answer: RegisterOperation.Response) {
+    func answered(client: Int, _ operation: RegisterOperation, callNs: Int64, _ reply: RegisterOperation.Response) {
         state.withLock { state in
             let returnNs = Self.tick(&state)
             state.entries.append(
@@ -56,10 +56,10 @@ final class Ledger: Sendable {
                     client: client,
                     operation: operation,
                     callNs: callNs,
-                    completion: .init(response: answer, returnNs: returnNs)
+                    completion: .init(response: reply, returnNs: returnNs)
                 )
             )
-            if operation.action != .get, answer != .swapped(false) { Self.acknowledged(returnNs, &state) }
+            if operation.action != .get, reply != .swapped(false) { Self.acknowledged(returnNs, &state) }
         }
     }
 
@@ -71,7 +71,7 @@ final class Ledger: Sendable {
         state.lastAcknowledgedNs = nowNs
     }
 
-    /// Nobody knows what became of it. A read is left out: it has changed nothing.
+    /// Records an unknown outcome. Reads are omitted, because they have no effect.
     func unknown(client: Int, _ operation: RegisterOperation, callNs: Int64) {
         guard operation.action != .get else { return }
         state.withLock {
@@ -79,20 +79,20 @@ final class Ledger: Sendable {
         }
     }
 
-    /// Counts what came of a request, whatever it was.
+    /// Counts a request's outcome.
     func count(_ name: String) { state.withLock { $0.outcomes[name, default: 0] += 1 } }
 
-    /// Notes an answer that no request here may get.
+    /// Records a response that no request may get.
     func unexpected(_ text: String) {
-        state.withLock { if $0.unexpected.count < Self.mostUnexpected { $0.unexpected.append(text) } }
+        state.withLock { if $0.unexpected.count < Self.maxUnexpected { $0.unexpected.append(text) } }
     }
 
-    // MARK: Looking back
+    // MARK: Results
 
     var history: RegisterHistory { state.withLock { RegisterHistory(entries: $0.entries) } }
     var longestGap: Gap { state.withLock { $0.longestGap } }
     var lastAcknowledgedNs: Int64? { state.withLock { $0.lastAcknowledgedNs } }
-    var unexpectedAnswers: [String] { state.withLock { $0.unexpected } }
+    var unexpectedResponses: [String] { state.withLock { $0.unexpected } }
     var outcomes: [(name: String, count: Int)] {
         state.withLock { state in state.outcomes.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
     }

@@ -1,10 +1,10 @@
 import NIOHTTP1
 import Simulation
 
-/// A client of registers: one operation after the other, each sent once, at whichever node it likes best.
+/// A register client that runs operations sequentially, sending each once to its preferred node.
 ///
-/// HTTP's conditions compare versions, and the history compares values: every value that is written is written once, so
-/// the two are the same. Whoever does not know what became of an operation goes on as another client.
+/// HTTP conditions compare versions and the history compares values. Every value is written once, so the two are
+/// equivalent. After an unknown outcome the client continues under a new client number.
 struct RegisterClient {
     let cluster: Cluster
     let ledger: Ledger
@@ -13,7 +13,7 @@ struct RegisterClient {
     private var dice: Dice
     private var number: Int
     private var writes = 0
-    /// What it believes to be at a key.
+    /// The last observed value of each key.
     private var seen: [String: (value: String, tag: String)] = [:]
     private var favourite: Int?
     private let meanPause: Duration
@@ -28,7 +28,6 @@ struct RegisterClient {
         number = ledger.newClient()
     }
 
-    /// Goes on until it is told to end.
     mutating func run(until isOver: @Sendable () -> Bool) async {
         while !isOver(), !Interruption.isRequested {
             let microseconds = max(1, Int(meanPause / .microseconds(1)))
@@ -43,9 +42,9 @@ struct RegisterClient {
         }
     }
 
-    /// Reads every key from a node until each is answered; false when that takes too long.
-    mutating func readAll(from node: Int, patience: Duration) async -> Bool {
-        let end = ContinuousClock.now + patience
+    /// Reads every key from a node, with retries; false on timeout.
+    mutating func readAll(from node: Int, maxWait: Duration) async -> Bool {
+        let end = ContinuousClock.now + maxWait
         for key in ring.all {
             while !(await perform(RegisterOperation(key: key, action: .get), at: node)) {
                 guard ContinuousClock.now < end, !Interruption.isRequested else { return false }
@@ -70,7 +69,7 @@ struct RegisterClient {
 
     // MARK: One operation
 
-    /// Performs an operation once; false if it had no effect, or nobody knows.
+    /// Performs an operation once; false if it had no effect or its outcome is unknown.
     @discardableResult
     private mutating func perform(_ operation: RegisterOperation, at node: Int? = nil) async -> Bool {
         let usual = dice.percent(70) ? favourite : nil
@@ -78,7 +77,7 @@ struct RegisterClient {
         let request = request(operation)
         let timeout = dice.milliseconds(300...6_000)
         let callNs = ledger.call()
-        let outcome = await cluster.door.ask(
+        let outcome = await cluster.nodeClient.sendRequest(
             cluster.endpoint(of: node),
             request.method,
             "/v1/kv/\(operation.key)",
@@ -88,9 +87,9 @@ struct RegisterClient {
         )
         ledger.count(outcome.name)
         switch meaning(of: outcome, operation) {
-        case .answered(let answer):
+        case .answered(let reply):
             favourite = node
-            ledger.answered(client: number, operation, callNs: callNs, answer)
+            ledger.answered(client: number, operation, callNs: callNs, reply)
             return true
         case .withoutEffect:
             favourite = nil
@@ -113,7 +112,7 @@ struct RegisterClient {
         case .del: return (.DELETE, [], nil)
         case .cas(let expected, let new):
             let tag = seen[operation.key]?.tag
-            precondition((expected == nil) == (tag == nil), "who expects a value knows its version")
+            precondition((expected == nil) == (tag == nil), "an expected value needs its version")
             let condition = tag.map { ("If-Match", $0) } ?? ("If-None-Match", "*")
             return (new == nil ? .DELETE : .PUT, [condition], new.map { Array($0.utf8) })
         }
@@ -125,36 +124,36 @@ struct RegisterClient {
         case unknown
     }
 
-    private mutating func meaning(of outcome: Door.Outcome, _ operation: RegisterOperation) -> Meaning {
-        guard case .answer(let answer) = outcome else {
+    private mutating func meaning(of outcome: NodeClient.Outcome, _ operation: RegisterOperation) -> Meaning {
+        guard case .reply(let reply) = outcome else {
             if case .neverArrived = outcome { return .withoutEffect }
             return .unknown
         }
-        switch (operation.action, answer.status) {
+        switch (operation.action, reply.status) {
         case (.get, 200):
-            note(answer.text, answer.tag, at: operation.key)
-            return .answered(.value(answer.text))
+            note(reply.text, reply.tag, at: operation.key)
+            return .answered(.value(reply.text))
         case (.get, 404):
             seen[operation.key] = nil
             return .answered(.value(nil))
         case (.put(let value), 204):
-            note(value, answer.tag, at: operation.key)
+            note(value, reply.tag, at: operation.key)
             return .answered(.done)
         case (.del, 204):
             seen[operation.key] = nil
             return .answered(.done)
         case (.cas(_, let new), 201), (.cas(_, let new), 204):
-            note(new, answer.tag, at: operation.key)
+            note(new, reply.tag, at: operation.key)
             return .answered(.swapped(true))
         case (.cas, 412):
-            // What it believed is not so; it knows nothing, until it reads.
+            // The observed value is stale, and the current one is unknown until the next read.
             seen[operation.key] = nil
             return .answered(.swapped(false))
         case (_, 503): return .withoutEffect
         case (_, 504): return .unknown
         default:
-            ledger.unexpected("\(operation.action) of \(operation.key): \(answer.status) \(answer.text.prefix(300))")
-            return answer.status < 500 ? .withoutEffect : .unknown
+            ledger.unexpected("\(operation.action) of \(operation.key): \(reply.status) \(reply.text.prefix(300))")
+            return reply.status < 500 ? .withoutEffect : .unknown
         }
     }
 

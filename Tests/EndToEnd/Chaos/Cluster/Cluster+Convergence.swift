@@ -1,14 +1,14 @@
 import NIOHTTP1
 
-/// What must hold for the partitions and their replicas once the faults are over.
+/// Invariants of partitions and replicas after the faults have stopped.
 extension Cluster {
     // MARK: Partitions
 
     /// Waits until every change is complete and all nodes report the same partitions.
     ///
-    /// - Returns: Nil, or what still stands in the way when the time is over.
-    func settle(within patience: Duration) async -> String? {
-        let end = ContinuousClock.now + patience
+    /// - Returns: Nil, or the remaining obstacle on timeout.
+    func settle(within maxWait: Duration) async -> String? {
+        let end = ContinuousClock.now + maxWait
         while let obstacle = await obstacleToSettling() {
             guard ContinuousClock.now < end, await pause(.milliseconds(250)) else { return obstacle }
         }
@@ -71,14 +71,14 @@ extension Cluster {
     /// Has the cluster compare the checksums of all replicas of every partition, and returns the violations.
     ///
     /// A comparison that leaves out a replica, because that was moving, is repeated.
-    func compareReplicas(within patience: Duration) async -> [String] {
-        let end = ContinuousClock.now + patience
+    func compareReplicas(within maxWait: Duration) async -> [String] {
+        let end = ContinuousClock.now + maxWait
         var incomplete = ["no comparison has ended"]
         var isOrdered = false
         repeat {
-            let outcome = await door.ask(endpoint(of: 1), .GET, Self.comparisonPath, timeout: .seconds(5))
+            let outcome = await nodeClient.sendRequest(endpoint(of: 1), .GET, Self.comparisonPath, timeout: .seconds(5))
             guard let items = outcome.decoded(Comparisons.self)?.items, let view = await view(from: 1) else { continue }
-            // This includes what the cluster's own periodic comparison has found and repaired during the run.
+            // This includes differences that the cluster's periodic comparison found and repaired during the run.
             let different = items.filter(\.hasDiffered)
             guard different.isEmpty else { return different.map { "replicas differ in \($0.text)" } }
             if items.contains(where: { $0.state == "running" }) { continue }
@@ -88,7 +88,8 @@ extension Cluster {
                 }.map(\.text)
                 if incomplete.isEmpty, items.count == view.partitions.count { return [] }
             }
-            isOrdered = await door.ask(endpoint(of: 1), .POST, Self.comparisonPath, timeout: .seconds(10)).isSuccess
+            isOrdered = await nodeClient.sendRequest(endpoint(of: 1), .POST, Self.comparisonPath, timeout: .seconds(10))
+                .isSuccess
         } while await pause(.milliseconds(500)) && ContinuousClock.now < end
         return ["not all replicas were compared: \(incomplete.joined(separator: "; "))"]
     }

@@ -1,42 +1,42 @@
 import Glibc
 import NIOHTTP1
 
-/// What is kept of nodes that do not become ready, since nobody can ask them once the run is over.
+/// Diagnostics for nodes that do not become ready, which cannot be queried after the run.
 ///
-/// Threads are read twice, a second apart: one that spins has used the processor meanwhile, which the 14th and the 15th
-/// field of `stat` tell; one that is blocked still waits at the same place.
+/// Threads are sampled twice, a second apart. A spinning thread has used processor time (fields 14 and 15 of `stat`); a
+/// blocked one still waits at the same location.
 extension Cluster {
-    /// Writes down what every node does at the moment, into the run's directory.
+    /// Saves every node's current state in the run's directory.
     ///
-    /// - Returns: Where it is, or why it is nowhere.
+    /// - Returns: A message with the path or the error.
     func keepEvidence() async -> String {
         let first = await threads()
         try? await Task.sleep(for: .seconds(1))
         let second = await threads()
         var text = ""
-        for (place, process) in processes.enumerated() {
-            let answer = await readiness(of: process.node)
-            text += "NODE \(process.node)\n\n/readyz?verbose: \(answer)\n\n"
-            text += "threads:\n\(first[place])\n\nthreads, a second later:\n\(second[place])\n\n"
+        for (index, process) in processes.enumerated() {
+            let reply = await readiness(of: process.node)
+            text += "NODE \(process.node)\n\n/readyz?verbose: \(reply)\n\n"
+            text += "threads:\n\(first[index])\n\nthreads, a second later:\n\(second[index])\n\n"
         }
         let path = "\(files.directory)/not-ready.txt"
         do {
             try Files.write(text, to: path)
-            return "what they did is in \(path)"
+            return "diagnostics are in \(path)"
         } catch {
-            return "what they did could not be kept: \(error)"
+            return "diagnostics could not be kept: \(error)"
         }
     }
 
     private func readiness(of node: Int) async -> String {
-        let outcome = await door.ask(endpoint(of: node), .GET, "/readyz?verbose", timeout: .seconds(2))
+        let outcome = await nodeClient.sendRequest(endpoint(of: node), .GET, "/readyz?verbose", timeout: .seconds(2))
         switch outcome {
-        case .answer(let answer): return "\(answer.status)\n\(answer.text)"
-        case .neverArrived(let why), .unknown(let why): return "no answer: \(why)"
+        case .reply(let reply): return "\(reply.status)\n\(reply.text)"
+        case .neverArrived(let why), .unknown(let why): return "no response: \(why)"
         }
     }
 
-    /// A text a node, with a line a thread.
+    /// One text per node, with one line per thread.
     private func threads() async -> [String] {
         var texts: [String] = []
         for process in processes {

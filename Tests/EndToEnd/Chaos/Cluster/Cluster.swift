@@ -6,16 +6,16 @@ struct Cluster: Sendable {
     let processes: [NodeProcess]
     /// nil on the loopback interface.
     let network: Network?
-    let door: Door
+    let nodeClient: NodeClient
 
     var nodes: [Int] { Array(files.nodes) }
 
-    /// Makes everything, and starts nothing.
+    /// Creates the cluster without starting it.
     init(_ files: ClusterFiles, hasFakeClock: Bool) throws {
         self.files = files
-        network = files.place == .namespaces ? try Network(nodes: files.nodes) : nil
+        network = files.isolation == .namespaces ? try Network(nodes: files.nodes) : nil
         processes = files.nodes.map { NodeProcess($0, files, hasFakeClock: hasFakeClock) }
-        door = Door(token: files.token)
+        nodeClient = NodeClient(token: files.token)
     }
 
     func process(of node: Int) -> NodeProcess { processes[node - 1] }
@@ -28,7 +28,7 @@ struct Cluster: Sendable {
         for node in nodes {
             if !ClusterFiles.founders.contains(node) { try await join(node) }
             guard await isReady(node, within: .seconds(60)) else {
-                throw Trouble("node \(node) does not come to serve; see \(files.logFile(of: node))")
+                throw HarnessError("node \(node) does not come to serve; see \(files.logFile(of: node))")
             }
         }
     }
@@ -38,7 +38,7 @@ struct Cluster: Sendable {
         let body = #"{"address": "\#(files.peerAddress(of: node))", "http": "\#(files.httpAddress(of: node))"}"#
         var refusal = ""
         for _ in 0..<20 {
-            let outcome = await door.ask(
+            let outcome = await nodeClient.sendRequest(
                 endpoint(of: 1),
                 .POST,
                 "/v1/cluster/nodes",
@@ -47,34 +47,39 @@ struct Cluster: Sendable {
                 timeout: .seconds(10)
             )
             refusal = outcome.name
-            if case .answer(let answer) = outcome {
-                if answer.status < 300 { return try await process(of: node).start() }
-                refusal += " \(answer.text)"
+            if case .reply(let reply) = outcome {
+                if reply.status < 300 { return try await process(of: node).start() }
+                refusal += " \(reply.text)"
             }
             guard await pause(.milliseconds(500)) else { break }
         }
-        throw Trouble("node \(node) cannot join: \(refusal)")
+        throw HarnessError("node \(node) cannot join: \(refusal)")
     }
 
     /// Ends every process, at once.
     func end() async {
         for process in processes { await process.kill() }
-        await door.close()
+        await nodeClient.close()
     }
 
-    // MARK: Looking
+    // MARK: Inspection
 
-    /// Whether all nodes say within a time that they are ready.
-    func isReady(within patience: Duration) async -> Bool {
-        for node in nodes where !(await isReady(node, within: patience)) { return false }
+    /// Whether all nodes report ready within the timeout.
+    func isReady(within maxWait: Duration) async -> Bool {
+        for node in nodes where !(await isReady(node, within: maxWait)) { return false }
         return true
     }
 
-    func isReady(_ node: Int, within patience: Duration) async -> Bool {
-        let end = ContinuousClock.now + patience
+    func isReady(_ node: Int, within maxWait: Duration) async -> Bool {
+        let end = ContinuousClock.now + maxWait
         while ContinuousClock.now < end, !Interruption.isRequested {
-            if case .answer(let answer) = await door.ask(endpoint(of: node), .GET, "/readyz", timeout: .seconds(1)),
-                answer.status == 200
+            if case .reply(let reply) = await nodeClient.sendRequest(
+                endpoint(of: node),
+                .GET,
+                "/readyz",
+                timeout: .seconds(1)
+            ),
+                reply.status == 200
             {
                 return true
             }
@@ -83,12 +88,14 @@ struct Cluster: Sendable {
         return false
     }
 
-    /// The cluster as a node sees it; nil where it does not say.
+    /// A node's view of the cluster; nil if it does not provide one.
     func view(from node: Int) async -> ClusterView? {
-        await door.ask(endpoint(of: node), .GET, "/v1/cluster", timeout: .seconds(1)).decoded(ClusterView.self)
+        await nodeClient.sendRequest(endpoint(of: node), .GET, "/v1/cluster", timeout: .seconds(1)).decoded(
+            ClusterView.self
+        )
     }
 
-    /// The cluster as the first node that answers sees it.
+    /// The view of the first node that responds.
     func view() async -> ClusterView? {
         for node in nodes {
             if let view = await view(from: node), view.partitions.contains(where: { $0.leader != nil }) { return view }

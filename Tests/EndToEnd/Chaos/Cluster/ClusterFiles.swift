@@ -10,11 +10,11 @@ struct ClusterFiles {
     let nodes: ClosedRange<Int>
     let directory: String
     let binaries: Binaries
-    let place: Enclosure.Place
+    let isolation: Enclosure.Isolation
     /// The administrator's token.
     let token: String
 
-    /// The programs that are tried.
+    /// The executables under test.
     struct Binaries {
         let gala: String
         let galactl: String
@@ -23,23 +23,22 @@ struct ClusterFiles {
             gala = directory + "/gala"
             galactl = directory + "/galactl"
             for path in [gala, galactl] where !Files.exists(path) {
-                throw Trouble("there is no \(path); build it, or name another place with --binaries")
+                throw HarnessError("there is no \(path); build it, or name another place with --binaries")
             }
         }
     }
 
-    /// Makes all files.
-    init(directory: String, binaries: Binaries, place: Enclosure.Place, nodeCount: Int) throws {
+    init(directory: String, binaries: Binaries, isolation: Enclosure.Isolation, nodeCount: Int) throws {
         nodes = 1...nodeCount
         self.directory = directory
         self.binaries = binaries
-        self.place = place
+        self.isolation = isolation
         let security = "\(directory)/security"
-        // Some days old, as they usually are: a clock that is set back must not find them to be of the future.
+        // Backdated, so that the certificates are still valid for a clock that is set back.
         let early = FakeClock.isAvailable ? ["faketime", "2 days ago"] : []
         try Program.run(early + [binaries.galactl, "cert", "create-ca", "--directory", security])
         for node in nodes {
-            let host = place == .namespaces ? ["--host", Network.address(of: node)] : []
+            let host = isolation == .namespaces ? ["--host", Network.address(of: node)] : []
             try Program.run(
                 early + [binaries.galactl, "cert", "create-node", "\(node)", "--directory", security] + host
             )
@@ -59,7 +58,7 @@ struct ClusterFiles {
         struct Credentials: Decodable {
             let token: String
         }
-        guard let text = Files.read(path) else { throw Trouble("there is no \(path)") }
+        guard let text = Files.read(path) else { throw HarnessError("there is no \(path)") }
         return try JSONDecoder().decode(Credentials.self, from: Data(text)).token
     }
 
@@ -67,7 +66,7 @@ struct ClusterFiles {
 
     func logFile(of node: Int) -> String { "\(directory)/node\(node).log" }
 
-    func host(of node: Int) -> String { place == .namespaces ? Network.address(of: node) : "127.0.0.1" }
+    func host(of node: Int) -> String { isolation == .namespaces ? Network.address(of: node) : "127.0.0.1" }
 
     func httpPort(of node: Int) -> Int { 17_000 + node }
 
@@ -104,7 +103,7 @@ struct ClusterFiles {
             let authority: String
         }
 
-        /// Nobody is held to a number of requests: what a node can do, and no more, is to be seen.
+        /// No rate limits, so that only the node's capacity bounds the load.
         struct HTTP: Encodable {
             let listen: String
             let userRequestsPerSecond = 1_000_000
@@ -138,7 +137,7 @@ struct ClusterFiles {
     }
 }
 
-/// A wall clock that is another for one process, by libfaketime. Monotonic time is left alone.
+/// Offsets one process's wall clock with libfaketime. Monotonic time is unaffected.
 enum FakeClock {
     private static let libraries = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib"]
 
@@ -155,7 +154,7 @@ enum FakeClock {
         ]
     }
 
-    /// Turns it so far from the true time; it takes a second to be noticed.
+    /// Sets the offset from the true time. It takes effect within a second.
     static func set(_ file: String, bySeconds seconds: Int) throws {
         try Files.write((seconds < 0 ? "" : "+") + "\(seconds)s\n", to: file)
     }

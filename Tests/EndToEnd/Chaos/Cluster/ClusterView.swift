@@ -1,4 +1,4 @@
-/// What `GET /v1/cluster` says, as far as the harness needs it. It is one node's knowledge, and may be stale.
+/// The fields of `GET /v1/cluster` that the harness needs. It is one node's view, and may be stale.
 struct ClusterView: Decodable, Sendable {
     struct Partition: Decodable, Sendable {
         let id: String
@@ -38,7 +38,7 @@ struct ClusterView: Decodable, Sendable {
 
     func partition(holding key: StoreKey) -> Partition? { partitions.first { $0.holds(key) } }
 
-    /// How far each partition has been applied on the asked node.
+    /// Each partition's applied index on the queried node.
     var applied: [String: Int] { Dictionary(uniqueKeysWithValues: partitions.map { ($0.id, $0.applied) }) }
 }
 

@@ -1,4 +1,4 @@
-/// What nodes' logs tell of crashes: lines that no node writes that is well.
+/// Scans nodes' logs for signs of crashes: lines that a healthy node never writes.
 struct LogScan {
     private(set) var findings: [String] = []
     /// How many lines there are of each level.

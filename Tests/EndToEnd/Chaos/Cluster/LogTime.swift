@@ -1,8 +1,9 @@
 import Glibc
 
-/// The times of a node's log lines, which tell its wall clock: `{"time":"2026-11-21T08:49:37.123Z",…`.
+/// Reads a node's wall clock from its log lines: `{"time":"2026-11-21T08:49:37.123Z",…`.
 ///
-/// The `Date` of answers would not do: a timer renews it, and libfaketime stops timers when a clock is turned back.
+/// The `Date` response header is unsuitable: a timer refreshes it, and libfaketime stalls timers when a clock is set
+/// back.
 enum LogTime {
     private static let member = "\"time\":\""
 
@@ -12,7 +13,7 @@ enum LogTime {
         return text.split(separator: "\n").suffix(lines).compactMap(seconds)
     }
 
-    /// Nil for a line that does not tell.
+    /// Nil for a line without a timestamp.
     static func seconds(of line: Substring) -> Int? {
         guard let rest = line.split(separator: member, maxSplits: 1, omittingEmptySubsequences: false).dropFirst().first
         else { return nil }

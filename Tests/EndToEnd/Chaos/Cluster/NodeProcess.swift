@@ -8,11 +8,11 @@ actor NodeProcess {
     private var id: pid_t?
     private var isPaused = false
     private var startedAt = ContinuousClock.now
-    /// A process that has just been started does not yet listen to being asked to end.
+    /// A process that has just started does not handle termination signals yet.
     private static let timeToListen = Duration.seconds(5)
     /// Where the lines of the latest process begin in the log.
     private var logOffsetBytes = 0
-    /// Ends that nobody had asked for.
+    /// Unexpected exits.
     private(set) var crashes: [String] = []
 
     init(_ node: Int, _ files: ClusterFiles, hasFakeClock: Bool) {
@@ -31,14 +31,14 @@ actor NodeProcess {
 
     var runs: Bool { process != nil }
 
-    // MARK: Beginning and end
+    // MARK: Starting and stopping
 
     /// Starts the node, unless it runs.
     func start(isFirst: Bool = false) throws {
         guard !runs else { return }
         var arguments = [files.binaries.gala, "--config", files.configurationFile(of: node)]
         if isFirst { arguments.append("--bootstrap") }
-        if files.place == .namespaces {
+        if files.isolation == .namespaces {
             arguments = ["ip", "netns", "exec", Network.namespace(of: node)] + arguments
         } else if hasFakeClock {
             // libfaketime moves the environment of the first process that it meets, and Swift looks for arguments beside it.
@@ -57,7 +57,7 @@ actor NodeProcess {
         try Files.write("\(started)", to: "\(files.directory)/node\(node).pid")
     }
 
-    /// Ends the process as a crash of its machine's would: SIGKILL. False if none ran.
+    /// Sends SIGKILL. False if the process was not running.
     @discardableResult
     func kill() -> Bool {
         guard let id = process else { return false }
@@ -66,27 +66,27 @@ actor NodeProcess {
         return true
     }
 
-    /// Asks the process to end, and waits for that; kills it when it takes too long.
+    /// Requests a graceful shutdown and waits for it. Kills the process on timeout.
     ///
-    /// - Returns: How it ended; nil if none ran.
-    func terminate(patience: Duration = .seconds(40)) async -> Program.End? {
+    /// - Returns: Its exit status; nil if it was not running.
+    func terminate(maxWait: Duration = .seconds(40)) async -> Program.End? {
         guard let id = process else { return nil }
         resume()
         let isYoung = ContinuousClock.now - startedAt < Self.timeToListen
         Glibc.kill(id, SIGTERM)
-        let end = ContinuousClock.now + patience
+        let end = ContinuousClock.now + maxWait
         while ContinuousClock.now < end {
-            // Somebody else may have killed it meanwhile.
+            // Another task may have killed it meanwhile.
             guard self.id == id else { return nil }
             if let end = collect(id, flags: WNOHANG) {
                 let isFine = end == .exit(0) || end == .signal(SIGTERM) && (isYoung || !hasServed)
-                if !isFine { crashes.append("node \(node) was asked to end and came to \(end)") }
+                if !isFine { crashes.append("node \(node) did not shut down cleanly: \(end)") }
                 return end
             }
             try? await Task.sleep(for: .milliseconds(10))
         }
         guard self.id == id else { return nil }
-        crashes.append("node \(node) did not end within \(patience)")
+        crashes.append("node \(node) did not end within \(maxWait)")
         kill()
         return .signal(SIGKILL)
     }
@@ -99,7 +99,7 @@ actor NodeProcess {
 
     // MARK: Pauses
 
-    /// Stops the process where it stands. False if none runs, or it stands already.
+    /// Suspends the process. False if it is not running or already suspended.
     func pause() -> Bool {
         guard let id = process, !isPaused else { return false }
         isPaused = true
@@ -112,12 +112,11 @@ actor NodeProcess {
         Glibc.kill(id, SIGCONT)
     }
 
-    // MARK: What is known of it
+    // MARK: Resource use
 
-    /// The memory that it holds, in KiB.
     var residentKiB: Int? { number("VmRSS:") }
 
-    /// The most that it ever held.
+    /// Peak resident memory.
     var highestKiB: Int? { number("VmHWM:") }
 
     private func number(_ name: String) -> Int? {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import NIOHTTP1
 
-/// Everything at every port that does not belong there; after each, the node must serve as before.
+/// Sends invalid input to every port. The node must keep serving after each.
 struct AbuseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "abuse",
@@ -12,7 +12,7 @@ struct AbuseCommand: AsyncParsableCommand {
     @Option(help: "Run only attacks whose name contains this string.")
     var only: String?
 
-    /// A node may hold so much more memory under attack than before.
+    /// The maximum memory growth of a node under attack.
     private static let growthLimitMiB = 512
 
     func run() async throws {
@@ -28,7 +28,7 @@ struct AbuseCommand: AsyncParsableCommand {
         let before = await process.residentKiB ?? 0
         let all = Attack.requests + Attack.connections + Attack.peers
         let attacks = all.filter { only == nil || $0.name.contains(only ?? "") }
-        say("| what is sent | what came of it |\n| --- | --- |")
+        say("| input | result |\n| --- | --- |")
         for attack in attacks where !Interruption.isRequested {
             do {
                 let seen = try await attack.perform(target)
@@ -59,15 +59,16 @@ struct AbuseCommand: AsyncParsableCommand {
 
     private func highest(_ process: NodeProcess) async -> Int { (await process.highestKiB ?? 0) >> 10 }
 
-    /// What is wrong with the node's measures; nil if nothing is.
+    /// Describes any error in the node's metrics.
     private func checkMetrics(_ target: Target) async throws -> String? {
-        let (door, endpoint) = (target.cluster.door, target.cluster.endpoint(of: target.node))
-        guard case .answer(let answer) = await door.ask(endpoint, .GET, "/metrics", timeout: .seconds(5)) else {
+        let (nodeClient, endpoint) = (target.cluster.nodeClient, target.cluster.endpoint(of: target.node))
+        guard case .reply(let reply) = await nodeClient.sendRequest(endpoint, .GET, "/metrics", timeout: .seconds(5))
+        else {
             return "promtool says nothing: /metrics is not answered"
         }
         guard Files.program("promtool") != nil else { return "not checked: promtool is not installed" }
         let file = "\(target.directory)/metrics"
-        try Files.write(answer.body, to: file)
+        try Files.write(reply.body, to: file)
         let (end, output) = try Program.attempt(["sh", "-c", "promtool check metrics <'\(file)'"])
         return end == .exit(0) ? nil : "promtool says: \(output)"
     }

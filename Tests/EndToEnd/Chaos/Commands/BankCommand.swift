@@ -1,7 +1,7 @@
 import ArgumentParser
 import Simulation
 
-/// Clients move money among accounts while nodes die and stop; then every account is looked at once more.
+/// Clients transfer money while nodes are killed and paused. Every account is verified afterwards.
 struct BankCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "bank",
@@ -37,7 +37,7 @@ struct BankCommand: AsyncParsableCommand {
     private func run(on cluster: Cluster, _ stage: StageOptions.Stage) async throws -> ExitCode {
         let bank = Bank(cluster, accounts: accounts)
         try await bank.open()
-        let book = FaultBook()
+        let book = FaultLog()
         var dice = Dice(seed: stage.seed)
         let end = ContinuousClock.now + .seconds(seconds)
         let isOver = Latch()
@@ -68,24 +68,24 @@ struct BankCommand: AsyncParsableCommand {
             isOver.set()
             try await group.waitForAll()
         }
-        let judgement = await bank.judge()
-        var violations = unready + judgement.violations
+        let verdict = await bank.verifyState()
+        var violations = unready + verdict.violations
         for process in cluster.processes { violations += await process.crashes }
         violations += LogScan(cluster.files).findings
         try Files.write(bank.history, to: "\(stage.directory)/transfers.jsonl")
         say(
             """
             faults       \(book.all.count)
-            transfers    \(judgement.committed) committed, \(judgement.refused) refused, \(judgement.open) never decided
-            sent again   \(judgement.retries)
-            audits       \(judgement.audits) of all \(accounts) accounts at one moment
-            latency      p50 \(judgement.p50) ms, p99 \(judgement.p99) ms, longest until decided \(judgement.longest) ms
+            transfers    \(verdict.committed) committed, \(verdict.refused) refused, \(verdict.open) never decided
+            sent again   \(verdict.retries)
+            audits       \(verdict.audits) of all \(accounts) accounts at one moment
+            latency      p50 \(verdict.p50) ms, p99 \(verdict.p99) ms, longest until decided \(verdict.longest) ms
             violations   \(violations.count)
             """
         )
         for violation in violations { say("VIOLATION: \(violation)") }
         guard violations.isEmpty else { return Exit.violation }
-        guard judgement.committed >= 1_000, judgement.audits >= 5, !book.all.isEmpty else {
+        guard verdict.committed >= 1_000, verdict.audits >= 5, !book.all.isEmpty else {
             say("VOID: too little has happened")
             return Exit.void
         }

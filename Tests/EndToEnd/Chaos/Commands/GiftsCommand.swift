@@ -2,7 +2,7 @@ import ArgumentParser
 import FoundationEssentials
 import NIOHTTP1
 
-/// Donors give while nodes are killed; then every total, history and wallet is looked at.
+/// Donors give while nodes are killed. Every total, history and wallet is verified afterwards.
 struct GiftsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "gifts",
@@ -22,7 +22,7 @@ struct GiftsCommand: AsyncParsableCommand {
             """
     )
 
-    /// What can be tried alone.
+    /// The parts that can run separately.
     enum Part: String, ExpressibleByArgument, CaseIterable {
         case gifts
         case overdraft
@@ -54,7 +54,7 @@ struct GiftsCommand: AsyncParsableCommand {
     private func run(on cluster: Cluster, _ stage: StageOptions.Stage) async throws -> ExitCode {
         let parts = part.isEmpty ? Part.allCases : part
         let client = PersistentClient(cluster)
-        let book = FaultBook()
+        let book = FaultLog()
         var dice = Dice(seed: stage.seed)
         var strikes = Strikes(cluster, book, dice.fork())
         let crowd = parts.contains(.gifts) ? donors : 1
@@ -99,11 +99,11 @@ struct GiftsCommand: AsyncParsableCommand {
         return .success
     }
 
-    /// Gives in rounds; true if faults met gifts under way.
+    /// Gives in rounds; true if faults hit gifts in flight.
     private func give(
         _ giving: Giving,
         _ strikes: inout Strikes,
-        _ book: FaultBook,
+        _ book: FaultLog,
         _ dice: inout Dice
     ) async throws -> Bool {
         let isOver = Latch()
@@ -119,12 +119,12 @@ struct GiftsCommand: AsyncParsableCommand {
         isOver.set()
         await watch
         try await giving.sendAgain(dice.fork())
-        try await giving.judge(dice.fork())
+        try await giving.verifyState(dice.fork())
         let given = giving.gifts
         let latencies = giving.latencies
         let kills = book.all.map(\.beganNs)
         let met = given.count { gift in kills.contains { gift.callNs < $0 && $0 < gift.returnNs ?? .max } }
-        func milliseconds(_ place: Int) -> Int { latencies.isEmpty ? 0 : Int(latencies[place]) }
+        func milliseconds(_ index: Int) -> Int { latencies.isEmpty ? 0 : Int(latencies[index]) }
         say(
             """
             gifts        \(given.count) of \(giving.donors.count) donors, \(gifts) at a time, \(met) under way at a kill
@@ -137,16 +137,16 @@ struct GiftsCommand: AsyncParsableCommand {
         return met > 0
     }
 
-    /// Has the cluster look through all money.
+    /// Runs the cluster's own verification of all money.
     private func verify(_ client: PersistentClient, _ dice: inout Dice) async -> [String] {
         struct Verdict: Decodable {
             let holds: Bool
         }
-        let told = await client.ask(.POST, "/v1/verify", "{}", timeout: .seconds(50), &dice)
-        guard told.status == 200, let answer = told.answer,
-            let verdict = try? JSONDecoder().decode(Verdict.self, from: Data(answer.body))
-        else { return ["the ledger cannot be verified: \(told.summary)"] }
+        let retryResult = await client.sendRequest(.POST, "/v1/verify", "{}", timeout: .seconds(50), &dice)
+        guard retryResult.status == 200, let reply = retryResult.reply,
+            let verdict = try? JSONDecoder().decode(Verdict.self, from: Data(reply.body))
+        else { return ["the ledger cannot be verified: \(retryResult.summary)"] }
         say("verify       \(verdict.holds ? "everything holds" : "something does not hold")")
-        return verdict.holds ? [] : ["verify: \(answer.text.prefix(1_000))"]
+        return verdict.holds ? [] : ["verify: \(reply.text.prefix(1_000))"]
     }
 }

@@ -1,12 +1,12 @@
 import NIOHTTP1
 import Synchronization
 
-/// Clients as applications have them: each request is sent to one node, and once more to another if that failed.
+/// Typical application clients: a failed request is retried once at another node.
 ///
-/// Every client writes ascending numbers to a key of its own, so that writing twice does no harm, and reads them back:
-/// it must never read a number below the last one that was acknowledged.
+/// Every client writes ascending numbers to its own key, so duplicates are harmless. It must never read a number below
+/// the last acknowledged one.
 final class Load: Sendable {
-    /// What came of all requests.
+    /// The outcomes of all requests.
     struct Tally: Sendable {
         var requests = 0
         /// Failed once, by reason.
@@ -57,8 +57,8 @@ final class Load: Sendable {
             let order = (0..<2).map { nodes[(turn + $0) % nodes.count] }
             if turn % 2 == 0 {
                 if await request(.PUT, path, body: Array("\(written + 1)".utf8), at: order) != nil { written += 1 }
-            } else if written > 0, let answer = await request(.GET, path, body: nil, at: order) {
-                let read = Int(answer.text) ?? 0
+            } else if written > 0, let reply = await request(.GET, path, body: nil, at: order) {
+                let read = Int(reply.text) ?? 0
                 if read < written {
                     tallied.withLock { $0.staleReads.append("\(path): \(read) after \(written) was acknowledged") }
                 }
@@ -67,15 +67,20 @@ final class Load: Sendable {
         }
     }
 
-    /// A request with one retry, elsewhere; nil where both failed.
-    private func request(_ method: HTTPMethod, _ path: String, body: [UInt8]?, at nodes: [Int]) async -> Door.Answer? {
+    /// A request with one retry at another node; nil if both fail.
+    private func request(
+        _ method: HTTPMethod,
+        _ path: String,
+        body: [UInt8]?,
+        at nodes: [Int]
+    ) async -> NodeClient.Reply? {
         let began = ContinuousClock.now
         for (attempt, node) in nodes.enumerated() {
             let endpoint = cluster.endpoint(of: node)
-            let outcome = await cluster.door.ask(endpoint, method, path, body: body, timeout: .seconds(5))
-            if case .answer(let answer) = outcome, answer.status < 300 {
+            let outcome = await cluster.nodeClient.sendRequest(endpoint, method, path, body: body, timeout: .seconds(5))
+            if case .reply(let reply) = outcome, reply.status < 300 {
                 tallied.withLock { Self.succeeded(began, &$0) }
-                return answer
+                return reply
             }
             tallied.withLock { tally in
                 if attempt == 0 {
@@ -99,7 +104,7 @@ final class Load: Sendable {
 }
 
 extension Load.Tally {
-    /// What was seen, a line each.
+    /// A summary, one line per item.
     var text: String {
         let once = firstFailures.sorted { $0.key < $1.key }.map { "\($0): \($1)" }.joined(separator: ", ")
         return """
@@ -112,6 +117,5 @@ extension Load.Tally {
             """
     }
 
-    /// What must not have been.
     var violations: [String] { Array(failures.prefix(20)) + Array(staleReads.prefix(20)) }
 }

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Simulation
 
-/// What a run has come to.
 struct Report {
     let text: String
     let code: ExitCode
@@ -13,18 +12,18 @@ struct Report {
     init(_ trial: Trial, _ kinds: [FaultKind], _ healing: Trial.Healing, fewestOperations: Int) async {
         let history = trial.ledger.history
         let known = history.entries.count - history.unknownCount
-        let judgement = RegisterLinearizability(of: history)
-        var violations = judgement.failures.map(\.description) + judgement.undecided.map(\.description)
-        violations += trial.ledger.unexpectedAnswers.map { "unexpected answer: \($0)" }
+        let verdict = RegisterLinearizability(of: history)
+        var violations = verdict.failures.map(\.description) + verdict.undecided.map(\.description)
+        violations += trial.ledger.unexpectedResponses.map { "unexpected response: \($0)" }
         for process in trial.cluster.processes { violations += await process.crashes }
         let scan = LogScan(trial.cluster.files)
         violations += scan.findings
         let wasInterrupted = Interruption.isRequested
         if !wasInterrupted { violations += Self.complaints(healing) }
-        let bank = await trial.bank.judge()
+        let bank = await trial.bank.verifyState()
         violations += wasInterrupted ? trial.bank.violations : bank.violations
         var voids = kinds.filter { trial.book.count($0) == 0 }.map { "no fault of the kind “\($0.rawValue)” took hold" }
-        if known < fewestOperations { voids.append("only \(known) operations were answered") }
+        if known < fewestOperations { voids.append("only \(known) operations completed") }
         if bank.committed < Self.fewestTransfers || bank.audits < Self.fewestAudits {
             voids.append("only \(bank.committed) transfers were committed, with \(bank.audits) audits")
         }
@@ -39,7 +38,7 @@ struct Report {
         lines.append("partitions   \(changes.joined(separator: ", ")) completed on \(trial.cluster.nodes.count) nodes")
         lines.append("transfers    \(bank.committed) committed, \(bank.refused) refused, \(bank.audits) audits")
         lines.append("operations   \(known) answered, \(history.unknownCount) with an unknown outcome")
-        lines.append("keys         \(judgement.keyCount)")
+        lines.append("keys         \(verdict.keyCount)")
         lines.append(
             "outcomes     " + trial.ledger.outcomes.map { "\($0.name): \($0.count)" }.joined(separator: ", ")
         )
@@ -50,7 +49,7 @@ struct Report {
         lines.append("violations   \(violations.count)")
         lines += violations.map { "VIOLATION: \($0)" }
         if !wasInterrupted { lines += voids.map { "VOID: \($0)" } }
-        if wasInterrupted { lines.append("interrupted: what was seen until then was judged") }
+        if wasInterrupted { lines.append("interrupted: the partial history was checked") }
         text = lines.joined(separator: "\n")
         code = !violations.isEmpty ? Exit.violation : voids.isEmpty || wasInterrupted ? .success : Exit.void
     }
@@ -63,7 +62,7 @@ struct Report {
         return complaints + healing.violations
     }
 
-    private static func describe(_ gap: Ledger.Gap, _ book: FaultBook) -> String {
+    private static func describe(_ gap: Ledger.Gap, _ book: FaultLog) -> String {
         let length = gap.length / .milliseconds(1)
         let startNs = gap.endNs - Int64(gap.length / .nanoseconds(1))
         let faults = book.goingOn(from: startNs, to: gap.endNs).map { "\($0.kind.rawValue) (\($0.what))" }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Simulation
 
-/// Clients at work while faults come and go; then everything is made whole, and what clients saw is judged.
+/// Runs clients under random faults, then heals the cluster and checks their history.
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
@@ -57,7 +57,7 @@ struct RunCommand: AsyncParsableCommand {
         let trial = Trial(
             cluster: cluster,
             ledger: Ledger(),
-            book: FaultBook(),
+            book: FaultLog(),
             ring: KeyRing(slots: Self.keySlots, usesLimit: Self.usesOfKey),
             bank: bank
         )

@@ -1,8 +1,7 @@
 import ArgumentParser
 import NIOHTTP1
 
-/// A node that was away for longer than the others keep their logs for it: it comes back by a snapshot, and nobody else
-/// notices.
+/// A node is down for longer than the others retain their logs. It catches up by snapshot without affecting them.
 struct SnapshotCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "snapshot",
@@ -17,7 +16,7 @@ struct SnapshotCommand: AsyncParsableCommand {
     @Option(help: "Number of writers while the node is offline.")
     var writers = 64
 
-    /// One key gets most of the writes, so that its partition gets far ahead; each of so many writes goes to a new key.
+    /// One key gets most writes, so that its partition gets far ahead. One write in this many goes to a new key.
     private static let writesOfNewKey = 10
 
     func validate() throws {
@@ -35,10 +34,14 @@ struct SnapshotCommand: AsyncParsableCommand {
 
     private func trial(_ cluster: Cluster, away: Int) async throws -> ExitCode {
         let others = cluster.nodes.filter { $0 != away }
-        guard let before = await cluster.view(from: away)?.applied else { throw Trouble("node \(away) says nothing") }
+        guard let before = await cluster.view(from: away)?.applied else {
+            throw HarnessError("node \(away) does not respond")
+        }
         await cluster.process(of: away).kill()
         let written = try await write(cluster, others, ahead: before)
-        guard let goal = await cluster.view(from: others[0]) else { throw Trouble("node \(others[0]) says nothing") }
+        guard let goal = await cluster.view(from: others[0]) else {
+            throw HarnessError("node \(others[0]) does not respond")
+        }
         let ahead = goal.partitions.map { $0.committed - (before[$0.id] ?? 0) }
         say("node \(away) away      \(written) writes, up to \(ahead.max() ?? 0) entries ahead in a partition")
 
@@ -111,33 +114,43 @@ struct SnapshotCommand: AsyncParsableCommand {
         let isNew = number % Self.writesOfNewKey == 0
         let path = isNew ? "/v1/kv/away-\(number)" : "/v1/kv/away"
         var random = SystemRandomNumberGenerator()
-        // Not to be compressed.
+        // Incompressible.
         let ballast = (0..<kibibytes << 7).flatMap { _ in withUnsafeBytes(of: random.next()) { Array($0) } }
         let body = isNew ? Array("value \(number)".utf8) : ballast
         while !Interruption.isRequested {
-            let outcome = await cluster.door.ask(endpoint, .PUT, path, body: body, timeout: .seconds(5))
-            if case .answer(let answer) = outcome, answer.status == 204 { return }
+            let outcome = await cluster.nodeClient.sendRequest(endpoint, .PUT, path, body: body, timeout: .seconds(5))
+            if case .reply(let reply) = outcome, reply.status == 204 { return }
             try? await Task.sleep(for: .milliseconds(20))
         }
     }
 
-    /// How much of snapshots a node says that it has received since it was started.
+    /// The snapshot bytes that a node reports having received since it started.
     private func snapshotBytes(_ cluster: Cluster, _ node: Int) async -> Int {
-        let outcome = await cluster.door.ask(cluster.endpoint(of: node), .GET, "/metrics", timeout: .seconds(5))
-        guard case .answer(let answer) = outcome else { return 0 }
+        let outcome = await cluster.nodeClient.sendRequest(
+            cluster.endpoint(of: node),
+            .GET,
+            "/metrics",
+            timeout: .seconds(5)
+        )
+        guard case .reply(let reply) = outcome else { return 0 }
         let name = "gala_snapshot_bytes_received_total "
-        let line = answer.text.split(separator: "\n").first { $0.hasPrefix(name) }
+        let line = reply.text.split(separator: "\n").first { $0.hasPrefix(name) }
         return line.flatMap { Double($0.dropFirst(name.count)) }.map { Int($0) } ?? 0
     }
 
-    /// Reads some of what was written from the node's own copy.
+    /// Reads a sample of the written keys from the node's own replica.
     private func check(_ cluster: Cluster, _ node: Int, _ written: Int) async throws -> [String] {
         var wrong: [String] = []
         let step = max(1, written / 500 / Self.writesOfNewKey) * Self.writesOfNewKey
         for number in stride(from: 0, to: written, by: step) {
             let path = "/v1/kv/away-\(number)?consistency=stale"
-            let outcome = await cluster.door.ask(cluster.endpoint(of: node), .GET, path, timeout: .seconds(5))
-            guard case .answer(let answer) = outcome, answer.status == 200, answer.text == "value \(number)" else {
+            let outcome = await cluster.nodeClient.sendRequest(
+                cluster.endpoint(of: node),
+                .GET,
+                path,
+                timeout: .seconds(5)
+            )
+            guard case .reply(let reply) = outcome, reply.status == 200, reply.text == "value \(number)" else {
                 wrong.append("node \(node) does not hold away-\(number): \(outcome.name)")
                 continue
             }

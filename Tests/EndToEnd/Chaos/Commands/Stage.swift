@@ -1,7 +1,7 @@
 import ArgumentParser
 import Glibc
 
-/// What every way of trying a cluster takes, and the stage that it is tried on.
+/// Options shared by all commands.
 struct StageOptions: ParsableArguments {
     @Option(help: "Seed for the run. By default a random seed is chosen and printed.")
     var seed: UInt64?
@@ -15,16 +15,21 @@ struct StageOptions: ParsableArguments {
     @Flag(help: "Use the loopback interface and inject only process faults.")
     var loopback = false
 
-    /// Where a run is played.
+    /// The environment of a run.
     struct Stage {
         let directory: String
-        let place: Enclosure.Place
+        let isolation: Enclosure.Isolation
         let binaries: ClusterFiles.Binaries
         let seed: UInt64
 
         /// A new cluster that serves.
         func cluster(nodeCount: Int = ClusterFiles.founders.count, hasFakeClock: Bool = false) async throws -> Cluster {
-            let files = try ClusterFiles(directory: directory, binaries: binaries, place: place, nodeCount: nodeCount)
+            let files = try ClusterFiles(
+                directory: directory,
+                binaries: binaries,
+                isolation: isolation,
+                nodeCount: nodeCount
+            )
             let cluster = try Cluster(files, hasFakeClock: hasFakeClock)
             do {
                 try await cluster.begin()
@@ -36,41 +41,43 @@ struct StageOptions: ParsableArguments {
         }
     }
 
-    /// Plays a run, and clears everything away.
+    /// Runs `body` and cleans up.
     ///
-    /// - Parameter body: Returns the exit code; whatever it starts it also ends.
+    /// - Parameter body: Returns the exit code. It must stop everything that it starts.
     func play(_ body: (Stage) async throws -> ExitCode) async throws {
-        let place: Enclosure.Place
+        let isolation: Enclosure.Isolation
         let directory: WorkingDirectory
         let code: ExitCode
         do {
             if loopback {
-                WorkingDirectory.sweep()
-                place = .loopback("so it was asked for")
+                WorkingDirectory.removeLeftovers()
+                isolation = .loopback("as requested")
             } else {
-                if Enclosure.outerProcess == getpid() { WorkingDirectory.sweep() }
-                place = try Enclosure.enter()
+                if Enclosure.outerProcess == getpid() { WorkingDirectory.removeLeftovers() }
+                isolation = try Enclosure.enter()
             }
             Interruption.prepare()
-            if case .loopback(let reason) = place {
+            if case .loopback(let reason) = isolation {
                 say("on the loopback interface, with faults of processes only: \(reason)")
             }
             let binaries = try ClusterFiles.Binaries(directory: absolute(binaries))
             directory = try WorkingDirectory()
             do {
                 let seed = seed ?? UInt64.random(in: 0..<1 << 32)
-                code = try await body(Stage(directory: directory.path, place: place, binaries: binaries, seed: seed))
+                code = try await body(
+                    Stage(directory: directory.path, isolation: isolation, binaries: binaries, seed: seed)
+                )
             } catch let violation as Violation {
                 say("VIOLATION: \(violation)")
                 code = Exit.violation
             } catch {
                 directory.keep()
-                printError("chaos: what is left is in \(directory.path)")
+                printError("chaos: files are kept in \(directory.path)")
                 throw error
             }
-        } catch let trouble as Trouble {
-            printError("chaos: the harness does not work: \(trouble)")
-            throw Exit.trouble
+        } catch let harnessError as HarnessError {
+            printError("chaos: the harness does not work: \(harnessError)")
+            throw Exit.harnessError
         }
         if code != .success || keep {
             directory.keep()
@@ -82,9 +89,9 @@ struct StageOptions: ParsableArguments {
         if code != .success { throw code }
     }
 
-    /// Plays a run on a new cluster, which ends with it.
+    /// Runs `body` on a new cluster and then stops the cluster.
     ///
-    /// - Parameter body: Returns the exit code; whatever it starts it also ends.
+    /// - Parameter body: Returns the exit code. It must stop everything that it starts.
     func playOnCluster(_ body: (Cluster, Stage) async throws -> ExitCode) async throws {
         try await play { stage in
             say("seed \(stage.seed)")

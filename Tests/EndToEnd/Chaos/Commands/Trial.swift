@@ -4,7 +4,7 @@ import NIOHTTP1
 struct Trial: Sendable {
     let cluster: Cluster
     let ledger: Ledger
-    let book: FaultBook
+    let book: FaultLog
     let ring: KeyRing
     let bank: Bank
 
@@ -12,20 +12,20 @@ struct Trial: Sendable {
     struct Healing {
         /// Until the next acknowledged write; nil if there was none.
         var untilWrite: Duration?
-        /// Until every node said that it is ready; nil if that took too long.
+        /// Until every node reported ready; nil on timeout.
         var untilReady: Duration?
         /// Until the nodes agreed on the partitions and no change was under way; nil if that took too long.
         var untilSettled: Duration?
-        /// What is wrong with the partitions and their replicas at the end.
+        /// Violations in the final state of partitions and replicas.
         var violations: [String] = []
         /// Whether every key could be read at the end, from every node.
         var isReadable = false
     }
 
-    private static let patience = Duration.seconds(30)
+    private static let maxWait = Duration.seconds(30)
     private static let calm = Duration.seconds(2)
     /// Covers a change that a fault has interrupted, and the moves with which the cluster evens out its nodes.
-    private static let settlingPatience = Duration.seconds(120)
+    private static let settlingTimeout = Duration.seconds(120)
     private static let bankClients = 4
 
     func play(
@@ -78,10 +78,10 @@ struct Trial: Sendable {
         }
         healing.isReadable = true
         for node in cluster.nodes where !Interruption.isRequested {
-            let isRead = await reader.readAll(from: node, patience: .seconds(60))
+            let isRead = await reader.readAll(from: node, maxWait: .seconds(60))
             healing.isReadable = healing.isReadable && isRead
         }
-        healing.violations += await cluster.compareReplicas(within: Self.settlingPatience)
+        healing.violations += await cluster.compareReplicas(within: Self.settlingTimeout)
         return healing
     }
 
@@ -102,7 +102,7 @@ struct Trial: Sendable {
         }
     }
 
-    /// Takes every fault away and waits until all is well.
+    /// Removes all faults and waits for recovery.
     private func heal() async throws -> Healing {
         try await cluster.network?.heal()
         for process in cluster.processes {
@@ -111,7 +111,7 @@ struct Trial: Sendable {
         }
         let beganNs = Ledger.now()
         var healing = Healing()
-        let end = ContinuousClock.now + Self.patience
+        let end = ContinuousClock.now + Self.maxWait
         while ContinuousClock.now < end, !Interruption.isRequested {
             if let lastNs = ledger.lastAcknowledgedNs, lastNs > beganNs {
                 healing.untilWrite = .nanoseconds(lastNs - beganNs)
@@ -119,12 +119,12 @@ struct Trial: Sendable {
             }
             try? await Task.sleep(for: .milliseconds(1))
         }
-        if await cluster.isReady(within: Self.patience) { healing.untilReady = .nanoseconds(Ledger.now() - beganNs) }
+        if await cluster.isReady(within: Self.maxWait) { healing.untilReady = .nanoseconds(Ledger.now() - beganNs) }
         for node in cluster.nodes {
             let path = "/v1/cluster/nodes/\(node)/undrain"
-            _ = await cluster.door.ask(cluster.endpoint(of: node), .POST, path, timeout: .seconds(2))
+            _ = await cluster.nodeClient.sendRequest(cluster.endpoint(of: node), .POST, path, timeout: .seconds(2))
         }
-        if let obstacle = await cluster.settle(within: Self.settlingPatience) {
+        if let obstacle = await cluster.settle(within: Self.settlingTimeout) {
             healing.violations.append("the partitions did not settle after the last fault: \(obstacle)")
         } else {
             healing.untilSettled = .nanoseconds(Ledger.now() - beganNs)

@@ -1,4 +1,4 @@
-/// What can be done to a cluster from outside.
+/// The faults that can be injected from outside a cluster.
 enum FaultKind: String, CaseIterable, Sendable {
     // Of processes.
     case kill
@@ -21,7 +21,7 @@ enum FaultKind: String, CaseIterable, Sendable {
     case merge
     case move
 
-    /// What goes on one after the other; different lanes go on side by side.
+    /// Faults of one lane run sequentially; lanes run concurrently.
     enum Lane: CaseIterable {
         case processes
         case networks
@@ -41,7 +41,7 @@ enum FaultKind: String, CaseIterable, Sendable {
         allCases.filter { kind in
             if kind == .clock { return hasFakeClock }
             if kind == .move { return files.nodes.count > ClusterFiles.founders.count }
-            return kind.lane != .networks || files.place == .namespaces
+            return kind.lane != .networks || files.isolation == .namespaces
         }
     }
 }

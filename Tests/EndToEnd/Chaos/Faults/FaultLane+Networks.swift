@@ -1,5 +1,5 @@
 extension FaultLane {
-    mutating func harmNetworks(_ kind: FaultKind) async throws {
+    mutating func injectNetworkFault(_ kind: FaultKind) async throws {
         guard let network = cluster.network else { return }
         let victim = await victim()
         let others = cluster.nodes.filter { $0 != victim }

@@ -8,7 +8,7 @@ extension FaultLane {
     /// How many of the clients' keys begin a partition, once the first splits are done.
     private static let cutCounts = 1...6
     /// How long the lane waits for a change before it gives the next order.
-    private static let patience = Duration.seconds(30)
+    private static let maxWait = Duration.seconds(30)
 
     /// The response to the order of a split or merge.
     private struct Change: Decodable {
@@ -47,7 +47,7 @@ extension FaultLane {
         guard let left = view.partitions.first(where: { $0.keys?.upper == key }) else { return }
         let beganNs = Ledger.now()
         guard let change = await order("merge", of: left, "{}", through: node).decoded(Change.self) else { return }
-        // The epoch tells the result from a stale view of the time before the split.
+        // The epoch distinguishes the result from a stale view from before the split.
         let isMerged = await observe(on: cluster.nodes) { view in
             guard let whole = view.partition(change.left), view.partition(change.right) == nil else { return false }
             return whole.epoch > left.epoch && whole.holds(change.at)
@@ -65,7 +65,7 @@ extension FaultLane {
         let beganNs = Ledger.now()
         let body = #"{"from": "\#(source)", "to": "\#(target)"}"#
         guard await order("move", of: partition, body, through: node).isSuccess else { return }
-        // The index tells the new replica from one that the target had earlier, and has not yet deleted.
+        // The index distinguishes the new replica from an earlier one that the target has not deleted yet.
         let hasMoved = await observe(on: [target]) { view in
             guard let moved = view.partition(partition.id), moved.committed > partition.committed else { return false }
             return moved.voters.contains(target) && !moved.members.contains(source)
@@ -79,8 +79,8 @@ extension FaultLane {
         of partition: ClusterView.Partition,
         _ body: String,
         through node: Int
-    ) async -> Door.Outcome {
-        await cluster.door.ask(
+    ) async -> NodeClient.Outcome {
+        await cluster.nodeClient.sendRequest(
             cluster.endpoint(of: node),
             .POST,
             "/v1/cluster/partitions/\(partition.id)/\(verb)",
@@ -92,7 +92,7 @@ extension FaultLane {
 
     /// Whether one of the nodes reports a result in time.
     private func observe(on nodes: [Int], _ hasResult: (ClusterView) -> Bool) async -> Bool {
-        let end = ContinuousClock.now + Self.patience
+        let end = ContinuousClock.now + Self.maxWait
         while ContinuousClock.now < end {
             for node in nodes {
                 guard await hold(.milliseconds(100)) else { return false }
@@ -102,7 +102,7 @@ extension FaultLane {
         return false
     }
 
-    /// The cluster answers a repeated order with the change that it has made already.
+    /// A repeated order returns the change that the cluster has already made.
     private func noteOnce(_ kind: FaultKind, _ change: Change, beganNs: Int64) {
         let what = "partitions \(change.left) and \(change.right), at \(change.at.hexadecimal)"
         guard !book.all.contains(where: { $0.kind == kind && $0.what == what }) else { return }

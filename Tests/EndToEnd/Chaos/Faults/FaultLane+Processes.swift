@@ -2,7 +2,7 @@ import Glibc
 import NIOHTTP1
 
 extension FaultLane {
-    mutating func harmProcesses(_ kind: FaultKind) async throws {
+    mutating func injectProcessFault(_ kind: FaultKind) async throws {
         let victim = await victim()
         let process = cluster.process(of: victim)
         switch kind {
@@ -85,12 +85,17 @@ extension FaultLane {
     }
 
     private func order(_ node: Int, _ path: String) async -> Bool {
-        let outcome = await cluster.door.ask(cluster.endpoint(of: node), .POST, path, timeout: .seconds(2))
-        guard case .answer(let answer) = outcome else { return false }
-        return answer.status == 204
+        let outcome = await cluster.nodeClient.sendRequest(
+            cluster.endpoint(of: node),
+            .POST,
+            path,
+            timeout: .seconds(2)
+        )
+        guard case .reply(let reply) = outcome else { return false }
+        return reply.status == 204
     }
 
-    /// Turns a node's wall clock by up to an hour either way, and sees in its log that it is turned.
+    /// Shifts a node's wall clock by up to an hour either way, and confirms the shift in its log.
     private mutating func turnClock(of node: Int) async throws {
         let process = cluster.process(of: node)
         let seconds = dice.from(1_800...3_600) * (dice.percent(50) ? 1 : -1)
@@ -103,10 +108,10 @@ extension FaultLane {
         try FakeClock.set(await process.clockFile, bySeconds: 0)
     }
 
-    /// Whether a node has just written a line whose time is as far from the true one as its clock was turned.
+    /// Whether a node's latest log line shows the given clock offset.
     private func isTurned(_ node: Int, bySeconds seconds: Int) async -> Bool {
-        // Answering is something to write a line about.
-        _ = await cluster.door.ask(cluster.endpoint(of: node), .GET, "/readyz", timeout: .seconds(1))
+        // A request makes the node log a line.
+        _ = await cluster.nodeClient.sendRequest(cluster.endpoint(of: node), .GET, "/readyz", timeout: .seconds(1))
         let expected = time(nil) + seconds
         return LogTime.newest(20, of: cluster.files.logFile(of: node)).contains { abs($0 - expected) < 60 }
     }

@@ -1,10 +1,10 @@
-/// One fault after the other, until the time is over.
+/// Injects faults sequentially until the deadline.
 ///
-/// Kinds are dealt as cards are: none comes again before all have come, in an order that the seed decides. One that does not
-/// take hold, since there is no leader or nobody can be reached, comes once more behind the next.
+/// Kinds are shuffled by the seed, and none repeats before all have run. A fault that has no effect, because there is
+/// no leader or no reachable node, is retried after the next one.
 struct FaultLane {
     let cluster: Cluster
-    let book: FaultBook
+    let book: FaultLog
     /// A sample of the keys that clients use. Faults aim at their partitions.
     let keys: [StoreKey]
     let isOver: @Sendable () -> Bool
@@ -15,7 +15,7 @@ struct FaultLane {
     init(
         _ kinds: [FaultKind],
         _ cluster: Cluster,
-        _ book: FaultBook,
+        _ book: FaultLog,
         keys: [String],
         dice: Dice,
         until isOver: @escaping @Sendable () -> Bool
@@ -38,26 +38,27 @@ struct FaultLane {
             let kind = deck.removeLast()
             let times = book.count(kind)
             switch kind.lane {
-            case .processes: try await harmProcesses(kind)
-            case .networks: try await harmNetworks(kind)
+            case .processes: try await injectProcessFault(kind)
+            case .networks: try await injectNetworkFault(kind)
             case .partitions: await changePartitions(kind)
             }
             if book.count(kind) == times { deck.insert(kind, at: max(0, deck.count - 1)) }
         }
     }
 
-    /// Lets time pass; false when it is over.
+    /// Waits; false if the run is over.
     @discardableResult
     func hold(_ time: Duration) async -> Bool { await pause(time, unless: isOver) && !isOver() }
 
     /// Notes a fault for as long as the body runs.
     func noting(_ kind: FaultKind, _ what: String, _ body: () async throws -> Void) async rethrows {
-        let place = book.began(kind, what)
-        defer { book.ended(place) }
+        let index = book.began(kind, what)
+        defer { book.ended(index) }
         try await body()
     }
 
-    /// A node to harm: half of the time one that leads the clients' keys or the meta partition, since that hurts most.
+    /// Picks a fault's target. Half of the time it leads the clients' keys or the meta partition, for the greatest
+    /// impact.
     mutating func victim() async -> Int {
         let any = dice.pick(cluster.nodes)
         guard dice.percent(50) else { return any }

@@ -2,11 +2,11 @@ import FoundationEssentials
 import NIOHTTP1
 import Synchronization
 
-/// Somebody who gives: an account, a session, a wallet with money in it.
+/// A user with an account, a session and a funded wallet.
 struct Donor: Sendable {
     let name: String
     let token: String
-    /// What was put into the wallet at first.
+    /// The wallet's initial balance.
     let opening: Int64
 
     static let password = "correct horse battery"
@@ -18,19 +18,19 @@ struct Donor: Sendable {
         _ client: PersistentClient,
         _ dice: inout Dice
     ) async throws -> Donor {
-        let signUp = await client.ask(
+        let signUp = await client.sendRequest(
             .POST,
             "/v1/users",
             body(name, password),
             key: "sign-up-\(name)",
             timeout: PersistentClient.passwordTimeout,
-            patience: PersistentClient.passwordPatience,
+            maxWait: PersistentClient.passwordMaxWait,
             &dice
         )
-        guard signUp.status == 201 else { throw Trouble("\(name) cannot sign up: \(signUp.summary)") }
+        guard signUp.status == 201 else { throw HarnessError("\(name) cannot sign up: \(signUp.summary)") }
         let donor = Donor(name: name, token: try await token(name, client, &dice), opening: opening)
         let topUp = await donor.topUp(opening, key: "opening", client, &dice)
-        guard topUp.status == 201 else { throw Trouble("\(name) has no money: \(topUp.summary)") }
+        guard topUp.status == 201 else { throw HarnessError("\(name) has no money: \(topUp.summary)") }
         return donor
     }
 
@@ -51,7 +51,7 @@ struct Donor: Sendable {
         return made.withLock { $0.compactMap(\.self) }
     }
 
-    /// What `POST /v1/users` takes.
+    /// The request body of `POST /v1/users`.
     static func body(_ name: String, _ password: String, number: Int = 0) -> String {
         """
         {"username": "\(name)", "password": "\(password)", "name": "\(name)", "email": "\(name)-\(number)@example.org"}
@@ -60,14 +60,14 @@ struct Donor: Sendable {
 
     /// A token for an account.
     private static func token(_ name: String, _ client: PersistentClient, _ dice: inout Dice) async throws -> String {
-        let told = await logIn(name, password, client, &dice)
+        let retryResult = await logIn(name, password, client, &dice)
         struct Session: Decodable {
             let accessToken: String
         }
-        guard told.status == 201, let answer = told.answer else {
-            throw Trouble("\(name) cannot log in: \(told.summary)")
+        guard retryResult.status == 201, let reply = retryResult.reply else {
+            throw HarnessError("\(name) cannot log in: \(retryResult.summary)")
         }
-        return try JSONDecoder().decode(Session.self, from: Data(answer.body)).accessToken
+        return try JSONDecoder().decode(Session.self, from: Data(reply.body)).accessToken
     }
 
     static func logIn(
@@ -75,14 +75,14 @@ struct Donor: Sendable {
         _ password: String,
         _ client: PersistentClient,
         _ dice: inout Dice
-    ) async -> PersistentClient.Told {
+    ) async -> PersistentClient.RetryResult {
         let body = "{\"username\": \"\(name)\", \"password\": \"\(password)\"}"
-        return await client.ask(
+        return await client.sendRequest(
             .POST,
             "/v1/sessions",
             body,
             timeout: PersistentClient.passwordTimeout,
-            patience: PersistentClient.passwordPatience,
+            maxWait: PersistentClient.passwordMaxWait,
             &dice
         )
     }
@@ -94,9 +94,9 @@ struct Donor: Sendable {
         key: String,
         _ client: PersistentClient,
         _ dice: inout Dice
-    ) async -> PersistentClient.Told {
+    ) async -> PersistentClient.RetryResult {
         let body = "{\"amount\": \(amount), \"currency\": \"USD\", \"source\": \"tok_ok\"}"
-        return await client.ask(.POST, "/v1/wallet/top-ups", body, as: token, key: key, &dice)
+        return await client.sendRequest(.POST, "/v1/wallet/top-ups", body, as: token, key: key, &dice)
     }
 
     func give(
@@ -106,15 +106,15 @@ struct Donor: Sendable {
         at node: Int? = nil,
         _ client: PersistentClient,
         _ dice: inout Dice
-    ) async -> PersistentClient.Told {
+    ) async -> PersistentClient.RetryResult {
         let body = """
             {"allocations": [{"eventId": "\(cause)", "amount": \(amount)}], "currency": "USD", \
             "source": {"type": "wallet"}}
             """
-        return await client.ask(.POST, "/v1/donations", body, at: node, as: token, key: key, &dice)
+        return await client.sendRequest(.POST, "/v1/donations", body, at: node, as: token, key: key, &dice)
     }
 
-    /// What is in the wallet; nil where nobody tells.
+    /// The wallet's balance; nil if no node returns it.
     func balance(_ client: PersistentClient, at node: Int? = nil, _ dice: inout Dice) async -> Int64? {
         struct Wallet: Decodable {
             struct Balance: Decodable {
@@ -123,9 +123,9 @@ struct Donor: Sendable {
 
             let balances: [Balance]
         }
-        let told = await client.ask(.GET, "/v1/wallet", at: node, as: token, &dice)
-        guard told.status == 200, let answer = told.answer else { return nil }
-        return try? JSONDecoder().decode(Wallet.self, from: Data(answer.body)).balances.first?.amount ?? 0
+        let retryResult = await client.sendRequest(.GET, "/v1/wallet", at: node, as: token, &dice)
+        guard retryResult.status == 200, let reply = retryResult.reply else { return nil }
+        return try? JSONDecoder().decode(Wallet.self, from: Data(reply.body)).balances.first?.amount ?? 0
     }
 
     /// Makes a cause, and returns its id.
@@ -134,10 +134,10 @@ struct Donor: Sendable {
             let id: String
         }
         let body = "{\"name\": \"A well for the village\", \"currency\": \"USD\"}"
-        let told = await client.ask(.POST, "/v1/events", body, as: token, key: "cause", &dice)
-        guard told.status == 201, let answer = told.answer else {
-            throw Trouble("there is no cause: \(told.summary)")
+        let retryResult = await client.sendRequest(.POST, "/v1/events", body, as: token, key: "cause", &dice)
+        guard retryResult.status == 201, let reply = retryResult.reply else {
+            throw HarnessError("there is no cause: \(retryResult.summary)")
         }
-        return try JSONDecoder().decode(Cause.self, from: Data(answer.body)).id
+        return try JSONDecoder().decode(Cause.self, from: Data(reply.body)).id
     }
 }

@@ -2,11 +2,11 @@ import FoundationEssentials
 import NIOHTTP1
 import Synchronization
 
-/// Many gifts at the same time to one cause, each under a key of its own, through all nodes.
+/// Many concurrent gifts to one cause through all nodes, each with its own idempotency key.
 ///
-/// A client sends a gift again, under its key, until somebody tells what it came to; one in five sends it twice at once, as
-/// an impatient finger does. Meanwhile the cause's total is looked at: it must hold what had been answered when it was
-/// asked for, and nothing that nobody had given.
+/// A client retries a gift until its outcome is known. One in five sends it twice at once, like a double click.
+/// Meanwhile the cause's total is polled: it must include every gift acknowledged before the poll, and none that was
+/// never sent.
 final class Giving: Sendable {
     /// A gift as its client saw it.
     struct Gift: Sendable {
@@ -16,15 +16,15 @@ final class Giving: Sendable {
         let callNs: Int64
         var returnNs: Int64?
         var sends = 0
-        /// What was answered, byte for byte.
+        /// The exact response body.
         var body: [UInt8] = []
-        var answer: Answer?
+        var reply: Reply?
 
         var key: String { "gift-\(number)" }
     }
 
-    /// What a donation says of itself, as far as it is looked at here.
-    struct Answer: Decodable, Sendable {
+    /// The fields of a donation that are checked here.
+    struct Reply: Decodable, Sendable {
         struct Transfer: Decodable, Sendable {
             let id: String
             let eventId: String
@@ -39,7 +39,7 @@ final class Giving: Sendable {
     private struct State {
         var gifts: [Gift] = []
         var begunAmount: Int64 = 0
-        var answeredAmount: Int64 = 0
+        var acknowledgedAmount: Int64 = 0
         var looks = 0
         var violations: [String] = []
     }
@@ -66,7 +66,7 @@ final class Giving: Sendable {
 
     // MARK: Clients
 
-    /// Gives so often, all at the same time.
+    /// Sends `count` gifts concurrently.
     func give(_ count: Int, _ dice: Dice) async {
         var dice = dice
         await withTaskGroup(of: Void.self) { group in
@@ -89,49 +89,49 @@ final class Giving: Sendable {
         let (donor, amount, key, client, cause) = (donors[gift.donor], gift.amount, gift.key, client, cause)
         state.withLock { $0.begunAmount += amount }
         let copies = (0..<(dice.percent(20) ? 2 : 1)).map { _ in dice.fork() }
-        await withTaskGroup(of: PersistentClient.Told.self) { group in
+        await withTaskGroup(of: PersistentClient.RetryResult.self) { group in
             for dice in copies {
                 group.addTask {
                     var dice = dice
                     return await donor.give(amount, to: cause, key: key, client, &dice)
                 }
             }
-            for await told in group { take(told, &gift) }
+            for await retryResult in group { take(retryResult, &gift) }
         }
         state.withLock { [gift] in $0.gifts.append(gift) }
         _ = answered.next()
     }
 
-    /// Notes an answer to a gift: the first one decides, and every other must be the same.
-    private func take(_ told: PersistentClient.Told, _ gift: inout Gift) {
-        gift.sends += told.sends
-        guard let answer = told.answer else { return }
-        guard answer.status == 201 else { return complain("\(gift.key) was answered with \(told.summary)") }
-        guard gift.answer == nil else {
-            if answer.body != gift.body { complain("\(gift.key) was answered differently: \(told.summary)") }
+    /// Records a gift's response. All later responses must equal the first.
+    private func take(_ retryResult: PersistentClient.RetryResult, _ gift: inout Gift) {
+        gift.sends += retryResult.sends
+        guard let reply = retryResult.reply else { return }
+        guard reply.status == 201 else { return complain("\(gift.key) returned \(retryResult.summary)") }
+        guard gift.reply == nil else {
+            if reply.body != gift.body { complain("\(gift.key) got a different response: \(retryResult.summary)") }
             return
         }
         gift.returnNs = Ledger.now()
-        gift.body = answer.body
-        gift.answer = try? JSONDecoder().decode(Answer.self, from: Data(answer.body))
-        guard let answer = gift.answer, answer.status == "succeeded", answer.transactions.count == 1,
-            answer.transactions[0].eventId == cause, answer.transactions[0].amount == gift.amount
-        else { return complain("\(gift.key) was answered with \(told.summary)") }
-        state.withLock { [gift] in $0.answeredAmount += gift.amount }
+        gift.body = reply.body
+        gift.reply = try? JSONDecoder().decode(Reply.self, from: Data(reply.body))
+        guard let reply = gift.reply, reply.status == "succeeded", reply.transactions.count == 1,
+            reply.transactions[0].eventId == cause, reply.transactions[0].amount == gift.amount
+        else { return complain("\(gift.key) returned \(retryResult.summary)") }
+        state.withLock { [gift] in $0.acknowledgedAmount += gift.amount }
     }
 
-    /// Looks at the cause's total, again and again.
+    /// Polls the cause's total.
     func watch(_ dice: Dice, until isOver: @Sendable () -> Bool) async {
         var dice = dice
         while !isOver(), !Interruption.isRequested {
-            let floor = state.withLock { $0.answeredAmount }
+            let floor = state.withLock { $0.acknowledgedAmount }
             let node = dice.pick(client.cluster.nodes)
             if let total = await total(from: node, &dice)?.raised.amount {
                 state.withLock { state in
                     state.looks += 1
                     if !(floor...state.begunAmount ~= total) {
                         state.violations.append(
-                            "node \(node) showed a total of \(total): \(floor) had been answered, "
+                            "node \(node) showed a total of \(total): \(floor) had been acknowledged, "
                                 + "\(state.begunAmount) begun"
                         )
                     }
@@ -141,7 +141,7 @@ final class Giving: Sendable {
         }
     }
 
-    /// What `GET /v1/events/{id}/totals` says.
+    /// The response of `GET /v1/events/{id}/totals`.
     struct Totals: Decodable, Sendable {
         struct Money: Decodable, Sendable {
             let amount: Int64
@@ -152,8 +152,8 @@ final class Giving: Sendable {
     }
 
     func total(from node: Int, _ dice: inout Dice) async -> Totals? {
-        let told = await client.ask(.GET, "/v1/events/\(cause)/totals", at: node, &dice)
-        guard told.status == 200, let answer = told.answer else { return nil }
-        return try? JSONDecoder().decode(Totals.self, from: Data(answer.body))
+        let retryResult = await client.sendRequest(.GET, "/v1/events/\(cause)/totals", at: node, &dice)
+        guard retryResult.status == 200, let reply = retryResult.reply else { return nil }
+        return try? JSONDecoder().decode(Totals.self, from: Data(reply.body))
     }
 }

@@ -1,37 +1,37 @@
 import NIOHTTP1
 
-/// A client that wants to be told: what may have come to nothing it sends again, under the same key, to any node.
+/// A client that retries at any node, with the same idempotency key, until the outcome is known.
 struct PersistentClient: Sendable {
-    /// What it was told in the end.
-    struct Told: Sendable {
-        /// nil where nobody has told in time.
-        var answer: Door.Answer?
+    /// The result after all retries.
+    struct RetryResult: Sendable {
+        /// Nil if there was no final response before the timeout.
+        var reply: NodeClient.Reply?
         var sends = 0
 
-        var status: Int? { answer?.status }
-        /// Whether the answer says that it was given before.
-        var isReplay: Bool { answer?.headers.first(name: "Idempotent-Replayed") == "true" }
-        var summary: String { answer.map { "\($0.status) \($0.text.prefix(200))" } ?? "no answer" }
+        var status: Int? { reply?.status }
+        /// Whether the response is marked as a replay.
+        var isReplay: Bool { reply?.headers.first(name: "Idempotent-Replayed") == "true" }
+        var summary: String { reply.map { "\($0.status) \($0.text.prefix(200))" } ?? "no response" }
     }
 
     let cluster: Cluster
     private static let timeout = Duration.seconds(5)
-    private static let patience = Duration.seconds(120)
-    /// Passwords are checked few at a time, and whoever sends again while he waits for his turn makes the queue longer.
+    private static let maxWait = Duration.seconds(120)
+    /// Few passwords are checked at a time, and retrying while queued only lengthens the queue.
     static let passwordTimeout = Duration.seconds(60)
-    static let passwordPatience = Duration.seconds(300)
-    /// Milliseconds; they double from one to the other, so that a crowd does not keep a cluster from coming back.
+    static let passwordMaxWait = Duration.seconds(300)
+    /// Exponential backoff in milliseconds, so that retries do not keep a cluster from recovering.
     private static let (firstPause, longestPause) = (20, 1_000)
 
     init(_ cluster: Cluster) { self.cluster = cluster }
 
-    /// Asks until somebody tells.
+    /// Retries until the outcome is known or the timeout expires.
     ///
     /// - Parameters:
-    ///   - node: Whom to ask first.
-    ///   - user: The token of who asks; without it the administrator asks.
-    ///   - key: What names the request, however often it is sent.
-    func ask(
+    ///   - node: The node to try first.
+    ///   - user: The caller's token; the administrator's by default.
+    ///   - key: The idempotency key.
+    func sendRequest(
         _ method: HTTPMethod,
         _ path: String,
         _ body: String? = nil,
@@ -39,18 +39,18 @@ struct PersistentClient: Sendable {
         as user: String? = nil,
         key: String? = nil,
         timeout: Duration = timeout,
-        patience: Duration = patience,
+        maxWait: Duration = maxWait,
         _ dice: inout Dice
-    ) async -> Told {
+    ) async -> RetryResult {
         var headers = [("Content-Type", "application/json")]
         if let key { headers.append(("Idempotency-Key", key)) }
-        var told = Told()
-        let end = ContinuousClock.now + patience
+        var retryResult = RetryResult()
+        let end = ContinuousClock.now + maxWait
         var node = node ?? dice.pick(cluster.nodes)
         var longest = Self.firstPause
         while ContinuousClock.now < end, !Interruption.isRequested {
-            told.sends += 1
-            let outcome = await cluster.door.ask(
+            retryResult.sends += 1
+            let outcome = await cluster.nodeClient.sendRequest(
                 cluster.endpoint(of: node),
                 method,
                 path,
@@ -59,28 +59,28 @@ struct PersistentClient: Sendable {
                 as: user,
                 timeout: timeout
             )
-            if case .answer(let answer) = outcome, Self.isLast(answer) {
-                told.answer = answer
-                return told
+            if case .reply(let reply) = outcome, Self.isLast(reply) {
+                retryResult.reply = reply
+                return retryResult
             }
             node = dice.pick(cluster.nodes)
             try? await Task.sleep(for: .milliseconds(dice.from(longest / 2...longest)))
             longest = min(longest * 2, Self.longestPause)
         }
-        return told
+        return retryResult
     }
 
-    /// Whether nothing is to be gained by asking again.
-    private static func isLast(_ answer: Door.Answer) -> Bool {
-        switch answer.status {
+    /// Whether the response is final, so that a retry is pointless.
+    private static func isLast(_ reply: NodeClient.Reply) -> Bool {
+        switch reply.status {
         case 429, 503, 504: false
-        case 409: !answer.text.contains("\"request-in-flight\"")
+        case 409: !reply.text.contains("\"request-in-flight\"")
         default: true
         }
     }
 }
 
-/// Does something with each number, so many at a time.
+/// Runs the closure for each number, with bounded concurrency.
 func inParallel(
     _ numbers: Range<Int>,
     atOnce limit: Int,

@@ -3,23 +3,23 @@
 ///     node 2, node 1, node 3, all at once, node 3, node 2, node 1, all at once, …
 struct Strikes {
     private let cluster: Cluster
-    private let book: FaultBook
+    private let book: FaultLog
     private var dice: Dice
     private var order: [[Int]] = []
-    private static let patience = Duration.seconds(60)
-    private static let untilAnyAnswer = Duration.seconds(20)
+    private static let maxWait = Duration.seconds(60)
+    private static let untilAnyResponse = Duration.seconds(20)
 
-    init(_ cluster: Cluster, _ book: FaultBook, _ dice: Dice) {
+    init(_ cluster: Cluster, _ book: FaultLog, _ dice: Dice) {
         self.cluster = cluster
         self.book = book
         self.dice = dice
     }
 
-    /// Lets a crowd work, kills whoever's turn it is once some of them have been answered, and waits until all is well.
+    /// Runs the clients, kills the next target once some requests have completed, and waits for recovery.
     ///
     /// - Parameters:
-    ///   - answered: How many have been answered so far.
-    ///   - expected: How many will have been.
+    ///   - answered: The number of completed requests so far.
+    ///   - expected: Their final number.
     mutating func during(
         answered: Counter,
         of expected: Int,
@@ -32,14 +32,14 @@ struct Strikes {
                 defer { isDone.set() }
                 try await work()
             }
-            let limit = ContinuousClock.now + Self.untilAnyAnswer
+            let limit = ContinuousClock.now + Self.untilAnyResponse
             while answered.count < moment, !isDone.isSet, ContinuousClock.now < limit, !Interruption.isRequested {
                 try? await Task.sleep(for: .milliseconds(1))
             }
             try await strike()
             try await group.waitForAll()
         }
-        guard await cluster.isReady(within: Self.patience) || Interruption.isRequested else {
+        guard await cluster.isReady(within: Self.maxWait) || Interruption.isRequested else {
             let evidence = await cluster.keepEvidence()
             throw Violation("not every node became ready within a minute after a node was killed; \(evidence)")
         }
@@ -54,8 +54,8 @@ struct Strikes {
         let victims = order.removeLast()
         let time = dice.milliseconds(0...2_000)
         let isAll = victims.count == cluster.nodes.count
-        let place = book.began(isAll ? .killAll : .kill, "nodes \(victims.map(String.init).joined(separator: ", "))")
-        defer { book.ended(place) }
+        let index = book.began(isAll ? .killAll : .kill, "nodes \(victims.map(String.init).joined(separator: ", "))")
+        defer { book.ended(index) }
         for node in victims { await cluster.process(of: node).kill() }
         await pause(time)
         for node in victims { try await cluster.process(of: node).start() }

@@ -1,27 +1,27 @@
 import Glibc
 
-/// Namespaces of processes, mounts and networks in which the whole harness runs: it starts itself anew inside them.
+/// The PID, mount and network namespaces in which the harness re-executes itself.
 ///
-/// They belong to the harness's process. When it ends, however it ends, the kernel ends every process in them, and with
-/// the last process the networks, firewall rules and mounts are gone. Only files are left to be removed.
+/// However the harness exits, the kernel kills every process in them, which also removes their networks, firewall rules
+/// and mounts. Only files need cleaning up.
 enum Enclosure {
     /// Where the cluster runs.
-    enum Place: Equatable {
+    enum Isolation: Equatable {
         /// Inside: nodes can have networks of their own.
         case namespaces
-        /// On the loopback interface, for this reason; only processes can be harmed.
+        /// On the loopback interface, for the given reason. Only process faults are possible.
         case loopback(String)
     }
 
     private static let outerVariable = "CHAOS_OUTER_PROCESS"
 
-    /// The process that everybody outside knows the harness by.
+    /// The harness's process id outside the namespaces.
     static var outerProcess: pid_t {
         getenv(outerVariable).flatMap { pid_t(String(cString: $0)) } ?? getpid()
     }
 
-    /// Continues inside, where that is possible: the process becomes one that starts the harness again.
-    static func enter() throws -> Place {
+    /// Re-executes the harness inside the namespaces, if possible.
+    static func enter() throws -> Isolation {
         if getenv(outerVariable) != nil {
             // Named namespaces are files under /run; libfaketime's semaphores, named by processes, under /dev/shm.
             for path in ["/run", "/dev/shm"] { try Program.run(["mount", "-t", "tmpfs", "none", path]) }
@@ -30,13 +30,13 @@ enum Enclosure {
         }
         if let reason = obstacle() { return .loopback(reason) }
         guard let own = realpath("/proc/self/exe", nil), let unshare = Files.program("unshare") else {
-            throw Trouble("cannot tell the program's own path")
+            throw HarnessError("cannot determine the program's own path")
         }
         setenv(outerVariable, "\(getpid())", 1)
         let command = [unshare] + flags + [String(cString: own)] + CommandLine.arguments.dropFirst()
         var arguments = command.map { strdup($0) } + [nil]
         execv(unshare, &arguments)
-        throw Trouble("cannot enter namespaces: \(Files.reason())")
+        throw HarnessError("cannot enter namespaces: \(Files.reason())")
     }
 
     private static var flags: [String] {

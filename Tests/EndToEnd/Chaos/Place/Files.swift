@@ -12,7 +12,7 @@ enum Files {
         return max(0, lseek(descriptor, 0, SEEK_END))
     }
 
-    /// Everything that a file holds; nil where it cannot be read.
+    /// A file's contents; nil if it cannot be read.
     static func read(_ path: String) -> [UInt8]? {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return nil }
@@ -24,7 +24,7 @@ enum Files {
 
     static func readText(_ path: String) -> String? { read(path).map { String(decoding: $0, as: UTF8.self) } }
 
-    /// What can be read at once; empty at the end; nil after an error.
+    /// The result of one read; empty at end of file, nil on error.
     static func readSome(_ descriptor: CInt) -> [UInt8]? {
         var part = [UInt8](repeating: 0, count: 64 << 10)
         var count = 0
@@ -32,14 +32,14 @@ enum Files {
         return count < 0 ? nil : Array(part[..<count])
     }
 
-    /// Writes a file as a whole: whoever reads it meanwhile sees the old one or the new one.
+    /// Replaces a file atomically.
     static func write(_ bytes: [UInt8], to path: String) throws {
         let draft = path + ".new"
         let file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard file >= 0 else { throw Trouble("cannot write \(draft): \(reason())") }
+        guard file >= 0 else { throw HarnessError("cannot write \(draft): \(reason())") }
         let isWhole = writeAll(bytes, to: file)
         close(file)
-        guard isWhole, rename(draft, path) == 0 else { throw Trouble("cannot write \(path): \(reason())") }
+        guard isWhole, rename(draft, path) == 0 else { throw HarnessError("cannot write \(path): \(reason())") }
     }
 
     static func write(_ text: String, to path: String) throws { try write(Array(text.utf8), to: path) }
@@ -60,10 +60,10 @@ enum Files {
     static func writeAll(_ text: String, to descriptor: CInt) -> Bool { writeAll(Array(text.utf8), to: descriptor) }
 
     static func makeDirectory(_ path: String) throws {
-        guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw Trouble("cannot make \(path): \(reason())") }
+        guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw HarnessError("cannot make \(path): \(reason())") }
     }
 
-    /// The names in a directory, in order; none where it cannot be read.
+    /// A directory's sorted names; empty if it cannot be read.
     static func names(in directory: String) -> [String] {
         guard let stream = opendir(directory) else { return [] }
         defer { closedir(stream) }
@@ -89,6 +89,6 @@ enum Files {
         return directories.map { $0 + "/" + name }.first { access($0, X_OK) == 0 }
     }
 
-    /// What the system said last.
+    /// The description of `errno`.
     static func reason() -> String { String(cString: strerror(errno)) }
 }

@@ -1,20 +1,20 @@
 import Glibc
 import Synchronization
 
-/// Ctrl-C and its like: the first asks the run to come to its end in good order, the second ends the harness at once,
-/// after which the kernel clears away what the first would have.
+/// Handles Ctrl-C and similar signals. The first ends the run gracefully. The second exits immediately and leaves the
+/// cleanup to the kernel.
 enum Interruption {
-    private static let wasAsked = Atomic<Bool>(false)
+    private static let wasRequested = Atomic<Bool>(false)
 
-    static var isRequested: Bool { wasAsked.load(ordering: .relaxed) }
+    static var isRequested: Bool { wasRequested.load(ordering: .relaxed) }
 
-    /// Takes the signals over.
+    /// Installs the signal handlers.
     static func prepare() {
         // Made before a handler can need it.
-        wasAsked.store(false, ordering: .relaxed)
+        wasRequested.store(false, ordering: .relaxed)
         for number in [SIGINT, SIGTERM, SIGHUP] {
             signal(number) { _ in
-                if Interruption.wasAsked.exchange(true, ordering: .relaxed) { _exit(130) }
+                if Interruption.wasRequested.exchange(true, ordering: .relaxed) { _exit(130) }
             }
         }
         signal(SIGPIPE, SIG_IGN)

@@ -1,31 +1,31 @@
 /// The nodes' networks: a namespace each, all on one bridge, where the harness itself is, too.
 ///
 ///     harness 10.77.0.254 ── bridge ─┬─ node 1, 10.77.0.1
-///                                    ├─ node 2, 10.77.0.2      each with rules of its own on what it takes in
-///                                    └─ node 3, 10.77.0.3      and lets out
+///                                    ├─ node 2, 10.77.0.2      each with its own firewall rules for incoming
+///                                    └─ node 3, 10.77.0.3      and outgoing packets
 ///
-/// It lies in the harness's own namespace of networks, so no name or address can be in anybody's way.
+/// The bridge is in the harness's own network namespace, so names and addresses cannot conflict with the host's.
 actor Network {
-    /// What a node's firewall does with packets between it and other nodes. The harness's are never touched.
+    /// A firewall rule for packets between nodes. The harness's packets are never affected.
     enum Rule: Hashable, CustomStringConvertible {
         case dropFrom(Int)
         case dropTo(Int)
-        /// Loses so many in a hundred of those from other nodes.
+        /// Drops this percentage of the packets from other nodes.
         case lose(percent: Int)
-        /// Answers what comes from other nodes with a reset.
+        /// Responds to packets from other nodes with a reset.
         case reset
 
         var description: String {
             switch self {
             case .dropFrom(let node): "hears nothing from \(node)"
-            case .dropTo(let node): "says nothing to \(node)"
-            case .lose(let percent): "loses \(percent) % of what comes from nodes"
+            case .dropTo(let node): "drops packets to \(node)"
+            case .lose(let percent): "loses \(percent) % of packets from nodes"
             case .reset: "resets connections with nodes"
             }
         }
     }
 
-    /// Rules that came together and go together.
+    /// Rules that are added and removed together.
     struct Handle: Hashable {
         fileprivate let number: Int
     }
@@ -65,7 +65,7 @@ actor Network {
 
     // MARK: Faults
 
-    /// Puts rules in place, all of a node's at once.
+    /// Installs rules, atomically for each node.
     func add(_ rules: [(node: Int, rule: Rule)]) throws -> Handle {
         handles += 1
         let handle = Handle(number: handles)
@@ -74,7 +74,6 @@ actor Network {
         return handle
     }
 
-    /// Takes them away again.
     func remove(_ handle: Handle) throws {
         guard let rules = active.removeValue(forKey: handle) else { return }
         for node in Set(rules.map(\.node)) { try install(node) }
@@ -84,7 +83,7 @@ actor Network {
         try Program.run(["ip", "link", "set", Self.link(of: node), isUp ? "up" : "down"])
     }
 
-    /// Makes everything whole.
+    /// Removes all network faults.
     func heal() throws {
         active = [:]
         for node in nodes {

@@ -20,20 +20,20 @@ enum Program {
         }
     }
 
-    /// Runs a program, found by the search path, to its end, and returns what it has written to either output.
+    /// Runs a program from the search path to completion, and returns its combined output.
     @discardableResult
     static func run(_ arguments: [String]) throws -> String {
         let (end, output) = try attempt(arguments)
         guard end == .exit(0) else {
-            throw Trouble("\(arguments.joined(separator: " ")): \(end): \(output)")
+            throw HarnessError("\(arguments.joined(separator: " ")): \(end): \(output)")
         }
         return output
     }
 
-    /// The same, whatever end it comes to.
+    /// Like `run`, but accepts any exit status.
     static func attempt(_ arguments: [String]) throws -> (end: End, output: String) {
         var ends: [CInt] = [0, 0]
-        guard pipe(&ends) == 0 else { throw Trouble("cannot make a pipe") }
+        guard pipe(&ends) == 0 else { throw HarnessError("cannot make a pipe") }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         defer { close(ends[0]) }
         let id: pid_t
@@ -51,7 +51,7 @@ enum Program {
     /// Where a program's outputs go.
     enum Output {
         case descriptor(CInt)
-        /// To the end of a file.
+        /// Appends to a file.
         case file(String)
     }
 
@@ -95,7 +95,7 @@ enum Program {
         var id = pid_t()
         let path = Files.program(arguments[0]) ?? arguments[0]
         let code = posix_spawn(&id, path, &actions, &attributes, &argv, &envp)
-        guard code == 0 else { throw Trouble("cannot start \(arguments[0]): \(String(cString: strerror(code)))") }
+        guard code == 0 else { throw HarnessError("cannot start \(arguments[0]): \(String(cString: strerror(code)))") }
         return id
     }
 }

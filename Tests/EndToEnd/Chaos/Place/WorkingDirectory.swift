@@ -1,11 +1,12 @@
 import Glibc
 
-/// Where a run keeps its cluster's files, logs and history: one directory, removed at the end, unless the run has failed.
+/// Where a run keeps its cluster's files, logs and history: one directory, removed at the end, unless the run has
+/// failed.
 ///
 ///     gala-chaos-‹process›-‹random›/
 ///       node1.json …  security/  data1/ …     removed in any case
 ///       node1.log …  history.jsonl  timeline.txt
-///       kept                                   says that this is to be looked at, and is not to be swept away
+///       kept                                   marks a directory that is kept for inspection
 struct WorkingDirectory {
     private static let prefix = "gala-chaos-"
 
@@ -15,14 +16,13 @@ struct WorkingDirectory {
 
     init() throws {
         var template = Array("\(Self.parent)/\(Self.prefix)\(Enclosure.outerProcess)-XXXXXX".utf8CString)
-        guard mkdtemp(&template) != nil else { throw Trouble("cannot make a directory in \(Self.parent)") }
+        guard mkdtemp(&template) != nil else { throw HarnessError("cannot make a directory in \(Self.parent)") }
         path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
-    /// Removes it.
     func remove() { Files.removeTree(path) }
 
-    /// Removes data and keys, and leaves the rest to be looked at.
+    /// Removes data and keys, and keeps the rest for inspection.
     func keep() {
         for name in Files.names(in: path) where name.hasPrefix("data") || name == "security" {
             Files.removeTree("\(path)/\(name)")
@@ -32,8 +32,8 @@ struct WorkingDirectory {
 
     // MARK: Leftovers
 
-    /// Clears away what runs have left whose harness is gone. Must be called outside of any namespace of processes.
-    static func sweep() {
+    /// Removes the leftovers of runs whose harness has exited. Must be called outside any PID namespace.
+    static func removeLeftovers() {
         for name in Files.names(in: parent) where name.hasPrefix(prefix) {
             let parts = name.dropFirst(prefix.count).split(separator: "-")
             guard parts.count == 2, let owner = pid_t(parts[0]), !isHarness(owner) else { continue }

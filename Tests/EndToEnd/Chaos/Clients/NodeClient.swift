@@ -5,38 +5,37 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 
-/// The one way to the nodes: HTTP.
-struct Door: Sendable {
-    /// What came of a request.
+/// The HTTP client through which the harness reaches the nodes.
+struct NodeClient: Sendable {
     enum Outcome: Sendable {
-        case answer(Answer)
+        case reply(Reply)
         /// The node cannot have seen it.
         case neverArrived(String)
         /// The node may have seen it.
         case unknown(String)
 
-        /// In a word, for tables.
+        /// A short label for tables.
         var name: String {
             switch self {
-            case .answer(let answer): "\(answer.status)"
+            case .reply(let reply): "\(reply.status)"
             case .neverArrived: "not reached"
             case .unknown(let why): why
             }
         }
 
         var isSuccess: Bool {
-            guard case .answer(let answer) = self else { return false }
-            return (200..<300).contains(answer.status)
+            guard case .reply(let reply) = self else { return false }
+            return (200..<300).contains(reply.status)
         }
 
         /// The JSON body of a successful response.
         func decoded<Body: Decodable>(_ type: Body.Type) -> Body? {
-            guard isSuccess, case .answer(let answer) = self else { return nil }
-            return try? JSONDecoder().decode(type, from: Data(answer.body))
+            guard isSuccess, case .reply(let reply) = self else { return nil }
+            return try? JSONDecoder().decode(type, from: Data(reply.body))
         }
     }
 
-    struct Answer: Sendable {
+    struct Reply: Sendable {
         let status: Int
         let headers: HTTPHeaders
         let body: [UInt8]
@@ -61,10 +60,10 @@ struct Door: Sendable {
 
     func close() async { try? await client.shutdown() }
 
-    /// Asks a node once.
+    /// Sends one request, without retries.
     ///
-    /// - Parameter user: The token of who asks; without it the administrator asks.
-    func ask(
+    /// - Parameter user: The caller's token; the administrator's by default.
+    func sendRequest(
         _ endpoint: String,
         _ method: HTTPMethod,
         _ path: String,
@@ -79,11 +78,11 @@ struct Door: Sendable {
         request.headers.add(name: "Authorization", value: "Bearer \(user ?? token)")
         if let body { request.body = .bytes(body) }
         do {
-            let patience = TimeAmount.nanoseconds(Int64(timeout / .nanoseconds(1)))
-            let response = try await client.execute(request, timeout: patience)
+            let maxWait = TimeAmount.nanoseconds(Int64(timeout / .nanoseconds(1)))
+            let response = try await client.execute(request, timeout: maxWait)
             let collected = try await response.body.collect(upTo: Self.bodyBytesLimit)
-            return .answer(
-                Answer(
+            return .reply(
+                Reply(
                     status: Int(response.status.code),
                     headers: response.headers,
                     body: Array(collected.readableBytesView)

@@ -1,8 +1,8 @@
 import Glibc
 import Synchronization
 
-/// Which faults there were, when, and which are going on.
-final class FaultBook: Sendable {
+/// A log of past and active faults.
+final class FaultLog: Sendable {
     /// One fault, from its first effect to its last.
     struct Entry: Sendable {
         let kind: FaultKind
@@ -14,7 +14,7 @@ final class FaultBook: Sendable {
     private let entries = Mutex<[Entry]>([])
     private let beganNs = Ledger.now()
 
-    /// Notes that a fault has taken hold.
+    /// Records that a fault has taken effect.
     func began(_ kind: FaultKind, _ what: String) -> Int {
         entries.withLock { entries in
             entries.append(Entry(kind: kind, what: what, beganNs: Ledger.now(), endedNs: nil))
@@ -22,7 +22,7 @@ final class FaultBook: Sendable {
         }
     }
 
-    func ended(_ place: Int) { entries.withLock { $0[place].endedNs = Ledger.now() } }
+    func ended(_ index: Int) { entries.withLock { $0[index].endedNs = Ledger.now() } }
 
     /// Notes a fault that counts only once it is complete.
     func completed(_ kind: FaultKind, _ what: String, beganNs: Int64) {
@@ -33,12 +33,12 @@ final class FaultBook: Sendable {
 
     func count(_ kind: FaultKind) -> Int { all.count { $0.kind == kind } }
 
-    /// What was going on at some moment between two times.
+    /// The faults that were active at any point in the interval.
     func goingOn(from: Int64, to: Int64) -> [Entry] {
         all.filter { $0.beganNs <= to && ($0.endedNs ?? .max) >= from }
     }
 
-    /// A line a fault, with seconds since the beginning.
+    /// One line per fault, with seconds since the start.
     var timeline: String {
         all.sorted { $0.beganNs < $1.beganNs }.map { entry in
             let end = entry.endedNs.map { seconds($0 - beganNs) } ?? "…"

@@ -2,9 +2,9 @@ internal import CQREncode
 internal import Foundation
 internal import PDF
 
-/// Prints sample papers into a directory, to be looked at after a change of their design, and says what each has cost.
+/// Renders sample PDFs into a directory for review after a design change, and reports the cost of each.
 @main
-struct PaperSamples {
+struct SampleDocuments {
     static func main() throws {
         guard CommandLine.arguments.count == 2, CommandLine.arguments[1].first != "-" else {
             print("usage: paper-samples DIRECTORY")
@@ -23,7 +23,7 @@ struct PaperSamples {
         for (name, document) in samples.prefix(3) { try measure(name, document) }
     }
 
-    /// Once fonts are read, as on a server that runs.
+    /// Measures with fonts already loaded, as on a running server.
     private static func measure(_ name: String, _ document: Document) throws {
         let count = 500
         var times: [Duration] = []
@@ -127,7 +127,7 @@ struct PaperSamples {
         return SquarePattern(squares.map { $0 & 1 == 1 }, rowLength: width)
     }
 
-    /// As long as reports may be.
+    /// A report of the maximum length.
     private static var list: Document {
         let rows = (1...10_000).map { number in
             DocumentTable.Row([
