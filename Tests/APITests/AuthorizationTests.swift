@@ -15,19 +15,19 @@ import Testing
         ("POST", "/v1/cluster/upgrade/finalize"),
     ]
 
-    @Test(arguments: Knock.allCases)
-    func onlyAdministratorsComeIn(knock: Knock) async throws {
+    @Test(arguments: BadCredential.allCases)
+    func onlyAdministratorsComeIn(credential: BadCredential) async throws {
         let server = try await TestServer()
         server.store.set([97], [1])
-        let authorization = try await knock.header(server)
+        let authorization = try await credential.header(server)
         try await server.test { client async throws in
             for (method, uri) in Self.guarded {
                 let method = try #require(HTTPRequest.Method(method))
                 let answer = try await client.send(method, uri, [.authorization: authorization], body: "")
-                #expect(answer.status == knock.status, "\(method) \(uri)")
-                #expect((answer.headers[.wwwAuthenticate] != nil) == (knock.status == 401))
+                #expect(answer.status == credential.status, "\(method) \(uri)")
+                #expect((answer.headers[.wwwAuthenticate] != nil) == (credential.status == 401))
                 guard method != .head else { continue }
-                #expect(answer.code == (knock.status == 401 ? "unauthenticated" : "forbidden"))
+                #expect(answer.code == (credential.status == 401 ? "unauthenticated" : "forbidden"))
             }
             #expect(server.store.bytes("a") == [1])
             #expect(server.cluster.state.withLockedValue { $0.orders.isEmpty })

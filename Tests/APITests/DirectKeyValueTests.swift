@@ -11,7 +11,7 @@ import Testing
 /// Some requests are answered on their connection's thread, the others by routes: nobody may be able to tell.
 @Suite(.timeLimit(.minutes(1))) struct DirectKeyValueTests {
     /// What differs from request to request.
-    private static let particulars: Set<HTTPField.Name> = [.requestID, .date, .rateLimit]
+    private static let volatileHeaders: Set<HTTPField.Name> = [.requestID, .date, .rateLimit]
 
     private func withServer(
         _ script: @Sendable (TestServer, TestServer.Client) async throws -> Void
@@ -25,30 +25,30 @@ import Testing
     }
 
     /// Asks both ways, and returns the answer that both are.
-    private func bothWays(
+    private func sendOnBothPaths(
         _ server: TestServer,
         _ client: TestServer.Client,
         _ method: HTTPRequest.Method,
         _ path: String,
         body: [UInt8]? = nil,
         isDirect: Bool = true
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let before = server.store.directRequests
         let direct = try await client.send(method, path, body: body)
         #expect(server.store.directRequests == before + (isDirect ? 1 : 0))
         // Whoever names his request goes the long way.
-        let long = try await client.send(method, path, [.requestID: "named"], body: body)
+        let routed = try await client.send(method, path, [.requestID: "named"], body: body)
         #expect(server.store.directRequests == before + (isDirect ? 1 : 0))
-        #expect(direct.status == long.status)
-        #expect(Self.common(direct) == Self.common(long))
-        if direct.status < 400 { #expect(direct.bytes == long.bytes) } else { #expect(direct.code == long.code) }
+        #expect(direct.status == routed.status)
+        #expect(Self.common(direct) == Self.common(routed))
+        if direct.status < 400 { #expect(direct.bytes == routed.bytes) } else { #expect(direct.code == routed.code) }
         return direct
     }
 
     /// Header fields that answers to the same question share, whatever their order; versions count up.
-    private static func common(_ answer: Answer) -> [String: String] {
+    private static func common(_ answer: APIResponse) -> [String: String] {
         var fields: [String: String] = [:]
-        for field in answer.headers where !particulars.contains(field.name) {
+        for field in answer.headers where !volatileHeaders.contains(field.name) {
             let isVersion = field.name == .eTag && answer.status == 204
             fields[field.name.canonicalName] = isVersion ? "" : field.value
         }
@@ -58,20 +58,20 @@ import Testing
     @Test func answersAreTheSameBothWays() async throws {
         try await withServer { server, client async throws in
             server.store.set(Array("a/b".utf8), Array("value".utf8))
-            let found = try await bothWays(server, client, .get, "/v1/kv/a%2Fb")
+            let found = try await sendOnBothPaths(server, client, .get, "/v1/kv/a%2Fb")
             #expect(found.status == 200)
             #expect(found.text == "value")
             #expect(found.headers[.server] == "gala")
             #expect(found.headers[.date]?.hasSuffix(" GMT") == true)
-            #expect(try await bothWays(server, client, .get, "/v1/kv/none").code == "not-found")
-            #expect(try await bothWays(server, client, .put, "/v1/kv/a", body: [1, 2]).status == 204)
+            #expect(try await sendOnBothPaths(server, client, .get, "/v1/kv/none").code == "not-found")
+            #expect(try await sendOnBothPaths(server, client, .put, "/v1/kv/a", body: [1, 2]).status == 204)
             #expect(server.store.bytes("a") == [1, 2])
-            #expect(try await bothWays(server, client, .put, "/v1/kv/empty", body: []).status == 204)
+            #expect(try await sendOnBothPaths(server, client, .put, "/v1/kv/empty", body: []).status == 204)
             #expect(server.store.bytes("empty") == [])
-            #expect(try await bothWays(server, client, .get, "/v1/kv/empty").bytes == [])
+            #expect(try await sendOnBothPaths(server, client, .get, "/v1/kv/empty").bytes == [])
             let large = [UInt8](repeating: 7, count: 200_000)
             server.store.set(Array("large".utf8), large)
-            #expect(try await bothWays(server, client, .get, "/v1/kv/large").bytes == large)
+            #expect(try await sendOnBothPaths(server, client, .get, "/v1/kv/large").bytes == large)
         }
     }
 
@@ -86,7 +86,13 @@ import Testing
             server.store.fail(with: error)
             // Some end the connection, and a client may be slow to notice.
             for method in [HTTPRequest.Method.get, .put] where error != .stopping {
-                let answer = try await bothWays(server, client, method, "/v1/kv/a", body: method == .put ? [1] : nil)
+                let answer = try await sendOnBothPaths(
+                    server,
+                    client,
+                    method,
+                    "/v1/kv/a",
+                    body: method == .put ? [1] : nil
+                )
                 #expect(answer.status >= 400)
                 #expect(answer.code != nil)
             }
@@ -118,21 +124,21 @@ import Testing
         try await withServer { server, client async throws in
             server.store.hold()
             let port = try #require(client.port)
-            let heard = try await RawConnection.with(port: port) { connection in
+            let received = try await RawConnection.with(port: port) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(client.token)\r\n"
-                try await connection.say(
+                try await connection.send(
                     "PUT /v1/kv/a\(head)Content-Length: 3\r\n\r\none" + "GET /livez\(head)\r\n"
                         + "GET /v1/kv/a\(head)\r\n" + "GET /v1/kv/none\(head)Connection: close\r\n\r\n"
                 )
                 while server.store.directRequests == 0 {
                     try await Task.sleep(for: .milliseconds(1))
                 }
-                server.store.letGo()
-                return try await connection.hear()
+                server.store.releaseHeld()
+                return try await connection.receive()
             }
-            let statuses = heard.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
+            let statuses = received.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
             #expect(statuses == ["204", "200", "200", "404"])
-            #expect(heard.contains("ok\n"))
+            #expect(received.contains("ok\n"))
         }
     }
 
@@ -148,21 +154,21 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let heard = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+            let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n\r\n"
-                try await connection.say("GET /v1/kv/a\(head)")
-                _ = try await connection.hear(until: "}")
+                try await connection.send("GET /v1/kv/a\(head)")
+                _ = try await connection.receive(until: "}")
                 server.store.hold()
-                try await connection.say("GET /v1/kv/b\(head)")
+                try await connection.send("GET /v1/kv/b\(head)")
                 while server.store.directRequests == 0 {
                     try await Task.sleep(for: .milliseconds(1))
                 }
                 await group.triggerGracefulShutdown()
                 try await Task.sleep(for: .milliseconds(50))
-                server.store.letGo()
-                return try await connection.hear()
+                server.store.releaseHeld()
+                return try await connection.receive()
             }
-            #expect(heard.matches(of: /HTTP\/1.1 404/).count == 2)
+            #expect(received.matches(of: /HTTP\/1.1 404/).count == 2)
             try await tasks.waitForAll()
         }
     }
@@ -188,16 +194,16 @@ import Testing
             let port = try #require(await arrived.next())
             // One client says that it asks nothing more; at the other's time the server is told to end.
             for isEnding in [false, true] {
-                let heard = try await RawConnection.with(port: port) { connection in
-                    try await connection.say("GET /v1/kv/b\(head)")
-                    _ = try await connection.hear(until: "}")
-                    try await connection.say("GET /v1/kv/a\(head)")
-                    try await connection.hearSome()
+                let received = try await RawConnection.with(port: port) { connection in
+                    try await connection.send("GET /v1/kv/b\(head)")
+                    _ = try await connection.receive(until: "}")
+                    try await connection.send("GET /v1/kv/a\(head)")
+                    try await connection.receiveSome()
                     if isEnding { await group.triggerGracefulShutdown() } else { connection.finish() }
                     try await Task.sleep(for: .milliseconds(50))
-                    return try await connection.hear()
+                    return try await connection.receive()
                 }
-                #expect(heard.utf8.count { $0 == UInt8(ascii: "#") } == Self.large.count)
+                #expect(received.utf8.count { $0 == UInt8(ascii: "#") } == Self.large.count)
             }
             try await tasks.waitForAll()
         }

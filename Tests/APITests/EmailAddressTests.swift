@@ -16,12 +16,16 @@ import Testing
         ("a\u{200B}b@example.org", "invisible"), ("a@example.org\u{202C}", "invisible"),
     ]
 
-    private static func signUp(_ email: String, _ client: TestServer.Client) async throws -> Answer {
+    private static func signUp(_ email: String, _ client: TestServer.Client) async throws -> APIResponse {
         let body = #"{"username": "eva", "password": "password of eva", "name": "Eva", "email": "\#(email)"}"#
         return try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
     }
 
-    private static func update(_ body: String, as user: TestUser, _ client: TestServer.Client) async throws -> Answer {
+    private static func update(
+        _ body: String,
+        as user: TestUser,
+        _ client: TestServer.Client
+    ) async throws -> APIResponse {
         let tag = try await client.send(.get, "/v1/users/me", as: user).headers[.eTag]
         return try await client.send(.patch, "/v1/users/me", as: user, ifMatch: tag, body: body)
     }
@@ -81,7 +85,9 @@ import Testing
             let id = try #require(UserID(user.id))
             var record = try await server.users.accounts.user(id).record
             record.profile.email = "a..b@example.org"
-            _ = try await server.platform.services.database.transact { [record] in $0.put(record, at: .user(id)) }
+            _ = try await server.platform.services.database.transact { [record] in
+                $0.put(record.encoded, at: DomainKey.user(id).bytes)
+            }
 
             let renamed = try await Self.update(#"{"name": "Ada L."}"#, as: user, client)
             #expect(renamed.status == 200 && renamed.json["email"].string == "a..b@example.org")

@@ -26,14 +26,14 @@ import Testing
 
     @Test func bodiesThatTrickleEndInATimeOut() async throws {
         try await withServer(transferSeconds: 1) { port, token in
-            let heard = try await RawConnection.with(port: port) { connection in
-                try await connection.say(
+            let received = try await RawConnection.with(port: port) { connection in
+                try await connection.send(
                     "PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: 10\r\n\r\nab"
                 )
-                return try await connection.hear()
+                return try await connection.receive()
             }
-            #expect(heard.hasPrefix("HTTP/1.1 408 "))
-            #expect(heard.hasSuffix(#""status":408,"code":"request-timeout"}"#))
+            #expect(received.hasPrefix("HTTP/1.1 408 "))
+            #expect(received.hasSuffix(#""status":408,"code":"request-timeout"}"#))
         }
     }
 
@@ -48,39 +48,41 @@ import Testing
             services: [server.service],
             logger: Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
         )
-        let heard = try await withThrowingTaskGroup(of: Void.self) { tasks in
+        let received = try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let heard = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
-                try await connection.say(
+            let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+                try await connection.send(
                     "PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: 10\r\n"
                         + "Expect: 100-continue\r\n\r\n"
                 )
-                _ = try await connection.hear(until: "\r\n\r\n")
+                _ = try await connection.receive(until: "\r\n\r\n")
                 await group.triggerGracefulShutdown()
-                return try await connection.hear()
+                return try await connection.receive()
             }
             try await tasks.waitForAll()
-            return heard
+            return received
         }
-        #expect(heard.hasPrefix("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 503 "))
-        #expect(heard.hasSuffix(#""code":"stopping"}"#))
+        #expect(received.hasPrefix("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 503 "))
+        #expect(received.hasSuffix(#""code":"stopping"}"#))
     }
 
     @Test func headsThatNeverEndAreCutOff() async throws {
         try await withServer(idleSeconds: 1) { port, _ in
-            let heard = try await RawConnection.with(port: port, saying: "GET /livez HTTP/1.1\r\nHost:") {
-                try await $0.hear()
+            let received = try await RawConnection.with(port: port, sending: "GET /livez HTTP/1.1\r\nHost:") {
+                try await $0.receive()
             }
-            #expect(heard == "")
+            #expect(received == "")
         }
     }
 
     @Test(arguments: ["/v1/kv/a", "/nowhere"]) func idleConnectionsEnd(path: String) async throws {
         try await withServer(idleSeconds: 1) { port, token in
             let request = "GET \(path) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n\r\n"
-            let heard = try await RawConnection.with(port: port, saying: request + request) { try await $0.hear() }
-            #expect(heard.matches(of: /HTTP\/1.1 404/).count == 2)
+            let received = try await RawConnection.with(port: port, sending: request + request) {
+                try await $0.receive()
+            }
+            #expect(received.matches(of: /HTTP\/1.1 404/).count == 2)
         }
     }
 
@@ -89,11 +91,11 @@ import Testing
             let last = "GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
             // The test's own connection may be one of the two.
             try await RawConnection.with(port: port) { first in
-                let one = try await first.ask("/livez", until: "ok\n")
-                try await RawConnection.with(port: port, saying: last) { second in
-                    let two = try await second.hear()
-                    try await RawConnection.with(port: port, saying: last) { third in
-                        let three = try await third.hear()
+                let one = try await first.get("/livez", until: "ok\n")
+                try await RawConnection.with(port: port, sending: last) { second in
+                    let two = try await second.receive()
+                    try await RawConnection.with(port: port, sending: last) { third in
+                        let three = try await third.receive()
                         #expect(three.hasPrefix("HTTP/1.1 503 "))
                         #expect(three.contains("retry-after: 1") || three.contains("Retry-After: 1"))
                         #expect(three.hasSuffix(#""code":"overloaded"}"#))
@@ -115,77 +117,78 @@ import Testing
     ])
     func whatIsNotHTTPIsAnsweredAndTheServerLives(garbage: String) async throws {
         try await withServer { port, _ in
-            let heard = try await RawConnection.with(port: port) { connection in
-                try await connection.say(garbage)
-                return try await connection.hear()
+            let received = try await RawConnection.with(port: port) { connection in
+                try await connection.send(garbage)
+                return try await connection.receive()
             }
-            let isTold = heard.hasPrefix("HTTP/1.1 400 ") && heard.hasSuffix(#""status":400,"code":"malformed"}"#)
-            #expect(isTold || heard == "", "\(heard)")
-            let alive = try await RawConnection.with(port: port) { try await $0.ask("/livez", until: "ok\n") }
+            let isRejected =
+                received.hasPrefix("HTTP/1.1 400 ") && received.hasSuffix(#""status":400,"code":"malformed"}"#)
+            #expect(isRejected || received == "", "\(received)")
+            let alive = try await RawConnection.with(port: port) { try await $0.get("/livez", until: "ok\n") }
             #expect(alive.hasPrefix("HTTP/1.1 200 "))
         }
     }
 
     @Test func whatIsNotHTTPIsAProblemToo() async throws {
         try await withServer { port, _ in
-            let heard = try await RawConnection.with(port: port) { connection in
-                try await connection.say("GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nbad header\r\n\r\n")
-                return try await connection.hear()
+            let received = try await RawConnection.with(port: port) { connection in
+                try await connection.send("GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nbad header\r\n\r\n")
+                return try await connection.receive()
             }
-            #expect(heard.contains("ok\nHTTP/1.1 400 "))
-            #expect(heard.lowercased().contains("content-type: application/problem+json\r\n"))
-            #expect(heard.hasSuffix(#""status":400,"code":"malformed"}"#))
+            #expect(received.contains("ok\nHTTP/1.1 400 "))
+            #expect(received.lowercased().contains("content-type: application/problem+json\r\n"))
+            #expect(received.hasSuffix(#""status":400,"code":"malformed"}"#))
         }
     }
 
     @Test func bodiesThatStopBeingHTTPAreTheClientsFault() async throws {
         try await withServer { port, token in
-            let heard = try await RawConnection.with(port: port) { connection in
-                try await connection.say(
+            let received = try await RawConnection.with(port: port) { connection in
+                try await connection.send(
                     "PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n"
                         + "Transfer-Encoding: chunked\r\n\r\nzz\r\nabc\r\n"
                 )
-                return try await connection.hear()
+                return try await connection.receive()
             }
-            #expect(heard.hasPrefix("HTTP/1.1 400 "))
-            #expect(heard.contains(#""code":"malformed""#))
+            #expect(received.hasPrefix("HTTP/1.1 400 "))
+            #expect(received.contains(#""code":"malformed""#))
         }
     }
 
     @Test func clientsThatWaitForPermissionToSendGetIt() async throws {
         try await withServer { port, token in
             try await RawConnection.with(port: port) { connection in
-                try await connection.say(
+                try await connection.send(
                     "PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: 2\r\n"
                         + "Expect: 100-continue\r\nConnection: close\r\n\r\n"
                 )
-                #expect(try await connection.hear(until: "\r\n\r\n") == "HTTP/1.1 100 Continue\r\n\r\n")
-                try await connection.say("ab")
-                #expect(try await connection.hear().contains("HTTP/1.1 204 No Content\r\n"))
+                #expect(try await connection.receive(until: "\r\n\r\n") == "HTTP/1.1 100 Continue\r\n\r\n")
+                try await connection.send("ab")
+                #expect(try await connection.receive().contains("HTTP/1.1 204 No Content\r\n"))
             }
         }
     }
 
     @Test func requestsThatFollowEachOtherAreAnsweredInTurn() async throws {
         try await withServer { port, token in
-            let heard = try await RawConnection.with(port: port) { connection in
+            let received = try await RawConnection.with(port: port) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n"
-                try await connection.say(
+                try await connection.send(
                     "PUT /v1/kv/a\(head)Content-Length: 3\r\n\r\none" + "GET /v1/kv/a\(head)\r\n"
                         + "GET /livez\(head)Connection: close\r\n\r\n"
                 )
-                return try await connection.hear()
+                return try await connection.receive()
             }
-            let statuses = heard.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
+            let statuses = received.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
             #expect(statuses == ["204", "200", "200"])
         }
     }
 }
 
 extension RawConnection.Conversation {
-    fileprivate mutating func ask(_ path: String, until end: String?) async throws -> String {
+    fileprivate mutating func get(_ path: String, until end: String?) async throws -> String {
         let close = end == nil ? "Connection: close\r\n" : ""
-        try await say("GET \(path) HTTP/1.1\r\nHost: a\r\n\(close)\r\n")
-        return try await hear(until: end)
+        try await send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(close)\r\n")
+        return try await receive(until: end)
     }
 }

@@ -42,7 +42,7 @@ import Testing
                     found.append(route)
                     continue
                 }
-                let answer = try await client.send(route.method, Things().uri(route), body: "{}")
+                let answer = try await client.send(route.method, Resources().uri(route), body: "{}")
                 if answer.status != 405 { found.append(route) }
             }
             return found
@@ -50,7 +50,7 @@ import Testing
     }
 
     /// Something of somebody's of every kind, by the part of a path that stands before its id.
-    struct Things {
+    struct Resources {
         var ids: [String: String] = ["nodes": "1", "partitions": "1", "kv": "a", "kv-transactions": "t"]
 
         func uri(_ route: Route) -> String {
@@ -68,8 +68,8 @@ import Testing
     }
 
     /// What a user has.
-    private static func things(of user: TestUser, _ client: TestServer.Client) async throws -> Things {
-        var things = Things()
+    private static func resources(of user: TestUser, _ client: TestServer.Client) async throws -> Resources {
+        var resources = Resources()
         func post(_ uri: String, _ body: String) async throws -> ReadJSON {
             let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: uri]
             let answer = try await client.send(.post, uri, headers, body: body)
@@ -78,48 +78,48 @@ import Testing
         }
         let event = try #require(try await post("/v1/events", #"{"name": "A", "currency": "USD"}"#)["id"].string)
         let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
-        things.ids["top-ups"] = try await post("/v1/wallet/top-ups", topUp)["id"].string
+        resources.ids["top-ups"] = try await post("/v1/wallet/top-ups", topUp)["id"].string
         let gift = #"{"allocations": [{"eventId": "\#(event)", "amount": 1}], "currency": "USD", "#
         let given = try await post("/v1/donations", gift + #""source": {"type": "wallet"}}"#)
-        things.ids["donations"] = given["id"].string
+        resources.ids["donations"] = given["id"].string
         let received = try await client.send(.get, "/v1/events/\(event)/donations", as: user)
-        things.ids["gift"] = received.json["items"].array?.first?["id"].string
+        resources.ids["gift"] = received.json["items"].array?.first?["id"].string
         let recurring = try await post(
             "/v1/recurring-gifts",
             gift + #""source": {"type": "wallet"}, "interval": "yearly"}"#
         )
-        things.ids["recurring-gifts"] = recurring["id"].string
+        resources.ids["recurring-gifts"] = recurring["id"].string
         let payout = try await post(
             "/v1/events/\(event)/payouts",
             #"{"from": "gifts", "amount": 1, "bankAccount": "A"}"#
         )
-        things.ids["payouts"] = payout["id"].string
+        resources.ids["payouts"] = payout["id"].string
         let more = try await post("/v1/donations?more", gift + #""source": {"type": "wallet"}}"#)
         let refund = try await post("/v1/donations/\(more["id"].string ?? "")/refunds", "{}")
-        things.ids["refunds"] = refund["id"].string
+        resources.ids["refunds"] = refund["id"].string
         let payments = try await client.send(.get, "/v1/users/me/payments", as: user)
-        things.ids["payments"] = payments.json["items"].array?.first?["id"].string
+        resources.ids["payments"] = payments.json["items"].array?.first?["id"].string
         // One that is another's to see, too, would not tell anything: a top-up's has one side only.
-        things.ids["transactions"] = things.ids["top-ups"]
-        things.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
-        let webhooks = "/v1/organizations/\(things.ids["organizations"] ?? "")/webhooks"
+        resources.ids["transactions"] = resources.ids["top-ups"]
+        resources.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
+        let webhooks = "/v1/organizations/\(resources.ids["organizations"] ?? "")/webhooks"
         let webhook = try await post(webhooks, #"{"url": "https://example.org/hook"}"#)["id"].string
-        things.ids["webhooks"] = webhook
+        resources.ids["webhooks"] = webhook
         let test = try await client.send(.post, "/v1/webhooks/\(webhook ?? "")/test", as: user)
-        things.ids["deliveries"] = test.json["id"].string
+        resources.ids["deliveries"] = test.json["id"].string
         let type = try await post("/v1/events/\(event)/ticket-types", #"{"name": "A", "price": 0}"#)["id"].string ?? ""
-        things.ids["ticket-types"] = type
+        resources.ids["ticket-types"] = type
         let places = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
         let reserved = try await post("/v1/reservations", places)
-        things.ids["reservations"] = reserved["id"].string
-        things.ids["tickets"] = reserved["tickets"].array?.first?["id"].string
-        things.ids["events"] = event
-        things.ids["users"] = user.id
-        things.ids["members"] = user.id
+        resources.ids["reservations"] = reserved["id"].string
+        resources.ids["tickets"] = reserved["tickets"].array?.first?["id"].string
+        resources.ids["events"] = event
+        resources.ids["users"] = user.id
+        resources.ids["members"] = user.id
         let route = Array("POST /v1/donations".utf8)
-        things.ids["outcomes"] = Base64.encodeForAddresses([1] + route + [0] + Array("/v1/donations".utf8))
-        for part in RouteAccess.parts { try await part.create(user, client, &things.ids) }
-        return things
+        resources.ids["outcomes"] = Base64.encodeForAddresses([1] + route + [0] + Array("/v1/donations".utf8))
+        for part in RouteAccess.parts { try await part.create(user, client, &resources.ids) }
+        return resources
     }
 
     @Test func everyRouteSaysWhoMayAskForIt() async throws {
@@ -136,19 +136,19 @@ import Testing
     func withoutATokenThatHoldsNothingThatIsGuardedIsAnswered(authorization: String) async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
-            let things = try await Self.things(of: client.user("amelie"), client)
+            let resources = try await Self.resources(of: client.user("amelie"), client)
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 let expected: Int?
                 switch route.access {
                 case .everybody: continue
-                case .knownOrNot: expected = authorization.isEmpty ? 200 : 401
+                case .optionalToken: expected = authorization.isEmpty ? 200 : 401
                 case .users, .admins, nil: expected = 401
                 }
                 let headers: HTTPFields = [
                     .authorization: authorization, .idempotencyKey: "k", .ifMatch: "\"1\"",
                 ]
-                let answer = try await client.send(route.method, things.uri(route), headers, body: route.body)
+                let answer = try await client.send(route.method, resources.uri(route), headers, body: route.body)
                 #expect(answer.status == expected, "\(route)")
                 guard expected == 401 else { continue }
                 #expect(answer.code == "unauthenticated", "\(route)")
@@ -160,12 +160,12 @@ import Testing
     }
 
     /// Tokens that name the owner of everything that is asked for, and an administrator: all is right but one thing.
-    @Test(arguments: Knock.forged)
-    func aForgedTokenOpensNothing(knock: Knock) async throws {
+    @Test(arguments: BadCredential.forged)
+    func aForgedTokenOpensNothing(credential: BadCredential) async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
-            let things = try await Self.things(of: user, client)
+            let resources = try await Self.resources(of: user, client)
             let owner = try #require(await server.tokens.caller(user.accessToken))
             let before = server.backend.contents
             for route in try await Self.routes(server) {
@@ -173,13 +173,13 @@ import Testing
                 switch route.access {
                 case .everybody: continue
                 case .admins: caller = nil
-                case .knownOrNot, .users, nil: caller = owner
+                case .optionalToken, .users, nil: caller = owner
                 }
                 let headers: HTTPFields = [
-                    .authorization: try await knock.header(server, of: caller), .idempotencyKey: "k",
+                    .authorization: try await credential.header(server, of: caller), .idempotencyKey: "k",
                     .ifMatch: "\"1\"",
                 ]
-                let answer = try await client.send(route.method, things.uri(route), headers, body: route.body)
+                let answer = try await client.send(route.method, resources.uri(route), headers, body: route.body)
                 #expect(answer.status == 401 && answer.code == "unauthenticated", "\(route)")
                 #expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
             }
@@ -192,12 +192,12 @@ import Testing
         let server = try await Self.server()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
-            let things = try await Self.things(of: user, client)
+            let resources = try await Self.resources(of: user, client)
             #expect(try await client.send(.delete, "/v1/sessions/current", as: user).status == 204)
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 if case .everybody = route.access { continue }
-                let answer = try await client.send(route.method, things.uri(route), as: user, body: route.body)
+                let answer = try await client.send(route.method, resources.uri(route), as: user, body: route.body)
                 #expect(answer.status == 401, "\(route)")
             }
             #expect(server.backend.contents == before)
@@ -208,14 +208,14 @@ import Testing
         let server = try await Self.server()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
-            let things = try await Self.things(of: user, client)
+            let resources = try await Self.resources(of: user, client)
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 guard case .admins = route.access else { continue }
                 // Not even for whoever it is about.
                 let answer = try await client.send(
                     route.method,
-                    things.uri(route),
+                    resources.uri(route),
                     as: user,
                     ifMatch: "\"1\"",
                     body: route.body
@@ -232,14 +232,14 @@ import Testing
         try await server.test { client async throws in
             let owner = try await client.user("amelie")
             let stranger = try await client.user("berta")
-            let things = try await Self.things(of: owner, client)
+            let resources = try await Self.resources(of: owner, client)
             var logged: [String] = []
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 guard case .users(let foreign) = route.access, route.pattern.contains(":"), !route.isFeed else {
                     continue
                 }
-                let uri = things.uri(route)
+                let uri = resources.uri(route)
                 let headers: HTTPFields = [
                     .authorization: stranger.authorization, .ifMatch: "\"1\"", .idempotencyKey: "k",
                 ]
@@ -263,7 +263,7 @@ import Testing
             }
             #expect(server.backend.contents == before)
             for uri in logged { #expect(try await client.send(.get, uri, as: owner).status == 200, "\(uri)") }
-            let outcome = try await client.send(.get, "/v1/outcomes/\(things.ids["outcomes"] ?? "")", as: stranger)
+            let outcome = try await client.send(.get, "/v1/outcomes/\(resources.ids["outcomes"] ?? "")", as: stranger)
             #expect(outcome.json["status"].string == "absent")
         }
     }
@@ -271,12 +271,12 @@ import Testing
     @Test func aHeadIsAnsweredAsItsGet() async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
-            let things = try await Self.things(of: client.user("amelie"), client)
+            let resources = try await Self.resources(of: client.user("amelie"), client)
             for route in try await Self.routes(server) where route.method == .get && !route.isFeed {
                 for authorization in ["", "Bearer \(client.token)"] {
                     let headers: HTTPFields = [.authorization: authorization]
-                    let get = try await client.send(.get, things.uri(route), headers)
-                    let head = try await client.send(.head, things.uri(route), headers)
+                    let get = try await client.send(.get, resources.uri(route), headers)
+                    let head = try await client.send(.head, resources.uri(route), headers)
                     #expect(head.status == get.status, "\(route)")
                     #expect(head.bytes.isEmpty, "\(route)")
                 }

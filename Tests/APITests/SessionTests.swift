@@ -129,7 +129,7 @@ import Testing
 }
 
 extension TestServer.Client {
-    func login(_ username: String, _ password: String) async throws -> Answer {
+    func login(_ username: String, _ password: String) async throws -> APIResponse {
         let body = JSON.object([("username", .string(username)), ("password", .string(password))]).text
         return try await send(.post, "/v1/sessions", [.authorization: ""], body: Array(body.readableBytesView))
     }

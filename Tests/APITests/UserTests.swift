@@ -43,7 +43,7 @@ import Testing
 
     @Test func ofManyWhoWantOneNameOneGetsIt() async throws {
         try await TestServer().test { client async throws in
-            let answers = try await withThrowingTaskGroup(of: Answer.self) { group in
+            let answers = try await withThrowingTaskGroup(of: APIResponse.self) { group in
                 for _ in 0..<20 { group.addTask { try await client.signUp("amelie") } }
                 return try await group.reduce(into: []) { $0.append($1) }
             }
@@ -66,7 +66,7 @@ import Testing
         try await server.test { client async throws in
             let headers: HTTPFields = [.authorization: "", .idempotencyKey: "k-1"]
             let body = TestServer.Client.signUpBody("amelie")
-            let answers = try await withThrowingTaskGroup(of: Answer.self) { group in
+            let answers = try await withThrowingTaskGroup(of: APIResponse.self) { group in
                 for _ in 0..<5 { group.addTask { try await client.send(.post, "/v1/users", headers, body: body) } }
                 return try await group.reduce(into: []) { $0.append($1) }
             }

@@ -16,7 +16,7 @@ extension TestServer.Client {
     }
 
     @discardableResult
-    fileprivate func confirm(_ token: String, as user: TestUser) async throws -> Answer {
+    fileprivate func confirm(_ token: String, as user: TestUser) async throws -> APIResponse {
         try await post(me + "/email/confirm", strings: ["token": token], as: user)
     }
 

@@ -106,7 +106,7 @@ struct MailedSite: Sendable {
 
 extension TestServer.Client {
     /// Sends an object of strings, anonymously unless a user is given.
-    func post(_ uri: String, strings members: [String: String], as user: TestUser? = nil) async throws -> Answer {
+    func post(_ uri: String, strings members: [String: String], as user: TestUser? = nil) async throws -> APIResponse {
         let body = JSON.object(members.map { ($0.key, .string($0.value)) }).text
         return try await send(
             .post,
@@ -118,7 +118,7 @@ extension TestServer.Client {
 
     /// Patches the current version of a resource.
     @discardableResult
-    func patchCurrent(_ uri: String, _ body: String, as user: TestUser) async throws -> Answer {
+    func patchCurrent(_ uri: String, _ body: String, as user: TestUser) async throws -> APIResponse {
         let tag = try await send(.get, uri, as: user).headers[.eTag]
         return try await send(.patch, uri, as: user, ifMatch: tag, body: body)
     }

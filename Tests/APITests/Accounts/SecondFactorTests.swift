@@ -23,7 +23,8 @@ import Testing
         return (secret, try #require(active.json["recoveryCodes"].array, "\(active.text)").compactMap(\.string))
     }
 
-    private static func login(_ user: TestUser, _ code: String, _ client: TestServer.Client) async throws -> Answer {
+    private static func login(_ user: TestUser, _ code: String, _ client: TestServer.Client) async throws -> APIResponse
+    {
         try await client.post(
             "/v1/sessions",
             strings: ["username": user.username, "password": user.password, "code": code]
@@ -151,7 +152,7 @@ import Testing
         policy.requiresAdminSecondFactor = true
         let site = try await MailedSite(policy)
         try await site.test { client async throws in
-            func listUsers(_ session: Answer) async throws -> Int {
+            func listUsers(_ session: APIResponse) async throws -> Int {
                 let token = try #require(session.json["accessToken"].string)
                 return try await client.send(.get, "/v1/users", [.authorization: "Bearer \(token)"]).status
             }
@@ -208,7 +209,7 @@ import Testing
                 "/v1/events/\(event)/payouts",
                 #"{"from": "gifts", "amount": 1, "bankAccount": "A"}"#
             )
-            func approve(_ token: String) async throws -> Answer {
+            func approve(_ token: String) async throws -> APIResponse {
                 try await client.send(
                     .post,
                     "/v1/payouts/\(payout)/approve",

@@ -16,8 +16,7 @@ import Testing
             let code = try #require(try await site.reserve(as: site.dora).json["tickets"].array?.first?["code"].string)
             _ = try await site.reserve(as: olga)
             _ = try await site.post("/v1/check-ins", #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#, as: olga)
-            for _ in 0..<2 { await site.server.platform.maintenance.round() }
-            #expect(try await site.server.platform.analytics.backfill())
+            try await Backfills(site.server.platform.services.database, capabilities: Capabilities.all).complete()
 
             let dashboard = try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: olga).json
             let row = try #require(dashboard["events"].array?.first)
@@ -100,21 +99,21 @@ import Testing
             let member = "/v1/organizations/\(id)/members/\(max.id)"
             _ = try await client.send(.put, member, as: olga, body: #"{"role": "manager"}"#)
             try await RawConnection.with(port: try #require(client.port)) { connection in
-                func hear(_ text: String) async throws -> String {
+                func receive(_ text: String) async throws -> String {
                     while true {
-                        let heard = try await connection.hear(until: "")
-                        if heard.contains(text) || heard.hasSuffix("\r\n0\r\n\r\n") { return heard }
-                        try await connection.hearSome()
+                        let received = try await connection.receive(until: "")
+                        if received.contains(text) || received.hasSuffix("\r\n0\r\n\r\n") { return received }
+                        try await connection.receiveSome()
                     }
                 }
                 let headers = "Host: a\r\nAuthorization: \(max.authorization)\r\n\r\n"
-                try await connection.say("GET /v1/organizations/\(id)/dashboard/feed HTTP/1.1\r\n" + headers)
-                #expect(try await hear(#""events":[]}"#).contains("event: dashboard"))
+                try await connection.send("GET /v1/organizations/\(id)/dashboard/feed HTTP/1.1\r\n" + headers)
+                #expect(try await receive(#""events":[]}"#).contains("event: dashboard"))
                 let draft = #"{"name": "A", "currency": "USD", "capacity": 7, "organizationId": "\#(id)"}"#
                 _ = try await client.send(.post, "/v1/events", as: olga, body: draft)
-                #expect(try await hear(#""openRefunds":0}"#).contains(#""available":7"#))
+                #expect(try await receive(#""openRefunds":0}"#).contains(#""available":7"#))
                 _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
-                #expect(try await connection.hear(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
+                #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
             }
             #expect(try await client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status == 403)
         }

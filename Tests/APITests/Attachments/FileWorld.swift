@@ -14,13 +14,13 @@ import Testing
 struct FileWorld {
     let server: TestServer
     let client: TestServer.Client
-    let outside: SimulatedOutside
+    let outside: SimulatedOutbound
 
     var registry: ServiceRegistry { server.platform.registry }
     var settings: ClusterSettings { registry[ClusterSettings.self] }
 
     static func run(_ script: @Sendable (FileWorld) async throws -> Void) async throws {
-        let outside = SimulatedOutside(seed: 1)
+        let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(hasMail: true, outside: outside)
         try await server.test { client async throws in
             let world = FileWorld(server: server, client: client, outside: outside)
@@ -44,14 +44,14 @@ struct FileWorld {
         type: String? = nil,
         key: String? = nil,
         as user: TestUser
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         var headers: HTTPFields = [.authorization: user.authorization]
         headers[.contentType] = type
         headers[.idempotencyKey] = key
         return try await client.send(.post, "/v1/attachments?name=\(name)", headers, body: content)
     }
 
-    func download(_ id: String?, as user: TestUser) async throws -> Answer {
+    func download(_ id: String?, as user: TestUser) async throws -> APIResponse {
         try await client.send(.get, "/v1/attachments/\(id ?? "")", as: user)
     }
 

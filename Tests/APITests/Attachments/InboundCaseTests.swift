@@ -177,7 +177,7 @@ import Testing
 extension FileWorld {
     fileprivate static let agent = Actor(user: UserID(1 << 40), roles: .admin)
 
-    fileprivate func inbound(_ body: String, type: String = "message/rfc822") async throws -> Answer {
+    fileprivate func inbound(_ body: String, type: String = "message/rfc822") async throws -> APIResponse {
         // Signed ahead of time, because a loaded machine may take minutes to get to the request.
         let time = WallClock.now() / 1_000 + 290
         let signature = BodySignature.value(for: Array(body.utf8), secret: TestServer.inboundSecret, at: time)

@@ -46,7 +46,7 @@ import Testing
         _ client: TestServer.Client,
         level: Int = 3,
         timestamp: String? = nil
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let body = """
             {"cluster": "old", "timestamp": "\(timestamp ?? backup.timestamp)", "keys": \(backup.rows.count), \
             "level": \(level)}
@@ -54,8 +54,11 @@ import Testing
         return try await client.send(.put, "/v1/restore", body: body)
     }
 
-    private static func load(_ range: Range<Int>, of backup: Backup, _ client: TestServer.Client) async throws -> Answer
-    {
+    private static func load(
+        _ range: Range<Int>,
+        of backup: Backup,
+        _ client: TestServer.Client
+    ) async throws -> APIResponse {
         var bytes: [UInt8] = []
         for row in backup.rows[range] { row.encode(into: &bytes) }
         let path = "/v1/restore/rows?backup=\(backup.timestamp)&offset=\(range.lowerBound)"

@@ -21,13 +21,13 @@ struct CharityWorld {
     let owner: TestUser
     private(set) var organization = ""
     private(set) var event = ""
-    private let outside: SimulatedOutside
+    private let outside: SimulatedOutbound
 
     /// Runs a script, and then verifies the store.
     static func run(_ script: @Sendable (CharityWorld) async throws -> Void) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
-        let outside = SimulatedOutside(seed: 1)
+        let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(options, hasMail: true, outside: outside)
         try await server.test { client async throws in
             let owner = try await client.user("amelie")
@@ -40,7 +40,7 @@ struct CharityWorld {
         }
     }
 
-    private init(server: TestServer, client: TestServer.Client, owner: TestUser, outside: SimulatedOutside) {
+    private init(server: TestServer, client: TestServer.Client, owner: TestUser, outside: SimulatedOutbound) {
         self.server = server
         self.client = client
         self.owner = owner
@@ -51,15 +51,15 @@ struct CharityWorld {
 
     // MARK: Requests, by the owner unless another user is given
 
-    func get(_ uri: String, as user: TestUser? = nil) async throws -> Answer {
+    func get(_ uri: String, as user: TestUser? = nil) async throws -> APIResponse {
         try await client.send(.get, uri, as: user ?? owner)
     }
 
-    @discardableResult func put(_ part: String, _ body: String, as user: TestUser? = nil) async throws -> Answer {
+    @discardableResult func put(_ part: String, _ body: String, as user: TestUser? = nil) async throws -> APIResponse {
         try await client.send(.put, uri + part, as: user ?? owner, body: body)
     }
 
-    func post(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> Answer {
+    func post(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> APIResponse {
         try await PersonalDataWorld.post(client, uri, body, as: user ?? owner)
     }
 

@@ -30,7 +30,7 @@ import Testing
             try await world.put("/profile", CharityWorld.profile)
             try await world.put("/profile", #"{"slug": "St. Mary’s Café", "terms": "<b>Be kind</b>"}"#)
             let other = try await world.create("/v1/organizations", #"{"name": "River Homes"}"#)
-            func save(_ body: String) async throws -> Answer {
+            func save(_ body: String) async throws -> APIResponse {
                 try await world.client.send(.put, "/v1/organizations/\(other)/profile", as: world.owner, body: body)
             }
             #expect(try await save(#"{"slug": "river-homes"}"#).status == 422)

@@ -9,7 +9,7 @@ import Testing
         return try #require(try await world.post(world.uri + "/invitations", body, as: user).json["token"].string)
     }
 
-    private static func accept(_ token: String, as user: TestUser, _ world: CharityWorld) async throws -> Answer {
+    private static func accept(_ token: String, as user: TestUser, _ world: CharityWorld) async throws -> APIResponse {
         try await world.post("/v1/users/me/memberships", #"{"token": "\#(token)"}"#, as: user)
     }
 

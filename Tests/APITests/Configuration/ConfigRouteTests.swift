@@ -172,7 +172,7 @@ import Testing
 extension TestServer.Client {
     /// Changes a setting to a JSON value.
     @discardableResult
-    func configure(_ name: String, _ value: String, expecting status: Int = 200) async throws -> Answer {
+    func configure(_ name: String, _ value: String, expecting status: Int = 200) async throws -> APIResponse {
         let path = "/v1/config/\(name)"
         let tag = try #require(try await send(.get, path).headers[.eTag])
         let answer = try await send(.put, path, [.ifMatch: tag], body: #"{"value": \#(value)}"#)

@@ -170,7 +170,7 @@ import Testing
             try await Self.topUp(api, api.rita)
             let order = try await Self.unpaid(api)
             try await api.post(order + "/payment", as: api.rita, Self.wallet)
-            func request(_ amount: Int) async throws -> Answer {
+            func request(_ amount: Int) async throws -> APIResponse {
                 let body = #"{"amount": \#(amount), "currency": "USD", "bankAccount": "DE02 1203"}"#
                 return try await api.post("/v1/associates/me/payouts", as: api.alan, body)
             }
@@ -213,7 +213,7 @@ import Testing
             let order = try await api.finishedOrder(service)
             let closed = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             let path = "/v1/invoices/" + (try #require(closed.json["invoiceId"].string))
-            func get(_ accept: String) async throws -> Answer {
+            func get(_ accept: String) async throws -> APIResponse {
                 try await api.client.send(.get, path, [.authorization: api.mia.authorization, .accept: accept])
             }
             let page = try await get("text/html,application/xml;q=0.9,*/*;q=0.8")

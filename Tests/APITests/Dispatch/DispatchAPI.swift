@@ -32,7 +32,7 @@ struct DispatchAPI: Sendable {
     static func run(
         _ setup: TestingSetup = .router,
         sandbox: SandboxWorld? = nil,
-        outside: SimulatedOutside = SimulatedOutside(seed: 1),
+        outside: SimulatedOutbound = SimulatedOutbound(seed: 1),
         _ script: @Sendable (DispatchAPI) async throws -> Void
     ) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
@@ -57,11 +57,14 @@ struct DispatchAPI: Sendable {
 
     // MARK: Requests of any kind
 
-    func get(_ path: String, as user: TestUser) async throws -> Answer { try await client.send(.get, path, as: user) }
+    func get(_ path: String, as user: TestUser) async throws -> APIResponse {
+        try await client.send(.get, path, as: user)
+    }
 
     /// Posts with an idempotency key, by default a new one.
     @discardableResult
-    func post(_ path: String, as user: TestUser, _ body: String? = nil, key: String? = nil) async throws -> Answer {
+    func post(_ path: String, as user: TestUser, _ body: String? = nil, key: String? = nil) async throws -> APIResponse
+    {
         let number = keys.withLockedValue { count in
             count += 1
             return count
@@ -105,7 +108,7 @@ struct DispatchAPI: Sendable {
     }
 
     @discardableResult
-    func shift(_ user: TestUser, online: Bool) async throws -> Answer {
+    func shift(_ user: TestUser, online: Bool) async throws -> APIResponse {
         try await client.send(.put, "/v1/associates/me/shift", as: user, body: #"{"online": \#(online)}"#)
     }
 
@@ -122,7 +125,7 @@ struct DispatchAPI: Sendable {
         return try #require(answer.json["id"].string, "\(answer.text)")
     }
 
-    func ask(_ service: String, by user: TestUser? = nil, _ members: String = "") async throws -> Answer {
+    func ask(_ service: String, by user: TestUser? = nil, _ members: String = "") async throws -> APIResponse {
         let body = #"{"serviceId": "\#(service)", "place": \#(Self.place)\#(members)}"#
         return try await post("/v1/dispatch/requests", as: user ?? rita, body)
     }

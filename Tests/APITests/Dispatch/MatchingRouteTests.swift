@@ -23,7 +23,7 @@ import Testing
             for (name, value) in defaults { #expect(read.json[name].int == value, "\(name)") }
             let request = try await api.request(id, #", "minutes": 20"#)
 
-            func patch(_ body: String) async throws -> Answer {
+            func patch(_ body: String) async throws -> APIResponse {
                 try await api.client.send(.patch, path, as: api.mia, ifMatch: read.headers[.eTag], body: body)
             }
             let refused = try await patch(#"{"minimumMinutes": 481}"#)
@@ -168,19 +168,19 @@ import Testing
             let service = try await api.service()
             try await RawConnection.with(port: try #require(api.client.port)) { connection in
                 let headers = "Host: a\r\nAuthorization: \(api.alan.authorization)"
-                try await connection.say("GET /v1/associates/me/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
+                try await connection.send("GET /v1/associates/me/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
                 let steps: [(expected: String, then: () async throws -> Void)] = [
                     (#""offer":null,"order":null"#, { try await api.request(service) }),
                     (#""status":"open""#, { try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan) }),
                     (#""status":"accepted""#, { try await api.pass(seconds: 121) }), (#""reachable":false"#, {}),
                 ]
-                var heard = ""
+                var received = ""
                 for step in steps {
-                    while !heard.contains(step.expected) {
-                        let before = heard
-                        try await connection.hearSome()
-                        heard = try await connection.hear(until: "")
-                        try #require(heard != before, "the feed ended: \(heard)")
+                    while !received.contains(step.expected) {
+                        let before = received
+                        try await connection.receiveSome()
+                        received = try await connection.receive(until: "")
+                        try #require(received != before, "the feed ended: \(received)")
                     }
                     try await step.then()
                 }

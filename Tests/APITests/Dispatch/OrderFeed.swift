@@ -20,7 +20,7 @@ struct OrderFeed {
     ) async throws {
         let resume = id.map { "Last-Event-ID: \($0)\r\n" } ?? ""
         let head = "GET \(order)/feed HTTP/1.1\r\nHost: a\r\nAuthorization: \(user.authorization)\r\n\(resume)\r\n"
-        try await RawConnection.with(port: try #require(api.client.port), saying: head) { connection in
+        try await RawConnection.with(port: try #require(api.client.port), sending: head) { connection in
             var feed = OrderFeed(connection: connection)
             try await script(&feed)
         }
@@ -29,16 +29,16 @@ struct OrderFeed {
     /// Returns the next event, or nil once the server has ended the stream.
     mutating func next() async throws -> Event? {
         while true {
-            let heard = connection.heard
-            let events = heard.matches(of: #/id: (\d+)\nevent: (\w+)\ndata: ([^\n]*)\n\n/#)
+            let received = connection.received
+            let events = received.matches(of: #/id: (\d+)\nevent: (\w+)\ndata: ([^\n]*)\n\n/#)
             if taken < events.count {
                 let (_, id, name, data) = events[taken].output
                 taken += 1
                 return Event(id: String(id), name: String(name), data: ReadJSON(Array(data.utf8)))
             }
-            if heard.hasSuffix("\r\n0\r\n\r\n") { return nil }
-            try await connection.hearSome()
-            try #require(connection.heard != heard, "the connection closed: \(heard)")
+            if received.hasSuffix("\r\n0\r\n\r\n") { return nil }
+            try await connection.receiveSome()
+            try #require(connection.received != received, "the connection closed: \(received)")
         }
     }
 

@@ -13,7 +13,7 @@ extension DispatchAPI {
         _ members: String = "",
         key: [UInt8] = TestServer.socialKey
     )
-        async throws -> Answer
+        async throws -> APIResponse
     {
         let body = #"{"network": "mastodon", "postId": "\#(id)", "text": "\#(text)"\#(members)}"#
         var headers = TestServer.socialSignature(of: body, key: key)
@@ -25,7 +25,7 @@ extension DispatchAPI {
 @Suite struct OrderFeedbackTests {
     @Test func eachPartyRatesAClosedOrderOnceWithinThirtyDays() async throws {
         try await DispatchAPI.run { api in
-            func rate(_ order: String, _ rating: Int, as user: TestUser) async throws -> Answer {
+            func rate(_ order: String, _ rating: Int, as user: TestUser) async throws -> APIResponse {
                 try await api.post(order + "/feedback", as: user, #"{"rating": \#(rating)}"#)
             }
             let service = try await api.service()

@@ -24,7 +24,7 @@ import Testing
             let ada = try await client.user("ada")
             let id = try #require(UserID(ada.id))
             let before = server.backend.contents
-            func report(_ latitude: String = "47.37688666", ago: Int = 0) async throws -> Answer {
+            func report(_ latitude: String = "47.37688666", ago: Int = 0) async throws -> APIResponse {
                 try await client.send(.put, Self.path, as: ada, body: Self.body(server, latitude: latitude, ago: ago))
             }
             #expect(try await report(ago: 121).code == "stale-position")

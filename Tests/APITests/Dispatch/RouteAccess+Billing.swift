@@ -11,7 +11,7 @@ extension RouteAccess.Part {
             "GET /v1/orders/:order/refunds": .users(foreign: 404),
             "GET /v1/invoices/:invoice": .users(foreign: 404), "GET /v1/invoices/:invoice/paper": .users(foreign: 404),
             "GET /v1/organizations/:id/invoices": .users(foreign: 404),
-            "GET /v1/associates/me/payouts": .himself, "POST /v1/associates/me/payouts": .users(foreign: 404),
+            "GET /v1/associates/me/payouts": .ownData, "POST /v1/associates/me/payouts": .users(foreign: 404),
             "POST /v1/associates/me/repayments": .users(foreign: 404),
             "GET /v1/dispatch/promo-codes": .admins, "POST /v1/dispatch/promo-codes": .admins,
             "POST /v1/dispatch/promo-codes/end": .admins,

@@ -8,17 +8,17 @@ import Testing
 extension RouteAccess.Part {
     static let matching = Self(
         table: [
-            "GET /v1/services": .himself,
+            "GET /v1/services": .ownData,
             "GET /v1/organizations/:id/services": .everybody, "GET /v1/organizations/:id/services/:service": .everybody,
             "POST /v1/organizations/:id/services": .users(foreign: 404),
             "PATCH /v1/organizations/:id/services/:service": .users(foreign: 404),
             "GET /v1/organizations/:id/associates": .users(foreign: 404),
             "PUT /v1/organizations/:id/associates/:user": .users(foreign: 404),
             "DELETE /v1/organizations/:id/associates/:user": .users(foreign: 404),
-            "GET /v1/associates/me": .himself, "GET /v1/associates/me/feed": .himself,
-            "PUT /v1/associates/me/shift": .himself,
+            "GET /v1/associates/me": .ownData, "GET /v1/associates/me/feed": .ownData,
+            "PUT /v1/associates/me/shift": .ownData,
             "DELETE /v1/associates/me/refusals/:organization": .users(foreign: 204),
-            "GET /v1/dispatch/requests": .himself, "POST /v1/dispatch/requests": .himself,
+            "GET /v1/dispatch/requests": .ownData, "POST /v1/dispatch/requests": .ownData,
             "GET /v1/dispatch/requests/:request": .users(foreign: 404),
             "POST /v1/dispatch/requests/:request/cancel": .users(foreign: 404),
             "POST /v1/offers/:offer/accept": .users(foreign: 404),

@@ -4,7 +4,7 @@ import Testing
 extension RouteAccess.Part {
     static let orders = Self(
         table: [
-            "GET /v1/orders": .himself, "GET /v1/organizations/:id/orders": .users(foreign: 404),
+            "GET /v1/orders": .ownData, "GET /v1/organizations/:id/orders": .users(foreign: 404),
             "GET /v1/orders/:order": .users(foreign: 404), "GET /v1/orders/:order/history": .users(foreign: 404),
             "GET /v1/orders/:order/feed": .users(foreign: 404),
             "POST /v1/orders/:order/arrive": .users(foreign: 404), "POST /v1/orders/:order/start": .users(foreign: 404),

@@ -1,3 +1,3 @@
 extension RouteAccess.Part {
-    static let positions = Self(table: ["PUT /v1/users/me/position": .himself])
+    static let positions = Self(table: ["PUT /v1/users/me/position": .ownData])
 }

@@ -11,7 +11,7 @@ import Testing
 /// place, and change nothing.
 @Suite struct BodyRuleTests {
     /// A value that breaks a rule, and where.
-    private struct Breach {
+    private struct Violation {
         let pointer: String
         let body: ReadJSON
         let rule: String
@@ -33,7 +33,8 @@ import Testing
                 else { continue }
                 let (schema, input) = body.describe()
                 let example = ReadJSON(Array(JSON(input).text.readableBytesView))
-                for breach in Self.breaches(ReadJSON(Array(schema.json.text.readableBytesView)), example, contract) {
+                for violation in Self.violations(ReadJSON(Array(schema.json.text.readableBytesView)), example, contract)
+                {
                     // Refills the limits per address.
                     if operation.access == .nobody { server.advance(seconds: 2) }
                     let uri = operation.uri(event: event, user: user.id)
@@ -41,18 +42,18 @@ import Testing
                     var headers: HTTPFields = [.authorization: "Bearer \(token)", .idempotencyKey: "k"]
                     if operation.hasVersion { headers[.ifMatch] = "\"1\"" }
                     if operation.path == "/v1/social/posts" {
-                        headers.append(contentsOf: TestServer.socialSignature(of: breach.body.text))
+                        headers.append(contentsOf: TestServer.socialSignature(of: violation.body.text))
                     }
                     let answer = try await client.send(
                         operation.method,
                         uri,
                         headers,
-                        body: Array(breach.body.text.utf8)
+                        body: Array(violation.body.text.utf8)
                     )
                     let pointers = answer.json["errors"].array?.compactMap { $0["pointer"].string } ?? []
                     #expect(
-                        answer.status == 422 && pointers.contains(breach.pointer),
-                        "\(operation.method) \(operation.path): \(breach.rule) at \(breach.pointer): \(answer.text)"
+                        answer.status == 422 && pointers.contains(violation.pointer),
+                        "\(operation.method) \(operation.path): \(violation.rule) at \(violation.pointer): \(answer.text)"
                     )
                     count += 1
                 }
@@ -66,16 +67,16 @@ import Testing
     // MARK: Breaking rules
 
     /// All values that break one rule of a schema, given one that breaks none.
-    private static func breaches(
+    private static func violations(
         _ schema: ReadJSON,
         _ example: ReadJSON,
         _ contract: Contract,
         at pointer: String = ""
-    ) -> [Breach] {
+    ) -> [Violation] {
         let schema = contract.resolved(schema)
-        var found: [Breach] = []
+        var found: [Violation] = []
         func add(_ value: ReadJSON, _ rule: String, at place: String? = nil) {
-            found.append(Breach(pointer: place ?? pointer, body: value, rule: rule))
+            found.append(Violation(pointer: place ?? pointer, body: value, rule: rule))
         }
         let types = schema["type"].array?.compactMap(\.string) ?? [schema["type"].string].compactMap { $0 }
         if !types.isEmpty, !types.contains("boolean") { add(.bool(true), "type") }
@@ -94,8 +95,8 @@ import Testing
         if let element = example.array?.first {
             if let most = schema["maxItems"].int { add(.array(Array(repeating: element, count: most + 1)), "maxItems") }
             if schema["minItems"].int != nil { add(.array([]), "minItems") }
-            found += breaches(schema["items"], element, contract, at: pointer + "/0").map { breach in
-                Breach(pointer: breach.pointer, body: .array([breach.body]), rule: breach.rule)
+            found += violations(schema["items"], element, contract, at: pointer + "/0").map { violation in
+                Violation(pointer: violation.pointer, body: .array([violation.body]), rule: violation.rule)
             }
         }
         guard let members = example.object else { return found }
@@ -106,11 +107,12 @@ import Testing
             add(.object(members.merging(["surprise": .int(1)]) { $1 }), "closed", at: "\(pointer)/surprise")
         }
         for (name, member) in members {
-            found += breaches(schema["properties"][name], member, contract, at: "\(pointer)/\(name)").map { breach in
-                Breach(
-                    pointer: breach.pointer,
-                    body: .object(members.merging([name: breach.body]) { $1 }),
-                    rule: breach.rule
+            found += violations(schema["properties"][name], member, contract, at: "\(pointer)/\(name)").map {
+                violation in
+                Violation(
+                    pointer: violation.pointer,
+                    body: .object(members.merging([name: violation.body]) { $1 }),
+                    rule: violation.rule
                 )
             }
         }

@@ -10,12 +10,12 @@ import Testing
 
 /// Receipts and tickets as their owners get them. What stands on them is tested with the library that prints.
 @Suite struct PDFRouteTests {
-    private static func id(_ answer: Answer) throws -> String {
+    private static func id(_ answer: APIResponse) throws -> String {
         #expect(answer.status == 201, "\(answer.text)")
         return try #require(answer.json["id"].string)
     }
 
-    private static func has(_ answer: Answer, _ text: String) -> Bool {
+    private static func has(_ answer: APIResponse, _ text: String) -> Bool {
         String(decoding: answer.bytes, as: UTF8.self).contains(text)
     }
 
@@ -84,7 +84,7 @@ import Testing
     @Test func onlyTheHolderGetsTheTicket() async throws {
         try await TestServer(sandbox: SandboxWorld()).test { client async throws in
             let (organizer, guest) = (try await client.user("amelie"), try await client.user("berta"))
-            func post(_ uri: String, as user: TestUser, _ body: String) async throws -> Answer {
+            func post(_ uri: String, as user: TestUser, _ body: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: uri]
                 return try await client.send(.post, uri, headers, body: Array(body.utf8))
             }

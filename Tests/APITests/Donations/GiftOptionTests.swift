@@ -121,9 +121,9 @@ import Testing
     }
 
     @Test func aGiftIsAddedToTicketsOnThePayPage() async throws {
-        try await TicketTown.browse { town, browser in
-            try await town.guest(browser)
-            let page = try await browser.open("/events/\(town.event)")
+        try await TicketScene.browse { scene, browser in
+            try await scene.guest(browser)
+            let page = try await browser.open("/events/\(scene.event)")
             let form = try await browser.send(page.form(), ["places1": "1"]).form()
             let refused = try await browser.send(form, ["gift": "40", "source": "wallet"])
             #expect(refused.status == 422 && refused.text.contains("not have enough for the tickets and this gift"))
@@ -132,8 +132,8 @@ import Testing
                 let paid = try await browser.send(review.form())
                 #expect(paid.text.contains("You added a gift of $7.50"), "\(paid.text)")
             }
-            try await town.server.platform.work.workers.drain()
-            #expect(try await GivingPageTests.raised(town.server, "/causes/\(town.event)") == 750)
+            try await scene.server.platform.work.workers.drain()
+            #expect(try await GivingPageTests.raised(scene.server, "/causes/\(scene.event)") == 750)
         }
     }
 }

@@ -11,8 +11,8 @@ import Testing
 extension RouteAccess.Part {
     static let giving = Self(
         table: [
-            "POST /v1/events/:event/pledges": .users(foreign: 403), "GET /v1/events/:event/pledges": .knownOrNot,
-            "GET /v1/events/:event/pledges/:pledge": .knownOrNot,
+            "POST /v1/events/:event/pledges": .users(foreign: 403), "GET /v1/events/:event/pledges": .optionalToken,
+            "GET /v1/events/:event/pledges/:pledge": .optionalToken,
             "DELETE /v1/events/:event/pledges/:pledge": .users(foreign: 403),
             "GET /v1/events/:event/supporters": .users(foreign: 200),
             "PUT /v1/reservations/:reservation/gift": .users(foreign: 404),
@@ -32,7 +32,7 @@ extension RouteAccess.Part {
 extension CheckoutScene {
     /// Gives by card, and runs the jobs that follow.
     @discardableResult
-    func donate(_ amount: Int, _ members: String = "", key: String) async throws -> Answer {
+    func donate(_ amount: Int, _ members: String = "", key: String) async throws -> APIResponse {
         let answer = try await give(amount, Self.card("tok_ok") + members, key: key)
         try await pass(4, steps: 2)
         return answer
@@ -46,7 +46,7 @@ extension CheckoutScene {
         return try #require(made.headers[.location], "\(made.text)")
     }
 
-    fileprivate func refund(_ amount: Int, of donation: Answer) async throws {
+    fileprivate func refund(_ amount: Int, of donation: APIResponse) async throws {
         let transaction = try #require(donation.json["transactions"].array?.first?["id"].string)
         let headers: HTTPFields = [.authorization: organizer.authorization, .idempotencyKey: "refund-\(amount)"]
         let path = "/v1/transactions/\(transaction)/refunds"

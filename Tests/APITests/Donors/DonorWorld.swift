@@ -14,7 +14,7 @@ import Testing
 struct DonorWorld {
     let server: TestServer
     let client: TestServer.Client
-    let outside: SimulatedOutside
+    let outside: SimulatedOutbound
     let tess: TestUser
     let organization: String
     var event = ""
@@ -22,7 +22,7 @@ struct DonorWorld {
     var root: String { "/v1/organizations/\(organization)" }
 
     static func run(_ script: @Sendable (DonorWorld) async throws -> Void) async throws {
-        let outside = SimulatedOutside(seed: 1)
+        let outside = SimulatedOutbound(seed: 1)
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(options, hasMail: true, outside: outside)
@@ -43,7 +43,7 @@ struct DonorWorld {
         }
     }
 
-    func get(_ path: String) async throws -> Answer { try await client.send(.get, path, as: tess) }
+    func get(_ path: String) async throws -> APIResponse { try await client.send(.get, path, as: tess) }
 
     func items(_ path: String) async throws -> [ReadJSON] {
         try #require(try await get(root + path).json["items"].array)
@@ -55,7 +55,7 @@ struct DonorWorld {
         _ body: String = "{}",
         key: String? = nil,
         as user: TestUser? = nil
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         var headers: HTTPFields = [.authorization: (user ?? tess).authorization]
         headers[.idempotencyKey] = key
         return try await client.send(.post, path, headers, body: body)
@@ -87,7 +87,7 @@ struct DonorWorld {
         on date: String = "2024-05-01",
         _ more: String = "",
         key: String? = nil
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let body = #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(date)", "method": "cheque"\#(more)}"#
         return try await post(root + "/offline-gifts", body, key: key)
     }
@@ -96,7 +96,7 @@ struct DonorWorld {
         try await get("/v1/events/\(cause ?? event)/totals").json["offline"]["amount"].int.map { Int64($0) }
     }
 
-    func upload(_ file: some Sequence<UInt8>, to cause: String? = nil, key: String? = nil) async throws -> Answer {
+    func upload(_ file: some Sequence<UInt8>, to cause: String? = nil, key: String? = nil) async throws -> APIResponse {
         var headers: HTTPFields = [.authorization: tess.authorization, .contentType: "text/csv"]
         headers[.idempotencyKey] = key
         return try await client.send(.post, root + "/imports?eventId=\(cause ?? event)", headers, body: Array(file))
@@ -104,7 +104,7 @@ struct DonorWorld {
 
     /// Confirms or undoes an import, and returns it once its jobs have run.
     @discardableResult
-    func finish(_ preview: Answer, _ step: String = "confirm") async throws -> ReadJSON {
+    func finish(_ preview: APIResponse, _ step: String = "confirm") async throws -> ReadJSON {
         let path = "/v1/imports/\(try #require(preview.json["id"].string, "\(preview.text)"))"
         let begun = try await post("\(path)/\(step)")
         #expect(begun.status == 202, "\(begun.text)")

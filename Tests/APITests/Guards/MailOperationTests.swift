@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test func doctorAndMetricsSayWhyMailWaitsOnEveryNode() async throws {
-        let outside = Site.Outside()
+        let outside = Site.RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             try await site.runJobs()
             #expect(try await Self.mailCheck(site.client)["status"].string == "ok")
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func aTestMailReportsItsResultAndMarksNobody() async throws {
-        let outside = Site.Outside()
+        let outside = Site.RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             let body = #"{"address": "dora@example.org"}"#
             #expect(try await site.post("/v1/mail/test", body, as: nil).json["result"].string == "accepted")
@@ -67,7 +67,7 @@ import Testing
 
     @Test(arguments: ["user", "admin", "settings", "console"]) func aBounceMarkCanBeCleared(by way: String) async throws
     {
-        let outside = Site.Outside()
+        let outside = Site.RecordingTransport()
         outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true) }
         try await Site.test(outside: outside) { site async throws in
             let (client, dora, settings) = (site.client, site.dora, "/v1/users/me/notification-settings")

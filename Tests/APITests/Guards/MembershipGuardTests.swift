@@ -89,7 +89,7 @@ import Testing
     @Test(arguments: [true, false]) func aFormerManagersWebhooksArePausedAndOwnersAreNotified(
         isRemoved: Bool
     ) async throws {
-        let outside = Site.Outside()
+        let outside = Site.RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             let (client, olga) = (site.client, site.olga)
             let path = try await Self.organization(site, doraAs: "manager")
@@ -145,10 +145,10 @@ import Testing
             let path = pattern.replacing("%", with: event.json["id"].string ?? "")
             try await RawConnection.with(port: try #require(client.port)) { connection in
                 let credentials = "Authorization: \(olga.authorization)\r\nCookie: gala=\(browser.session ?? "")"
-                try await connection.say("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
-                try await connection.hearSome()
+                try await connection.send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
+                try await connection.receiveSome()
                 #expect(try await client.send(.delete, "/v1/users/\(olga.id)/sessions").status == 204)
-                let response = try await connection.hear(until: "\r\n0\r\n\r\n")
+                let response = try await connection.receive(until: "\r\n0\r\n\r\n")
                 #expect(response.hasPrefix("HTTP/1.1 200") && response.hasSuffix("\r\n0\r\n\r\n"))
             }
         }

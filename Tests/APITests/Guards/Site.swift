@@ -23,7 +23,7 @@ struct Site: Sendable {
     static let eventName = "A well for Tamale"
 
     /// Records what is sent, and replies as a test tells it to.
-    final class Outside: OutboundTransport {
+    final class RecordingTransport: OutboundTransport {
         let mailResult = NIOLockedValueBox(CallResult.done)
         let accepted = NIOLockedValueBox<[OutgoingMail]>([])
         let posts = NIOLockedValueBox<[OutgoingPost]>([])
@@ -43,7 +43,7 @@ struct Site: Sendable {
     /// Runs a test, and then verifies the store.
     static func test(
         policy: SecurityPolicy = SecurityPolicy(),
-        outside: Outside = Outside(),
+        outside: RecordingTransport = RecordingTransport(),
         sandbox: SandboxWorld = SandboxWorld(),
         _ script: @Sendable (Site) async throws -> Void
     ) async throws {
@@ -86,7 +86,7 @@ struct Site: Sendable {
 
     private static let keys = NIOLockedValueBox(0)
 
-    func post(_ path: String, _ body: String = "{}", as user: TestUser?) async throws -> Answer {
+    func post(_ path: String, _ body: String = "{}", as user: TestUser?) async throws -> APIResponse {
         let key = Self.keys.withLockedValue { key in
             key += 1
             return key
@@ -109,12 +109,12 @@ struct Site: Sendable {
         to path: String = "/v1/donations",
         source: String = #"{"type": "wallet"}"#,
         more: String = ""
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let allocations = #""allocations": [{"eventId": "\#(event)", "amount": 500}]"#
         return try await post(path, #"{\#(allocations), "currency": "USD", "source": \#(source)\#(more)}"#, as: dora)
     }
 
-    func reserve(as user: TestUser, more: String = "") async throws -> Answer {
+    func reserve(as user: TestUser, more: String = "") async throws -> APIResponse {
         let items = #""items": [{"ticketTypeId": "\#(ticketType)", "quantity": 1}]"#
         return try await post("/v1/reservations", #"{"eventId": "\#(event)", \#(items)\#(more)}"#, as: user)
     }

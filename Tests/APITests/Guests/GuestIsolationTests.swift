@@ -58,13 +58,13 @@ import Testing
                 let row = name.replacing("{", with: ":").replacing("}", with: "")
                 // The other methods of a resource give 405.
                 guard let access = RouteAccess.table[row] else { continue }
-                func send(_ authorization: String, _ ids: [String: String]) async throws -> Answer {
+                func send(_ authorization: String, _ ids: [String: String]) async throws -> APIResponse {
                     let headers: HTTPFields = [.authorization: authorization, .idempotencyKey: "k", .ifMatch: "\"1\""]
                     return try await client.send(method, Self.uri(pattern, ids), headers, body: "{}")
                 }
                 switch access {
                 case .everybody: continue
-                case .knownOrNot:
+                case .optionalToken:
                     #expect(try await send("Bearer \(token)", ids).status == send("", ids).status, "\(name)")
                 case .users, .admins:
                     let answer = try await send("Bearer \(token)", ids)
@@ -105,7 +105,7 @@ import Testing
             let ids = try await scene.history(owner)
             let token = try await intruder.token(scene)
             try await scene.runJobs()
-            func request(_ method: HTTPRequest.Method, _ uri: String, _ token: String?) async throws -> Answer {
+            func request(_ method: HTTPRequest.Method, _ uri: String, _ token: String?) async throws -> APIResponse {
                 var headers: HTTPFields = [.accept: "text/html", .contentType: "application/x-www-form-urlencoded"]
                 headers[.cookie] = token.map { "gala-guest=\($0)" }
                 let body = ByteBuffer(string: method == .post ? "gift=\(ids["gift"] ?? "")&version=1&step=pause" : "")
@@ -115,7 +115,7 @@ import Testing
                     headers: headers,
                     body: body
                 )
-                return Answer(response: response)
+                return APIResponse(response: response)
             }
             let before = scene.server.backend.contents
             let pages = scene.server.service.pages.filter { $0.method == .get || $0.method == .post }

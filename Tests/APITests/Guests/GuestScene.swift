@@ -20,7 +20,7 @@ struct GuestScene: Sendable {
     let client: TestServer.Client
     let world: SandboxWorld
     let organizer: TestUser
-    private let outside: Site.Outside
+    private let outside: Site.RecordingTransport
     private(set) var event = ""
     private(set) var seat = ""
     private(set) var free = ""
@@ -32,7 +32,7 @@ struct GuestScene: Sendable {
     ) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
-        let (world, outside) = (SandboxWorld(), Site.Outside())
+        let (world, outside) = (SandboxWorld(), Site.RecordingTransport())
         let server = try await TestServer(
             options,
             sandbox: world,
@@ -71,7 +71,7 @@ struct GuestScene: Sendable {
         _ token: String,
         _ body: String? = nil,
         key: String? = nil
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let number = Self.keys.withLockedValue { number in
             number += 1
             return number
@@ -155,7 +155,7 @@ struct GuestScene: Sendable {
         throw CancellationError()
     }
 
-    func open(_ link: String, key: String? = nil) async throws -> Answer {
+    func open(_ link: String, key: String? = nil) async throws -> APIResponse {
         try await send(.post, "/v1/guests/sessions", "", #"{"token": "\#(link)"}"#, key: key)
     }
 

@@ -56,19 +56,19 @@ import Testing
             logger: logger
         )
         let group = ServiceGroup(services: [application], logger: logger)
-        let heard = try await withThrowingTaskGroup(of: Void.self) { tasks in
+        let received = try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let heard = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
-                try await connection.say("GET /feed HTTP/1.1\r\nHost: a\r\n\r\n")
-                _ = try await connection.hear(until: "data: 3\n\n\r\n")
+            let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+                try await connection.send("GET /feed HTTP/1.1\r\nHost: a\r\n\r\n")
+                _ = try await connection.receive(until: "data: 3\n\n\r\n")
                 await group.triggerGracefulShutdown()
-                return try await connection.hear()
+                return try await connection.receive()
             }
             try await tasks.waitForAll()
-            return heard
+            return received
         }
-        #expect(heard.hasSuffix("data: 3\n\n\r\n0\r\n\r\n"))
+        #expect(received.hasSuffix("data: 3\n\n\r\n0\r\n\r\n"))
     }
 
     @Test func aClientThatDoesNotReadIsClosed() throws {

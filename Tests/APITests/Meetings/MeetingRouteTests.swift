@@ -8,8 +8,11 @@ import Testing
 
 /// The model's clock starts on Sunday, 15 June 2025.
 @Suite struct MeetingRouteTests {
-    private static func create(_ members: String, _ client: TestServer.Client, as user: TestUser) async throws -> Answer
-    {
+    private static func create(
+        _ members: String,
+        _ client: TestServer.Client,
+        as user: TestUser
+    ) async throws -> APIResponse {
         let body = #"{"name": "Board", "timeZone": "Europe/Berlin", \#(members)}"#
         return try await client.send(.post, "/v1/meetings", as: user, body: body)
     }

@@ -4,7 +4,7 @@ import Testing
 extension RouteAccess.Part {
     static let meetings = Self(
         table: [
-            "GET /v1/meetings": .himself, "POST /v1/meetings": .himself,
+            "GET /v1/meetings": .ownData, "POST /v1/meetings": .ownData,
             "GET /v1/meetings/:meeting": .users(foreign: 404), "PATCH /v1/meetings/:meeting": .users(foreign: 404),
             "POST /v1/meetings/:meeting/cancel": .users(foreign: 404),
             "POST /v1/meetings/:meeting/archive": .users(foreign: 404),
@@ -23,8 +23,8 @@ extension RouteAccess.Part {
             "PUT /v1/rsvps/:token/feedback": .everybody,
             "GET /v1/rsvps/:token/calendar.ics": .everybody, "GET /v1/calendars/:token": .everybody,
             "GET /v1/meetings/:meeting/calendar.ics": .users(foreign: 404),
-            "POST /v1/users/me/calendar": .himself, "GET /v1/users/me/calendar": .himself,
-            "DELETE /v1/users/me/calendar": .himself,
+            "POST /v1/users/me/calendar": .ownData, "GET /v1/users/me/calendar": .ownData,
+            "DELETE /v1/users/me/calendar": .ownData,
         ],
         bodies: [
             "POST /v1/meetings/:meeting/attendees": #"{"attendees": [{"username": "berta"}]}"#,

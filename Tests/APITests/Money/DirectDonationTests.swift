@@ -10,7 +10,7 @@ import Testing
 /// tell.
 @Suite(.timeLimit(.minutes(1))) struct DirectDonationTests {
     /// What differs from request to request.
-    private static let particulars: Set<HTTPField.Name> = [
+    private static let volatileHeaders: Set<HTTPField.Name> = [
         .requestID, .date, .rateLimit, .location, .idempotentReplayed, .contentLength,
     ]
 
@@ -31,17 +31,17 @@ import Testing
     }
 
     /// Asks both ways, each under a key of its own, and returns the direct answer.
-    private func bothWays(
+    private func sendOnBothPaths(
         _ server: MoneyServer,
         _ client: MoneyServer.Client,
         key: String,
         body: String
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let before = server.model.directCommits
         let direct = try await client.send(.post, "/v1/donations", key: "direct \(key)", body: body)
         #expect(server.model.directCommits == before + 1)
         // Whoever names his request goes the long way.
-        let long = try await client.send(
+        let routed = try await client.send(
             .post,
             "/v1/donations",
             key: "long \(key)",
@@ -49,17 +49,17 @@ import Testing
             body: body
         )
         #expect(server.model.directCommits == before + 1)
-        #expect(direct.status == long.status && direct.code == long.code)
-        #expect(Self.common(direct) == Self.common(long))
-        #expect(direct.headers[.idempotentReplayed] == long.headers[.idempotentReplayed])
-        #expect((direct.headers[.location] == nil) == (long.headers[.location] == nil))
-        if direct.status < 400 { #expect(Self.withoutIDs(direct.text) == Self.withoutIDs(long.text)) }
+        #expect(direct.status == routed.status && direct.code == routed.code)
+        #expect(Self.common(direct) == Self.common(routed))
+        #expect(direct.headers[.idempotentReplayed] == routed.headers[.idempotentReplayed])
+        #expect((direct.headers[.location] == nil) == (routed.headers[.location] == nil))
+        if direct.status < 400 { #expect(Self.withoutIDs(direct.text) == Self.withoutIDs(routed.text)) }
         return direct
     }
 
-    private static func common(_ answer: Answer) -> [String: String] {
+    private static func common(_ answer: APIResponse) -> [String: String] {
         var fields: [String: String] = [:]
-        for field in answer.headers where !particulars.contains(field.name) {
+        for field in answer.headers where !volatileHeaders.contains(field.name) {
             fields[field.name.canonicalName] = field.value
         }
         return fields
@@ -69,15 +69,15 @@ import Testing
 
     @Test func giftsAreAnsweredTheSameBothWays() async throws {
         try await withServer { server, client, event async throws in
-            let given = try await bothWays(server, client, key: "1", body: Self.body(event, 300))
+            let given = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
             #expect(given.status == 201 && given.json["amount"].int == 300)
             let id = try #require(given.json["id"].string)
             #expect(given.headers[.location] == "/v1/donations/\(id)")
             #expect(given.headers[.server] == "gala" && given.headers[.date]?.hasSuffix(" GMT") == true)
             #expect(try await client.send(.get, "/v1/donations/\(id)").json["amount"].int == 300)
-            let again = try await bothWays(server, client, key: "1", body: Self.body(event, 300))
+            let again = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
             #expect(again.bytes == given.bytes && again.headers[.idempotentReplayed] == "true")
-            #expect(try await bothWays(server, client, key: "1", body: Self.body(event, 1)).status == 422)
+            #expect(try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 1)).status == 422)
             let totals = try await client.send(.get, "/v1/events/\(event)/totals").json
             #expect(totals["raised"]["amount"].int == 600 && totals["count"].int == 2)
             #expect(try await client.send(.post, "/v1/verify", as: .admin).json["holds"] == .bool(true))
@@ -86,14 +86,16 @@ import Testing
 
     @Test func refusalsAreTheSameBothWaysAndStay() async throws {
         try await withServer { server, client, event async throws in
-            #expect(try await bothWays(server, client, key: "1", body: Self.body("123456", 1)).status == 422)
-            let poor = try await bothWays(server, client, key: "2", body: Self.body(event, 1_001))
+            #expect(try await sendOnBothPaths(server, client, key: "1", body: Self.body("123456", 1)).status == 422)
+            let poor = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
             #expect(poor.status == 409 && poor.code == "insufficient-funds")
             _ = try await client.topUp(10_000, key: "more")
-            let again = try await bothWays(server, client, key: "2", body: Self.body(event, 1_001))
+            let again = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
             #expect(again.code == "insufficient-funds" && again.headers[.idempotentReplayed] == "true")
             #expect(try await client.send(.post, "/v1/events/\(event)/close", as: .organizer).status == 200)
-            #expect(try await bothWays(server, client, key: "3", body: Self.body(event, 1)).code == "event-closed")
+            #expect(
+                try await sendOnBothPaths(server, client, key: "3", body: Self.body(event, 1)).code == "event-closed"
+            )
         }
     }
 
@@ -104,7 +106,7 @@ import Testing
     func failuresAreTheSameBothWays(odds: FailureOdds, status: Int, code: String) async throws {
         try await withServer { server, client, event async throws in
             server.model.failures = odds
-            let failed = try await bothWays(server, client, key: "1", body: Self.body(event, 4))
+            let failed = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 4))
             #expect(failed.status == status && failed.code == code)
             server.model.failures = .none
             if let place = failed.headers[.location] {
@@ -167,7 +169,7 @@ import Testing
             let draft = #"{"name": "A", "currency": "USD"}"#
             let event = try await client.send(.post, "/v1/events", as: organizer, body: draft)
             let body = Self.body(try #require(event.json["id"].string), 1)
-            func send(_ path: String, _ key: String, _ body: String) async throws -> Answer {
+            func send(_ path: String, _ key: String, _ body: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: donor.authorization, .idempotencyKey: key]
                 return try await client.send(.post, path, headers, body: body)
             }

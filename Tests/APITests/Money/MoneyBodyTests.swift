@@ -31,7 +31,8 @@ import Testing
     private func expectNoEffect(
         status: Int,
         code: String,
-        _ change: @Sendable (MoneyServer.Client, _ uri: String, _ body: String, _ word: String) async throws -> Answer
+        _ change:
+            @Sendable (MoneyServer.Client, _ uri: String, _ body: String, _ word: String) async throws -> APIResponse
     ) async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in

@@ -112,7 +112,7 @@ struct MoneyServer {
             key: String? = nil,
             _ headers: HTTPFields = [:],
             body: String? = nil
-        ) async throws -> Answer {
+        ) async throws -> APIResponse {
             try await send(method, uri, as: person, key: key, headers, bytes: body.map { Array($0.utf8) })
         }
 
@@ -123,7 +123,7 @@ struct MoneyServer {
             key: String? = nil,
             _ headers: HTTPFields = [:],
             bytes: [UInt8]?
-        ) async throws -> Answer {
+        ) async throws -> APIResponse {
             var headers = headers
             if let person { headers[.authorization] = authorizations[person] }
             if let key { headers[.idempotencyKey] = key }
@@ -133,7 +133,7 @@ struct MoneyServer {
                 headers: headers,
                 body: bytes.map { ByteBuffer(bytes: $0) }
             )
-            let answer = Answer(response: response)
+            let answer = APIResponse(response: response)
             contract.check(method, uri, answer)
             return answer
         }
@@ -160,7 +160,7 @@ struct MoneyServer {
             _ source: String = "tok_ok",
             as person: Person = .donor,
             key: String
-        ) async throws -> Answer {
+        ) async throws -> APIResponse {
             let body = #"{"amount": \#(amount), "currency": "USD", "source": "\#(source)"}"#
             return try await send(.post, "/v1/wallet/top-ups", as: person, key: key, body: body)
         }
@@ -170,7 +170,7 @@ struct MoneyServer {
             as person: Person = .donor,
             key: String,
             more: String = ""
-        ) async throws -> Answer {
+        ) async throws -> APIResponse {
             let items = allocations.map { #"{"eventId": "\#($0.0)", "amount": \#($0.1)}"# }.joined(separator: ", ")
             let body = #"{"allocations": [\#(items)], "currency": "USD", "source": {"type": "wallet"}\#(more)}"#
             return try await send(.post, "/v1/donations", as: person, key: key, body: body)

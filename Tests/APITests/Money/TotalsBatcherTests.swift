@@ -14,7 +14,7 @@ import Testing
     @Test func whoComesWhileOthersAreToldSharesTheNextRead() async throws {
         let reads = NIOLockedValueBox<[[EventID]]>([])
         let (gate, opener) = AsyncStream<Void>.makeStream()
-        let desk = TotalsBatcher { events in
+        let batcher = TotalsBatcher { events in
             let isFirst = reads.withLockedValue { reads in
                 reads.append(events)
                 return reads.count == 1
@@ -25,21 +25,21 @@ import Testing
             }
             return Dictionary(uniqueKeysWithValues: totals)
         }
-        async let first = desk.totals(of: EventID(1))
+        async let first = batcher.totals(of: EventID(1))
         while reads.withLockedValue({ $0.isEmpty }) { await Task.yield() }
         try await withThrowingTaskGroup(of: Int64.self) { group in
             for number in 0..<20 as Range<UInt64> {
-                group.addTask { try await desk.totals(of: EventID(number % 3 + 1)).raised.amount }
+                group.addTask { try await batcher.totals(of: EventID(number % 3 + 1)).raised.amount }
             }
             group.addTask {
-                await #expect(throws: DomainError.notFound) { try await desk.totals(of: EventID(9)) }
+                await #expect(throws: DomainError.notFound) { try await batcher.totals(of: EventID(9)) }
                 return 0
             }
             // Each of them has asked by now, and nobody was told.
             for _ in 0..<1_000 { await Task.yield() }
             opener.finish()
-            let told = try await group.reduce(0, +)
-            #expect(told == 7 * 1 + 7 * 2 + 6 * 3)
+            let sum = try await group.reduce(0, +)
+            #expect(sum == 7 * 1 + 7 * 2 + 6 * 3)
         }
         #expect(try await first.raised.amount == 1)
         let all = reads.withLockedValue { $0 }
@@ -48,7 +48,7 @@ import Testing
 
     @Test func aReadThatFailsDoesNotKeepOthersFromTheirs() async throws {
         let count = NIOLockedValueBox(0)
-        let desk = TotalsBatcher { events in
+        let batcher = TotalsBatcher { events in
             let number = count.withLockedValue { count in
                 count += 1
                 return count
@@ -56,7 +56,7 @@ import Testing
             if number == 1 { throw TransactionError.noLeader }
             return [events[0]: Causes.Totals(raised: Money(5, Self.usd), count: 1, at: .zero)]
         }
-        await #expect(throws: TransactionError.noLeader) { try await desk.totals(of: EventID(1)) }
-        #expect(try await desk.totals(of: EventID(1)).raised.amount == 5)
+        await #expect(throws: TransactionError.noLeader) { try await batcher.totals(of: EventID(1)) }
+        #expect(try await batcher.totals(of: EventID(1)).raised.amount == 5)
     }
 }

@@ -20,10 +20,10 @@ struct StatementScene {
     let organization: String
     let event: String
     private let sandbox: SandboxWorld
-    private let outside: Site.Outside
+    private let outside: Site.RecordingTransport
 
     static func run(_ script: @Sendable (StatementScene) async throws -> Void) async throws {
-        let (sandbox, outside) = (SandboxWorld(), Site.Outside())
+        let (sandbox, outside) = (SandboxWorld(), Site.RecordingTransport())
         try await Site.test(outside: outside, sandbox: sandbox) { site in
             let organization = try await site.make("/v1/organizations", #"{"name": "River Homes"}"#, as: site.olga)
             let path = "/v1/organizations/\(organization)"

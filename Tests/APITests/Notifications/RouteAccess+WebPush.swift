@@ -4,8 +4,8 @@ import HTTPTypes
 extension RouteAccess.Part {
     static let webPush = Self(
         table: [
-            "GET /v1/push-key": .himself, "GET /v1/users/me/push-subscriptions": .himself,
-            "POST /v1/users/me/push-subscriptions": .himself,
+            "GET /v1/push-key": .ownData, "GET /v1/users/me/push-subscriptions": .ownData,
+            "POST /v1/users/me/push-subscriptions": .ownData,
             "GET /v1/users/me/push-subscriptions/:subscription": .users(foreign: 404),
             "DELETE /v1/users/me/push-subscriptions/:subscription": .users(foreign: 204),
         ],

@@ -13,7 +13,7 @@ extension DispatchAPI {
         return browser
     }
 
-    fileprivate var desk: String { organization.replacing("/v1/organizations", with: "/dispatch") }
+    fileprivate var scene: String { organization.replacing("/v1/organizations", with: "/dispatch") }
 
     /// Returns the page of an order that costs 15.00.
     fileprivate func billPage() async throws -> String {
@@ -96,7 +96,7 @@ extension Browser.Window {
             _ = try await api.client.user("sam")
             let stranger = try await api.browser("sam")
             for path in [
-                page, page + "/feed", page + "/history", invoice.address, waiting.address, api.desk + "/services",
+                page, page + "/feed", page + "/history", invoice.address, waiting.address, api.scene + "/services",
             ] {
                 #expect(try await stranger.open(path).status == 404, "\(path)")
             }
@@ -165,14 +165,14 @@ extension Browser.Window {
             let (page, mia) = (try await api.billPage(), try await api.browser("mia"))
             _ = try await api.browser("rita").take("pay", on: page, ["source": "cash"])
             try await api.browser("alan").take("cash-missing", on: page).shows("A manager decides")
-            try await mia.open(api.desk + "/orders").shows("Cash disputed")
+            try await mia.open(api.scene + "/orders").shows("Cash disputed")
             try await mia.take("cash-received", on: page).shows("$15.00 was paid in cash")
             try await mia.take("refund", on: page, ["amount": "16"]).shows("At most $15.00")
             try await mia.take("refund", on: page, ["amount": "5", "reason": "Late"]).shows("Credit note", "−$5.00")
             try await mia.open(page + "/history").shows("The cash was not received", "Money was refunded")
-            try await mia.open(api.desk + "/invoices").shows("-000001", "-000002")
-            try await mia.open(api.desk + "/invoices?year=9999").shows("There is no invoice")
-            try await mia.open(api.desk + "/requests").shows("Helper found")
+            try await mia.open(api.scene + "/invoices").shows("-000001", "-000002")
+            try await mia.open(api.scene + "/invoices?year=9999").shows("There is no invoice")
+            try await mia.open(api.scene + "/requests").shows("Helper found")
             let second = try await api.billPage()
             #expect(try await mia.take("waive", on: second).status == 422)
             try await mia.take("waive", on: second, ["reason": "Charity"]).shows("The bill was waived", "Charity")
@@ -182,7 +182,7 @@ extension Browser.Window {
     @Test func aManagerKeepsServicesAndHelpers() async throws {
         try await DispatchAPI.run { api in
             let mia = try await api.browser("mia")
-            let form = try await mia.open(api.desk + "/services/new").form()
+            let form = try await mia.open(api.scene + "/services/new").form()
             var typed = [
                 "name": "Carry", "currency": "eur", "minuteFee": "0,40", "taxBasisPoints": "8,1 %", "zone1": "City",
             ]
@@ -195,12 +195,12 @@ extension Browser.Window {
             for _ in 0..<2 { try await mia.send(editor, lake).shows("€24 an hour, two zones") }
             #expect(try await mia.send(editor, ["name": "Lift"]).status == 412)
 
-            let adding = try await mia.open(api.desk + "/helpers/new").form()
+            let adding = try await mia.open(api.scene + "/helpers/new").form()
             try await mia.send(adding, ["person": "rita@example.org"]).shows("No account has confirmed")
             try await mia.send(adding, ["person": "rita", "skills": "lift; drive", "zone-2": "Lake"]).shows(
                 "lift, drive; Lake"
             )
-            let removed = try await mia.take("remove", on: "\(api.desk)/helpers/\(api.rita.id)")
+            let removed = try await mia.take("remove", on: "\(api.scene)/helpers/\(api.rita.id)")
             #expect(!removed.text.contains("Lake") && removed.text.contains("Online"))
         }
     }

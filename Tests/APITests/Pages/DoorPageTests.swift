@@ -7,23 +7,23 @@ import Testing
 @Suite struct DoorPageTests {
     /// A browser of the organizer, and the code of a ticket that somebody has.
     private static func open(
-        _ script: @Sendable (TicketTown, _ staff: Browser, _ code: String) async throws -> Void
+        _ script: @Sendable (TicketScene, _ staff: Browser, _ code: String) async throws -> Void
     ) async throws {
-        try await TicketTown.browse(price: 0) { town, browser in
+        try await TicketScene.browse(price: 0) { scene, browser in
             try await browser.signUp("ada")
-            _ = try await browser.send(browser.open("/events/\(town.event)").form())
+            _ = try await browser.send(browser.open("/events/\(scene.event)").form())
             let page = try await browser.open("/me/tickets")
             let code = try #require(page.html.firstMatch(of: #/<code>([^<]+)</code>/#)?.1)
-            let staff = Browser(town.client.client)
-            let gate = ["username": "organizer", "password": town.organizer.password]
+            let staff = Browser(scene.client.client)
+            let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await staff.send(staff.open("/sign-in").form(), gate)
-            try await script(town, staff, String(code))
+            try await script(scene, staff, String(code))
         }
     }
 
     @Test func aTypedCodeIsAnsweredInBigLetters() async throws {
-        try await Self.open { town, staff, code in
-            let form = try await staff.open("/events/\(town.event)/door").form()
+        try await Self.open { scene, staff, code in
+            let form = try await staff.open("/events/\(scene.event)/door").form()
             let typed = ["code": " \(code) ", "gate": "North gate"]
             // Sent twice, a scan has one answer.
             for _ in 0..<2 {
@@ -33,19 +33,19 @@ import Testing
                     "\(verdict.text)"
                 )
             }
-            let next = try await staff.open("/events/\(town.event)/door?gate=North%20gate")
+            let next = try await staff.open("/events/\(scene.event)/door?gate=North%20gate")
             #expect(try next.form().fields["gate"] == "North gate")
             let again = try await staff.send(next.form(), typed)
             #expect(again.text.contains("Already in Scanned at") && again.text.contains("“North gate”"))
-            let other = try await staff.send(staff.open("/events/\(town.event)/door").form(), ["code": "rubbish"])
+            let other = try await staff.send(staff.open("/events/\(scene.event)/door").form(), ["code": "rubbish"])
             #expect(other.text.contains("No ticket"))
         }
     }
 
     @Test func thePageGetsAListAndSendsScansLater() async throws {
-        try await Self.open { town, staff, code in
-            let form = try await staff.open("/events/\(town.event)/door").form()
-            let list = ReadJSON(Array(try await staff.open("/events/\(town.event)/door/list").html.utf8))
+        try await Self.open { scene, staff, code in
+            let form = try await staff.open("/events/\(scene.event)/door").form()
+            let list = ReadJSON(Array(try await staff.open("/events/\(scene.event)/door/list").html.utf8))
             #expect(list["publicKey"].string?.utf8.count == 43 && list["next"] == .null)
             let ticket = try #require(list["items"].array?.first?.array)
             #expect(ticket[1] == .int(1) && ticket[2] == .string("valid"))
@@ -54,14 +54,14 @@ import Testing
                 "token": form.fields["token"] ?? "", "code": code, "gate": "North", "nonce": "1",
                 "scannedAt": "2027-01-15T08:00:00Z",
             ]
-            let address = "/events/\(town.event)/door/scans"
+            let address = "/events/\(scene.event)/door/scans"
             let first = ReadJSON(Array(try await staff.send(scans.sent(to: address)).html.utf8))
             #expect(first["result"] == .string("valid") && first["type"] == .string("Runner"))
             #expect(ReadJSON(Array(try await staff.send(scans.sent(to: address)).html.utf8)) == first)
             scans.fields["nonce"] = "2"
             let second = ReadJSON(Array(try await staff.send(scans.sent(to: address)).html.utf8))
             #expect(second["result"] == .string("already-redeemed") && second["gate"] == .string("North"))
-            let flagged = try await staff.open("/events/\(town.event)/door/flagged")
+            let flagged = try await staff.open("/events/\(scene.event)/door/flagged")
             #expect(flagged.text.contains("Did the guest step out for a moment?"), "\(flagged.text)")
             scans.fields["token"] = "forged"
             #expect(try await staff.send(scans.sent(to: address)).status == 403)
@@ -69,10 +69,10 @@ import Testing
     }
 
     @Test func theWorkerMayServeItsDoorOnly() async throws {
-        try await Self.open { town, staff, _ in
-            let worker = try await staff.open("/events/\(town.event)/door/worker.js")
+        try await Self.open { scene, staff, _ in
+            let worker = try await staff.open("/events/\(scene.event)/door/worker.js")
             let scope = try #require(HTTPField.Name("Service-Worker-Allowed"))
-            #expect(worker.headers[scope] == "/events/\(town.event)/door")
+            #expect(worker.headers[scope] == "/events/\(scene.event)/door")
             #expect(worker.html.contains("respondWith"))
         }
     }

@@ -24,19 +24,19 @@ import Testing
             let made = try await browser.send(wrong.form(), typed)
             #expect(made.address.hasSuffix("/tickets"), "\(made.text)")
             #expect(try await browser.send(wrong.form(), typed).address == made.address)
-            let desk = String(made.address.dropLast("/tickets".count))
+            let dashboard = String(made.address.dropLast("/tickets".count))
 
-            let type = try await browser.open(desk + "/tickets/new").form()
+            let type = try await browser.open(dashboard + "/tickets/new").form()
             #expect(type.fields["transferable"] == "yes")
             let types = try await browser.send(type, ["name": "Seat", "price": "12.50", "quantity": "40"])
             #expect(types.text.contains("Seat 0 of 40 sold $12.50"), "\(types.text)")
-            let page = try await browser.open("/events/" + desk.split(separator: "/")[1])
+            let page = try await browser.open("/events/" + dashboard.split(separator: "/")[1])
             #expect(page.text.contains("Saturday 20 September 2031, 6 pm to 10 pm Berlin time"), "\(page.text)")
 
-            let first = try await browser.open(desk + "/edit").form()
+            let first = try await browser.open(dashboard + "/edit").form()
             #expect(first.fields["startsAt"] == "2031-09-20T18:00" && first.fields["goal"] == "1500")
             let changed = try await browser.send(first, ["name": "Late supper", "capacity": "30"])
-            #expect(changed.address == desk && changed.text.contains("Late supper"), "\(changed.text)")
+            #expect(changed.address == dashboard && changed.text.contains("Late supper"), "\(changed.text)")
             // What others have changed meanwhile is not overwritten unseen.
             let stale = try await browser.send(first, ["name": "Early supper"])
             #expect(stale.status == 412 && stale.text.contains("Somebody has changed this event meanwhile."))
@@ -69,23 +69,23 @@ import Testing
     }
 
     @Test func giftsAreShownRefundedAndPaidOut() async throws {
-        try await TicketTown.browse { town, browser in
-            let gate = ["username": "organizer", "password": town.organizer.password]
+        try await TicketScene.browse { scene, browser in
+            let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
-            let donor = try await town.client.user("donor")
+            let donor = try await scene.client.user("donor")
             let wallet = #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#
             let headers: HTTPFields = [.authorization: donor.authorization, .idempotencyKey: "a"]
-            _ = try await town.client.send(.post, "/v1/wallet/top-ups", headers, body: wallet)
+            _ = try await scene.client.send(.post, "/v1/wallet/top-ups", headers, body: wallet)
             let gift =
-                #"{"allocations": [{"eventId": "\#(town.event)", "amount": 4000}], "currency": "USD", "#
+                #"{"allocations": [{"eventId": "\#(scene.event)", "amount": 4000}], "currency": "USD", "#
                 + #""source": {"type": "wallet"}, "message": "Run <b>fast</b>"}"#
-            let given = try await town.client.send(.post, "/v1/donations", headers, body: gift)
+            let given = try await scene.client.send(.post, "/v1/donations", headers, body: gift)
             #expect(given.status == 201, "\(given.text)")
-            let desk = "/organize/\(town.event)"
+            let dashboard = "/organize/\(scene.event)"
             #expect(try await browser.open("/organize").text.contains("Run for the well"))
-            let overview = try await browser.open(desk)
+            let overview = try await browser.open(dashboard)
             #expect(overview.text.contains("Raised $40") && overview.text.contains("gift $40"), "\(overview.text)")
-            let gifts = try await browser.open(desk + "/gifts")
+            let gifts = try await browser.open(dashboard + "/gifts")
             #expect(gifts.text.contains("Run <b>fast</b>") && !gifts.html.contains("<b>fast"))
             let link = try #require(gifts.html.firstMatch(of: #/href="([^"]*/gifts/[0-9]+)"/#)?.1)
             let single = try await browser.open(String(link))
@@ -98,7 +98,7 @@ import Testing
                 let money = try await browser.send(form, ["amount": "15", "reason": "Typed 40 instead of 25"])
                 #expect(money.text.contains("Available now $25.00"), "\(money.text)")
             }
-            let request = try await browser.open(desk + "/money").form()
+            let request = try await browser.open(dashboard + "/money").form()
             let account = ["amount": "20", "bankAccount": "DE02120300000000202051"]
             let asked = try await browser.send(request, account)
             #expect(asked.text.contains("Waits for approval") && asked.text.contains("Available now $5.00"))
@@ -108,14 +108,14 @@ import Testing
     }
 
     @Test func ticketsAreRefundedByTheOrganizer() async throws {
-        try await TicketTown.browse { town, guest in
-            try await town.guest(guest)
-            let held = try await guest.send(guest.open("/events/\(town.event)").form(), ["places1": "2"])
+        try await TicketScene.browse { scene, guest in
+            try await scene.guest(guest)
+            let held = try await guest.send(guest.open("/events/\(scene.event)").form(), ["places1": "2"])
             _ = try await guest.send(held.form())
-            let browser = Browser(town.client.client)
-            let gate = ["username": "organizer", "password": town.organizer.password]
+            let browser = Browser(scene.client.client)
+            let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
-            let sales = try await browser.open("/organize/\(town.event)/sales")
+            let sales = try await browser.open("/organize/\(scene.event)/sales")
             #expect(sales.text.contains("Ada Two places") && sales.text.contains("$24.00 Paid"), "\(sales.text)")
             let link = try #require(sales.html.firstMatch(of: #/href="([^"]*/sales/[0-9]+)"/#)?.1)
             let page = try await browser.open(String(link))
@@ -123,21 +123,21 @@ import Testing
             let box = try #require(page.html.firstMatch(of: #/name="(ticket[0-9]+)"/#)?.1)
             let done = try await browser.send(page.form(), [String(box): "yes"])
             #expect(done.text.contains("Refunded $12.00"), "\(done.text)")
-            #expect(try await town.places().sold == 1)
+            #expect(try await scene.places().sold == 1)
         }
     }
 
     @Test func salesStayInSightWhenManyPlacesAreHeld() async throws {
-        try await TicketTown.browse { town, guest in
-            try await town.guest(guest)
-            let address = "/events/\(town.event)"
+        try await TicketScene.browse { scene, guest in
+            try await scene.guest(guest)
+            let address = "/events/\(scene.event)"
             _ = try await guest.send(guest.send(guest.open(address).form(), ["places1": "1"]).form())
             for _ in 0..<7 { _ = try await guest.send(guest.open(address).form(), ["places1": "1"]) }
-            #expect(try await town.places().held == 7)
-            let browser = Browser(town.client.client)
-            let gate = ["username": "organizer", "password": town.organizer.password]
+            #expect(try await scene.places().held == 7)
+            let browser = Browser(scene.client.client)
+            let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
-            let overview = try await browser.open("/organize/\(town.event)")
+            let overview = try await browser.open("/organize/\(scene.event)")
             #expect(overview.text.contains("one ticket $12"), "\(overview.text)")
         }
     }

@@ -46,8 +46,8 @@ import Testing
             #expect(refused.text.contains("Doit être une adresse e-mail."))
             try await browser.signUp("ada")
             #expect(try await browser.open("/me/settings").html.contains(#"<option value="fr" selected>"#))
-            let desk = try await browser.open("/organize")
-            #expect(desk.html.contains(#"<html lang="en">"#) && !desk.html.contains("lang=fr"))
+            let scene = try await browser.open("/organize")
+            #expect(scene.html.contains(#"<html lang="en">"#) && !scene.html.contains("lang=fr"))
         }
     }
 

@@ -9,8 +9,14 @@ import Testing
 @testable import APIPages
 
 @Suite struct ResponseCompressionTests {
-    private static func get(_ uri: String, _ headers: HTTPFields, _ client: TestServer.Client) async throws -> Answer {
-        Answer(response: try await client.client.executeRequest(uri: uri, method: .get, headers: headers, body: nil))
+    private static func get(
+        _ uri: String,
+        _ headers: HTTPFields,
+        _ client: TestServer.Client
+    ) async throws -> APIResponse {
+        APIResponse(
+            response: try await client.client.executeRequest(uri: uri, method: .get, headers: headers, body: nil)
+        )
     }
 
     /// Returns nil unless the input is one complete gzip stream with a correct checksum.

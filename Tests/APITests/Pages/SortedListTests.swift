@@ -27,14 +27,14 @@ import Testing
     }
 
     @Test func theSupportQueueBeginsWithTheMostUrgentOfAllCases() async throws {
-        try await SupportDesk.run { desk in
-            _ = try await desk.raise("Longest wait")
+        try await SupportScene.run { scene in
+            _ = try await scene.raise("Longest wait")
             var newest = ""
             for number in 1...100 {
-                newest = try await desk.raise("Later \(number)", by: desk.client.user("user\(number)"))
+                newest = try await scene.raise("Later \(number)", by: scene.client.user("user\(number)"))
             }
-            let browser = Browser(desk.client.client)
-            let login = ["username": desk.gil.username, "password": desk.gil.password]
+            let browser = Browser(scene.client.client)
+            let login = ["username": scene.gil.username, "password": scene.gil.password]
             _ = try await browser.send(browser.open("/sign-in").form(), login)
             let first = try await browser.open("/support")
             #expect(first.html.contains("Longest wait") && !first.html.contains("Later 100"))

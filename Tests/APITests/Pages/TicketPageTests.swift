@@ -6,7 +6,7 @@ import Testing
 @testable import APIRoutes
 
 /// An event with tickets, as organizers make it by the API and guests see it with a browser that runs no scripts.
-struct TicketTown {
+struct TicketScene {
     let server: TestServer
     let client: TestServer.Client
     let organizer: TestUser
@@ -16,7 +16,7 @@ struct TicketTown {
         price: Int = 1_200,
         _ event: String =
             #"{"name": "Run for the well", "currency": "USD", "capacity": 10, "startsAt": "2031-09-20T16:00:00Z"}"#,
-        _ script: @Sendable (TicketTown, Browser) async throws -> Void
+        _ script: @Sendable (TicketScene, Browser) async throws -> Void
     ) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
@@ -26,8 +26,8 @@ struct TicketTown {
             let type = #"{"name": "Runner", "price": \#(price), "refundableUntil": "2031-09-01T00:00:00Z"}"#
             let typed = try await client.send(.post, "/v1/events/\(id)/ticket-types", as: organizer, body: type)
             #expect(typed.status == 201, "\(typed.text)")
-            let town = TicketTown(server: server, client: client, organizer: organizer, event: id)
-            try await script(town, Browser(client.client))
+            let scene = TicketScene(server: server, client: client, organizer: organizer, event: id)
+            try await script(scene, Browser(client.client))
         }
     }
 
@@ -50,18 +50,18 @@ struct TicketTown {
 
 @Suite struct TicketPageTests {
     @Test func placesAreHeldPaidAndShownOnce() async throws {
-        try await TicketTown.browse { town, browser in
+        try await TicketScene.browse { scene, browser in
             // Whoever has to sign in finds the same choice afterwards.
-            let gate = try await browser.send(browser.open("/events/\(town.event)").form(), ["places1": "2"])
+            let gate = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "2"])
             #expect(gate.address.hasPrefix("/sign-in"))
-            try await town.guest(browser)
-            let form = try await browser.open("/events/\(town.event)?places1=2").form()
+            try await scene.guest(browser)
+            let form = try await browser.open("/events/\(scene.event)?places1=2").form()
             #expect(form.fields["places1"] == "2")
             let held = try await browser.send(form)
             #expect(held.text.contains("Two places are held for you"), "\(held.text)")
             #expect(held.text.contains("$24.00"))
             #expect(try await browser.send(form).address == held.address)
-            #expect(try await town.places().held == 2)
+            #expect(try await scene.places().held == 2)
             let more = try await browser.send(form, ["places1": "3"])
             #expect(more.address != held.address)
             #expect(
@@ -75,23 +75,23 @@ struct TicketTown {
             }
             let tickets = try await browser.open("/me/tickets")
             #expect(tickets.html.matches(of: #/aria-label="Ticket code"/#).count == 2)
-            #expect(try await town.places().sold == 2)
+            #expect(try await scene.places().sold == 2)
         }
     }
 
     @Test func freePlacesNeedNoPayment() async throws {
-        try await TicketTown.browse(price: 0) { town, browser in
+        try await TicketScene.browse(price: 0) { scene, browser in
             try await browser.signUp("ada")
-            let page = try await browser.open("/events/\(town.event)")
+            let page = try await browser.open("/events/\(scene.event)")
             #expect(page.text.contains("Runner , free") && page.text.contains("Register"))
             #expect(try await browser.send(page.form()).text.contains("You have one place"))
         }
     }
 
     @Test func whatStandsInTheWayIsToldAndTheChoiceKept() async throws {
-        try await TicketTown.browse { town, browser in
-            try await town.guest(browser, cents: 100)
-            let address = "/events/\(town.event)"
+        try await TicketScene.browse { scene, browser in
+            try await scene.guest(browser, cents: 100)
+            let address = "/events/\(scene.event)"
             let none = try await browser.send(browser.open(address).form(), ["places1": "0"])
             #expect(none.status == 422 && none.text.contains("Please choose at least one place."))
             let code = try await browser.send(none.form(), ["places1": "2", "code": "WINTER"])
@@ -101,8 +101,8 @@ struct TicketTown {
             let held = try await browser.send(form, ["code": ""])
             #expect(held.text.contains("You have $1.00. Add at least $23"), "\(held.text)")
             #expect(try await browser.send(held.form()).text.contains("Your wallet has too little money"))
-            #expect(try await town.places().held == 2)
-            town.server.advance(seconds: 700)
+            #expect(try await scene.places().held == 2)
+            scene.server.advance(seconds: 700)
             let over = try await browser.open(held.address)
             #expect(over.text.contains("Your places are no longer held"))
             #expect(over.html.contains("places1=2"))
@@ -110,28 +110,28 @@ struct TicketTown {
     }
 
     @Test func soldOutPlacesCanBeWaitedFor() async throws {
-        try await TicketTown.browse { town, browser in
-            try await town.guest(browser, cents: 50_000)
-            let held = try await browser.send(browser.open("/events/\(town.event)").form(), ["places1": "10"])
-            let eve = Browser(town.client.client)
+        try await TicketScene.browse { scene, browser in
+            try await scene.guest(browser, cents: 50_000)
+            let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "10"])
+            let eve = Browser(scene.client.client)
             try await eve.signUp("eva")
-            let page = try await eve.open("/events/\(town.event)")
+            let page = try await eve.open("/events/\(scene.event)")
             #expect(page.text.contains("Sold out. Places sometimes come back."))
             let link = try #require(page.html.firstMatch(of: #/href="([^"]*waitlist[^"]*)"/#)?.1)
             let waiting = try await eve.send(eve.open(String(link)).form(), ["places": "3"])
             #expect(waiting.text.contains("You are on the waitlist For three places: Runner"), "\(waiting.text)")
-            #expect(try await eve.open("/events/\(town.event)").text.contains("You wait for three places."))
+            #expect(try await eve.open("/events/\(scene.event)").text.contains("You wait for three places."))
             let form = try #require(waiting.html.firstMatch(of: #/action="(/waitlist/[0-9]+/leave)"/#)?.1)
-            #expect(try await eve.send(waiting.form(String(form))).address == "/events/\(town.event)")
+            #expect(try await eve.send(waiting.form(String(form))).address == "/events/\(scene.event)")
             #expect(held.text.contains("Ten places are held for you"))
         }
     }
 
     @Test func ticketsArePassedOnAndGivenBack() async throws {
-        try await TicketTown.browse { town, browser in
-            try await Browser(town.client.client).signUp("friend")
-            try await town.guest(browser)
-            let held = try await browser.send(browser.open("/events/\(town.event)").form(), ["places1": "2"])
+        try await TicketScene.browse { scene, browser in
+            try await Browser(scene.client.client).signUp("friend")
+            try await scene.guest(browser)
+            let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "2"])
             _ = try await browser.send(held.form())
             func link(_ what: String) async throws -> String {
                 let page = try await browser.open("/me/tickets")
@@ -149,19 +149,19 @@ struct TicketTown {
             let returned = try await browser.send(back.form())
             #expect(returned.text.contains("The ticket is given back"), "\(returned.text)")
             #expect(try await browser.open("/me/tickets").text.contains("You have no tickets for what is to come."))
-            #expect(try await town.places().sold == 1)
+            #expect(try await scene.places().sold == 1)
         }
     }
 
     @Test func othersReservationsAreNobodysBusiness() async throws {
-        try await TicketTown.browse { town, browser in
-            try await town.guest(browser)
-            let held = try await browser.send(browser.open("/events/\(town.event)").form())
-            let eve = Browser(town.client.client)
+        try await TicketScene.browse { scene, browser in
+            try await scene.guest(browser)
+            let held = try await browser.send(browser.open("/events/\(scene.event)").form())
+            let eve = Browser(scene.client.client)
             try await eve.signUp("eva")
             #expect(try await eve.open(held.address).status == 404)
-            #expect(try await eve.open("/organize/\(town.event)").status == 403)
-            #expect(try await eve.open("/events/\(town.event)/door").status == 404)
+            #expect(try await eve.open("/organize/\(scene.event)").status == 403)
+            #expect(try await eve.open("/events/\(scene.event)/door").status == 404)
             #expect(try await eve.open("/console").status == 403)
         }
     }
@@ -170,8 +170,8 @@ struct TicketTown {
         let event =
             #"{"name": "Soup, bread; and \\ more", "currency": "USD", "startsAt": "2031-09-20T16:00:00Z", "#
             + #""description": "\#(String(repeating: "Grüße ", count: 30))!"}"#
-        try await TicketTown.browse(event) { town, browser in
-            let file = try await browser.open("/events/\(town.event)/calendar.ics")
+        try await TicketScene.browse(event) { scene, browser in
+            let file = try await browser.open("/events/\(scene.event)/calendar.ics")
             #expect(file.headers[.contentType] == "text/calendar; charset=utf-8")
             #expect(file.html.contains("DTSTART:20310920T160000Z\r\n"))
             #expect(file.html.contains(#"SUMMARY:Soup\, bread\; and \\ more"#))

@@ -61,22 +61,24 @@ struct CheckoutScene: Sendable {
 
     /// Submits a card on the page that a response leads to.
     @discardableResult
-    func pay(_ answer: Answer, with card: SandboxCard = .ok) throws -> Bool {
+    func pay(_ answer: APIResponse, with card: SandboxCard = .ok) throws -> Bool {
         world.pay(session: try #require(answer.json["nextAction"]["url"].string, "\(answer.text)"), with: card, at: now)
     }
 
     // MARK: The payer's requests
 
-    func post(_ path: String, _ body: String? = nil, key: String = "k") async throws -> Answer {
+    func post(_ path: String, _ body: String? = nil, key: String = "k") async throws -> APIResponse {
         let headers: HTTPFields = [.authorization: payer.authorization, .idempotencyKey: key]
         return try await client.send(.post, path, headers, body: body.map { Array($0.utf8) })
     }
 
     func get(_ path: String) async throws -> ReadJSON { try await client.send(.get, path, as: payer).json }
 
-    func follow(_ answer: Answer) async throws -> ReadJSON { try await get(try #require(answer.headers[.location])) }
+    func follow(_ answer: APIResponse) async throws -> ReadJSON {
+        try await get(try #require(answer.headers[.location]))
+    }
 
-    func patch(_ made: Answer, _ body: String) async throws -> Answer {
+    func patch(_ made: APIResponse, _ body: String) async throws -> APIResponse {
         let path = try #require(made.headers[.location])
         let tag = try await client.send(.get, path, as: payer).headers[.eTag]
         return try await client.send(.patch, path, as: payer, ifMatch: tag, body: body)
@@ -87,7 +89,7 @@ struct CheckoutScene: Sendable {
         _ source: String = checkout,
         interval: String? = nil,
         key: String = "k"
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let body = """
             {"allocations": [{"eventId": "\(event)", "amount": \(amount)}], "currency": "\(currency)", "source": \(source)
             \(interval.map { #", "interval": "\#($0)""# } ?? "")}
@@ -95,7 +97,7 @@ struct CheckoutScene: Sendable {
         return try await post(interval == nil ? "/v1/donations" : "/v1/recurring-gifts", body, key: key)
     }
 
-    func addTicketType(price: Int) async throws -> Answer {
+    func addTicketType(price: Int) async throws -> APIResponse {
         let body = #"{"name": "Seat", "price": \#(price)}"#
         return try await client.send(.post, "/v1/events/\(event)/ticket-types", as: organizer, body: body)
     }

@@ -117,14 +117,14 @@ extension Platform {
             _ = try await post("/v1/reservations/\(held)/payment", #"{"source": {"type": "wallet"}}"#, as: buyer)
             _ = try await post("/v1/events/\(event)/close", "{}", as: organizer)
 
-            let (desk, guest) = (try await signIn(organizer), try await signIn(buyer))
-            let form = try await desk.open("/organize/\(event)/money").form()
-            let mistyped = try await desk.send(
+            let (scene, guest) = (try await signIn(organizer), try await signIn(buyer))
+            let form = try await scene.open("/organize/\(event)/money").form()
+            let mistyped = try await scene.send(
                 form,
                 ["amount": "12", "from": "sales", "bankAccount": "DE02120300000000202015"]
             )
             #expect(mistyped.status == 422 && mistyped.text.contains("This IBAN has a typing error."))
-            let asked = try await desk.send(
+            let asked = try await scene.send(
                 form,
                 ["amount": "12", "from": "sales", "bankAccount": "de02120300000000202051"]
             )
@@ -137,11 +137,11 @@ extension Platform {
 
             try await server.platform.chargeBack(#require(UserID(buyer.id)), at: world)
             #expect(try await guest.open("/me/wallet").text.contains("You owe $12.00"))
-            let ending = try await desk.open("/organize/\(event)/end")
+            let ending = try await scene.open("/organize/\(event)/end")
             #expect(ending.text.contains("If you cancel, this event will owe $12.00"), "\(ending.text)")
-            _ = try await desk.send(ending.form(), ["step": "cancel"])
+            _ = try await scene.send(ending.form(), ["step": "cancel"])
             try await server.platform.work.workers.drain()
-            #expect(try await desk.open("/organize/\(event)/money").text.contains("This event owes $12.00"))
+            #expect(try await scene.open("/organize/\(event)/money").text.contains("This event owes $12.00"))
             #expect(try await !guest.open("/me/wallet").text.contains("You owe"))
             #expect(try await guest.open("/reservations/\(held)").text.contains("The event does not take place"))
             #expect(try await client.send(.get, "/v1/events/\(event)/balance", as: organizer).json["debt"].int == 1_200)

@@ -53,7 +53,7 @@ import Testing
         }
 
         @discardableResult
-        func post(_ path: String, as user: TestUser, _ body: String) async throws -> Answer {
+        func post(_ path: String, as user: TestUser, _ body: String) async throws -> APIResponse {
             let key = keys.withLockedValue { key in
                 key += 1
                 return "\(key)"
@@ -67,7 +67,8 @@ import Testing
         }
 
         @discardableResult
-        func give(_ amount: Int, _ source: String = #"{"type": "card", "token": "tok_ok"}"#) async throws -> Answer {
+        func give(_ amount: Int, _ source: String = #"{"type": "card", "token": "tok_ok"}"#) async throws -> APIResponse
+        {
             let body =
                 #"{"allocations": [{"eventId": "\#(event)", "amount": \#(amount)}], "currency": "USD", "source": \#(source)}"#
             return try await post("/v1/donations", as: donor, body)

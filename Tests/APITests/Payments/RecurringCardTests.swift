@@ -12,7 +12,7 @@ import Testing
 @Suite struct RecurringCardTests {
     private static let week = 7 * 86_400
 
-    private static func weekly(_ scene: CheckoutScene, card: SandboxCard = .ok) async throws -> Answer {
+    private static func weekly(_ scene: CheckoutScene, card: SandboxCard = .ok) async throws -> APIResponse {
         let made = try await scene.give(500, interval: "weekly")
         try scene.pay(made, with: card)
         #expect(try await scene.follow(made)["status"].string == "active")
@@ -24,7 +24,11 @@ import Testing
         try await scene.pass(30, steps: 3)
     }
 
-    private static func changeCard(_ scene: CheckoutScene, _ made: Answer, key: String = "c") async throws -> Answer {
+    private static func changeCard(
+        _ scene: CheckoutScene,
+        _ made: APIResponse,
+        key: String = "c"
+    ) async throws -> APIResponse {
         let path = try #require(made.headers[.location]) + "/card"
         return try await scene.post(path, #"{"source": \#(CheckoutScene.checkout)}"#, key: key)
     }

@@ -92,7 +92,7 @@ struct PersonalDataWorld {
         _ uri: String,
         _ body: String,
         as user: TestUser
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         let key = "key-" + String(UInt64.random(in: 0 ... .max), radix: 2)
         return try await client.send(
             .post,
@@ -141,7 +141,7 @@ struct PersonalDataWorld {
         try #require(answer.status == 200, "\(answer.text)")
     }
 
-    func deleteAccount(password: String = password) async throws -> Answer {
+    func deleteAccount(password: String = password) async throws -> APIResponse {
         try await client.send(.delete, "/v1/users/me", as: zelda, body: #"{"password": "\#(password)"}"#)
     }
 

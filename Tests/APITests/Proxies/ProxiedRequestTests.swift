@@ -92,7 +92,7 @@ import Testing
 }
 
 extension TestServer.Client {
-    fileprivate func post(_ path: String, _ body: String, from address: String) async throws -> Answer {
+    fileprivate func post(_ path: String, _ body: String, from address: String) async throws -> APIResponse {
         try await send(.post, path, [.authorization: "", .forwardedAddresses: address], body: body)
     }
 

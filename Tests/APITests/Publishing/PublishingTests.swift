@@ -6,7 +6,11 @@ import Testing
 @testable import API
 
 @Suite struct PublishingTests {
-    private static func create(_ more: String, _ client: TestServer.Client, as user: TestUser) async throws -> Answer {
+    private static func create(
+        _ more: String,
+        _ client: TestServer.Client,
+        as user: TestUser
+    ) async throws -> APIResponse {
         try await client.send(
             .post,
             "/v1/events",
@@ -22,7 +26,7 @@ import Testing
             #expect(made.json["draft"] == .bool(true) && made.json["hidden"] == .null, "\(made.text)")
             let id = try #require(made.json["id"].string)
             let (path, visitor) = ("/v1/events/\(id)", Browser(client.client))
-            func post(_ path: String, _ body: String, key: String) async throws -> Answer {
+            func post(_ path: String, _ body: String, key: String) async throws -> APIResponse {
                 try await client.send(
                     .post,
                     path,
@@ -78,7 +82,7 @@ import Testing
                 #expect(try await client.send(.post, "/v1/events/\(id)/publish", as: olga).json["slug"].string == slug)
                 ids.append(id)
             }
-            func rename(_ id: String, _ slug: String) async throws -> Answer {
+            func rename(_ id: String, _ slug: String) async throws -> APIResponse {
                 let tag = try await client.send(.get, "/v1/events/\(id)").headers[.eTag]
                 return try await client.send(
                     .patch,

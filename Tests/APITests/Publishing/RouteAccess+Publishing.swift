@@ -6,8 +6,8 @@ import Testing
 extension RouteAccess.Part {
     static let publishing = Self(
         table: [
-            "POST /v1/events/:event/publish": .users(foreign: 403), "GET /v1/events/:event/qr": .knownOrNot,
-            "GET /v1/events/:event/picture": .knownOrNot, "PUT /v1/events/:event/picture": .users(foreign: 403),
+            "POST /v1/events/:event/publish": .users(foreign: 403), "GET /v1/events/:event/qr": .optionalToken,
+            "GET /v1/events/:event/picture": .optionalToken, "PUT /v1/events/:event/picture": .users(foreign: 403),
             "DELETE /v1/events/:event/picture": .users(foreign: 403),
             "GET /v1/organizations/:id/drafts": .users(foreign: 403),
         ]
@@ -31,7 +31,7 @@ enum SamplePicture {
 }
 
 extension TestServer.Client {
-    func setPicture(_ bytes: [UInt8], of event: String, as user: TestUser) async throws -> Answer {
+    func setPicture(_ bytes: [UInt8], of event: String, as user: TestUser) async throws -> APIResponse {
         let headers: HTTPFields = [.authorization: user.authorization, .contentType: "image/jpeg"]
         // The servers of all concurrent tests share one converter and its queue.
         while true {

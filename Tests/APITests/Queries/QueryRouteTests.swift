@@ -7,7 +7,7 @@ import Testing
     @Test func aQueryReturnsItsRowsAtASnapshot() async throws {
         try await TestServer().test { client async throws in
             let ada = try await client.user("ada")
-            func post(_ path: String, _ body: String) async throws -> Answer {
+            func post(_ path: String, _ body: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
                 return try await client.send(.post, path, headers, body: Array(body.utf8))
             }
@@ -42,7 +42,7 @@ import Testing
     @Test func mistakesAreNamedAndOtherOrganizationsAreRefused() async throws {
         try await TestServer().test { client async throws in
             let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
-            func post(_ members: String) async throws -> Answer {
+            func post(_ members: String) async throws -> APIResponse {
                 try await client.send(.post, "/v1/queries", as: ada, body: "{\(members)}")
             }
             let wrong = try await post(#""query": "select id,\n  emial from gifts""#)

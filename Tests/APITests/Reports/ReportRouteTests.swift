@@ -16,7 +16,7 @@ import Testing
         try await server.test { client async throws in
             let ada = try await client.user("ada")
             let event = try await client.giveToOwnEvent(ada)
-            func request(_ format: String) async throws -> Answer {
+            func request(_ format: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: format]
                 let body = #"{"query": "\#(Self.query)", "format": "\#(format)"}"#
                 return try await client.send(.post, "/v1/reports", headers, body: body)

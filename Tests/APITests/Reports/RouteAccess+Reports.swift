@@ -5,14 +5,14 @@ import Testing
 extension RouteAccess.Part {
     static let reports = Self(
         table: [
-            "GET /v1/reports": .himself, "POST /v1/reports": .himself,
+            "GET /v1/reports": .ownData, "POST /v1/reports": .ownData,
             "GET /v1/reports/:report": .users(foreign: 404), "DELETE /v1/reports/:report": .users(foreign: 404),
             "GET /v1/reports/:report/file": .users(foreign: 404),
-            "GET /v1/report-definitions": .himself, "POST /v1/report-definitions": .himself,
+            "GET /v1/report-definitions": .ownData, "POST /v1/report-definitions": .ownData,
             "GET /v1/report-definitions/:definition": .users(foreign: 404),
             "PATCH /v1/report-definitions/:definition": .users(foreign: 404),
             "DELETE /v1/report-definitions/:definition": .users(foreign: 404),
-            "GET /v1/report-schedules": .himself, "POST /v1/report-schedules": .himself,
+            "GET /v1/report-schedules": .ownData, "POST /v1/report-schedules": .ownData,
             "GET /v1/report-schedules/:schedule": .users(foreign: 404),
             "PATCH /v1/report-schedules/:schedule": .users(foreign: 404),
             "DELETE /v1/report-schedules/:schedule": .users(foreign: 404),

@@ -35,9 +35,9 @@ final class Browser: Sendable {
             let forms = html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines()).map { found in
                 WebForm(head: String(found.1), body: String(found.2), on: address)
             }
-            let place = action ?? String(address.prefix { $0 != "?" })
-            let found = forms.first { $0.isPost && [place, place + "?send"].contains($0.action) }
-            return try #require(found, "no form for \(place) in \(text)")
+            let target = action ?? String(address.prefix { $0 != "?" })
+            let found = forms.first { $0.isPost && [target, target + "?send"].contains($0.action) }
+            return try #require(found, "no form for \(target) in \(text)")
         }
     }
 
@@ -129,12 +129,12 @@ final class Browser: Sendable {
                 body: body.map { ByteBuffer(string: $0) }
             )
             for cookie in response.headers[values: .setCookie] { keep(cookie) }
-            guard [302, 303].contains(response.status.code), let place = response.headers[.location] else {
+            guard [302, 303].contains(response.status.code), let target = response.headers[.location] else {
                 let html = String(buffer: response.body)
                 return Window(address: address, status: response.status.code, headers: response.headers, html: html)
             }
             // What follows the # stays in the browser.
-            (method, address, body) = (.get, String(place.prefix { $0 != "#" }), nil)
+            (method, address, body) = (.get, String(target.prefix { $0 != "#" }), nil)
         }
         Issue.record("\(address) leads in circles")
         throw CancellationError()

@@ -54,7 +54,7 @@ struct Contract: Sendable {
         return best?.methods.object?[name]
     }
 
-    func check(_ method: HTTPRequest.Method, _ uri: String, _ answer: Answer) {
+    func check(_ method: HTTPRequest.Method, _ uri: String, _ answer: APIResponse) {
         guard let operation = operation(method, uri) else {
             #expect([404, 405, 501].contains(answer.status), "\(method) \(uri) is not described: \(answer.status)")
             return
@@ -72,8 +72,8 @@ struct Contract: Sendable {
         }
         guard mediaType.hasSuffix("json"), answer.headers[.contentDisposition] == nil else { return }
         let isProblem = mediaType == "application/problem+json"
-        for fault in faults(of: answer.json, in: content["schema"], isOpen: isProblem) {
-            Issue.record("\(method) \(uri): \(answer.status): \(fault) in \(answer.text.prefix(300))")
+        for violation in violations(of: answer.json, in: content["schema"], isOpen: isProblem) {
+            Issue.record("\(method) \(uri): \(answer.status): \(violation) in \(answer.text.prefix(300))")
         }
     }
 
@@ -87,41 +87,43 @@ struct Contract: Sendable {
     /// Why a value does not fit a schema, as far as schemas of ours go.
     ///
     /// - Parameter isOpen: Whether there may be members that are not described, as problems have them.
-    func faults(of value: ReadJSON, in schema: ReadJSON, isOpen: Bool, at place: String = "") -> [String] {
-        if schema["$ref"].string != nil { return faults(of: value, in: resolved(schema), isOpen: isOpen, at: place) }
-        var found = (schema["allOf"].array ?? []).flatMap { faults(of: value, in: $0, isOpen: isOpen, at: place) }
+    func violations(of value: ReadJSON, in schema: ReadJSON, isOpen: Bool, at pointer: String = "") -> [String] {
+        if schema["$ref"].string != nil {
+            return violations(of: value, in: resolved(schema), isOpen: isOpen, at: pointer)
+        }
+        var found = (schema["allOf"].array ?? []).flatMap { violations(of: value, in: $0, isOpen: isOpen, at: pointer) }
         for name in ["oneOf", "anyOf"] {
             guard let schemas = schema[name].array else { continue }
-            let fitting = schemas.count { faults(of: value, in: $0, isOpen: isOpen, at: place).isEmpty }
-            if fitting == 0 || name == "oneOf" && fitting > 1 { found.append("\(place) fits \(fitting) of \(name)") }
+            let fitting = schemas.count { violations(of: value, in: $0, isOpen: isOpen, at: pointer).isEmpty }
+            if fitting == 0 || name == "oneOf" && fitting > 1 { found.append("\(pointer) fits \(fitting) of \(name)") }
         }
         if let choices = schema["enum"].array, !choices.contains(value) {
-            found.append("\(place) is none of \(choices)")
+            found.append("\(pointer) is none of \(choices)")
         }
         let types = schema["type"].array?.compactMap(\.string) ?? [schema["type"].string].compactMap { $0 }
         if !types.isEmpty, !types.contains(value.typeName), value.int == nil || !types.contains("number") {
-            return found + ["\(place) is \(value.typeName), not \(types.joined(separator: " or "))"]
+            return found + ["\(pointer) is \(value.typeName), not \(types.joined(separator: " or "))"]
         }
         if let members = value.object {
             for name in schema["required"].array?.compactMap(\.string) ?? [] where members[name] == nil {
-                found.append("\(place)/\(name) is missing")
+                found.append("\(pointer)/\(name) is missing")
             }
             let properties = schema["properties"].object ?? [:]
             for (name, member) in members {
                 if let known = properties[name] {
-                    found += faults(of: member, in: known, isOpen: isOpen, at: "\(place)/\(name)")
+                    found += violations(of: member, in: known, isOpen: isOpen, at: "\(pointer)/\(name)")
                 } else if schema["additionalProperties"] == .bool(false) || !properties.isEmpty && !isOpen {
-                    found.append("\(place)/\(name) is not described")
+                    found.append("\(pointer)/\(name) is not described")
                 }
             }
         }
         for (number, element) in (value.array ?? []).enumerated() {
-            found += faults(of: element, in: schema["items"], isOpen: isOpen, at: "\(place)/\(number)")
+            found += violations(of: element, in: schema["items"], isOpen: isOpen, at: "\(pointer)/\(number)")
         }
         if let text = value.string, let pattern = schema["pattern"].string,
             let expression = try? Regex(pattern), text.firstMatch(of: expression) == nil
         {
-            found.append("\(place) does not match \(pattern)")
+            found.append("\(pointer) does not match \(pattern)")
         }
         return found
     }

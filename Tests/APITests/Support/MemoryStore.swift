@@ -12,7 +12,7 @@ final class MemoryStore: KeyValueService {
         /// Requests that came without a task.
         var directRequests = 0
         /// Their answers, while somebody wants them to wait.
-        var heldAnswers: [@Sendable () -> Void]?
+        var heldResponses: [@Sendable () -> Void]?
     }
 
     let state = NIOLockedValueBox(State())
@@ -34,7 +34,7 @@ final class MemoryStore: KeyValueService {
     }
 
     func value(of key: [UInt8], _ consistency: ReadConsistency) async throws(KeyValueError) -> VersionedValue? {
-        try answer { state throws(KeyValueError) in
+        try respond { state throws(KeyValueError) in
             state.consistencies.append(consistency)
             return state.values[key]
         }
@@ -46,7 +46,7 @@ final class MemoryStore: KeyValueService {
         if condition: WriteCondition,
         patience: Duration
     ) async throws(KeyValueError) -> KeyVersion {
-        try answer { state throws(KeyValueError) in
+        try respond { state throws(KeyValueError) in
             try Self.check(condition, state.values[key]?.version)
             state.lastVersion += 1
             let version = KeyVersion(state.lastVersion)
@@ -60,7 +60,7 @@ final class MemoryStore: KeyValueService {
         trace: String,
         reply: @escaping @Sendable (Result<VersionedValue?, KeyValueError>) -> Void
     ) {
-        answerDirectly(trace, reply) { state in
+        respondDirectly(trace, reply) { state in
             state.consistencies.append(.linearizable)
             return state.values[key]
         }
@@ -73,7 +73,7 @@ final class MemoryStore: KeyValueService {
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
     ) {
-        answerDirectly(trace, reply) { state in
+        respondDirectly(trace, reply) { state in
             state.lastVersion += 1
             let version = KeyVersion(state.lastVersion)
             state.values[key] = VersionedValue(bytes: value, version: version)
@@ -81,35 +81,35 @@ final class MemoryStore: KeyValueService {
         }
     }
 
-    /// Has direct requests wait for their answers until ``letGo()``.
-    func hold() { state.withLockedValue { $0.heldAnswers = [] } }
+    /// Has direct requests wait for their answers until ``releaseHeld()``.
+    func hold() { state.withLockedValue { $0.heldResponses = [] } }
 
-    func letGo() {
+    func releaseHeld() {
         let held = state.withLockedValue { state in
-            defer { state.heldAnswers = nil }
-            return state.heldAnswers ?? []
+            defer { state.heldResponses = nil }
+            return state.heldResponses ?? []
         }
-        for answer in held { answer() }
+        for respond in held { respond() }
     }
 
-    private func answerDirectly<Answer: Sendable>(
+    private func respondDirectly<Response: Sendable>(
         _ trace: String,
-        _ reply: @escaping @Sendable (Result<Answer, KeyValueError>) -> Void,
-        _ body: (inout State) -> Answer
+        _ reply: @escaping @Sendable (Result<Response, KeyValueError>) -> Void,
+        _ body: (inout State) -> Response
     ) {
         state.withLockedValue { $0.directRequests += 1 }
         let result = RequestTrace.$id.withValue(trace) {
-            Result { () throws(KeyValueError) in try answer { state throws(KeyValueError) in body(&state) } }
+            Result { () throws(KeyValueError) in try respond { state throws(KeyValueError) in body(&state) } }
         }
         let isHeld = state.withLockedValue { state in
-            state.heldAnswers?.append { reply(result) }
-            return state.heldAnswers != nil
+            state.heldResponses?.append { reply(result) }
+            return state.heldResponses != nil
         }
         if !isHeld { reply(result) }
     }
 
     func delete(_ key: [UInt8], if condition: WriteCondition, patience: Duration) async throws(KeyValueError) {
-        try answer { state throws(KeyValueError) in
+        try respond { state throws(KeyValueError) in
             try Self.check(condition, state.values[key]?.version)
             state.values[key] = nil
         }
@@ -122,7 +122,7 @@ final class MemoryStore: KeyValueService {
         limit: Int,
         _ consistency: ReadConsistency
     ) async throws(KeyValueError) -> KeyValuePage {
-        try answer { state throws(KeyValueError) in
+        try respond { state throws(KeyValueError) in
             state.consistencies.append(consistency)
             let found = state.values.filter { $0.key.starts(with: prefix) }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }
@@ -135,10 +135,10 @@ final class MemoryStore: KeyValueService {
         }
     }
 
-    private func answer<Answer>(
-        _ body: (inout State) throws(KeyValueError) -> Answer
-    ) throws(KeyValueError) -> Answer {
-        let result = state.withLockedValue { state -> Result<Answer, KeyValueError> in
+    private func respond<Response>(
+        _ body: (inout State) throws(KeyValueError) -> Response
+    ) throws(KeyValueError) -> Response {
+        let result = state.withLockedValue { state -> Result<Response, KeyValueError> in
             state.traces.append(RequestTrace.id)
             if let failure = state.failure { return .failure(failure) }
             do throws(KeyValueError) { return .success(try body(&state)) } catch { return .failure(error) }

@@ -10,7 +10,7 @@ struct RawConnection: Sendable {
     /// - Parameter opening: Said at once. The script may have to wait for a thread, for longer than a server waits for a request.
     static func with<Value: Sendable>(
         port: Int,
-        saying opening: String = "",
+        sending opening: String = "",
         _ script: @Sendable (inout Conversation) async throws -> Value
     ) async throws -> Value {
         let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
@@ -46,7 +46,7 @@ struct RawConnection: Sendable {
     struct Conversation {
         var inbound: NIOAsyncChannelInboundStream<ByteBuffer>.AsyncIterator
         let outbound: NIOAsyncChannelOutboundWriter<ByteBuffer>
-        private(set) var heard = ""
+        private(set) var received = ""
 
         init(
             inbound: NIOAsyncChannelInboundStream<ByteBuffer>.AsyncIterator,
@@ -56,29 +56,29 @@ struct RawConnection: Sendable {
             self.outbound = outbound
         }
 
-        mutating func say(_ text: String) async throws { try await say(Array(text.utf8)) }
+        mutating func send(_ text: String) async throws { try await send(Array(text.utf8)) }
 
-        mutating func say(_ bytes: [UInt8]) async throws { try await outbound.write(ByteBuffer(bytes: bytes)) }
+        mutating func send(_ bytes: [UInt8]) async throws { try await outbound.write(ByteBuffer(bytes: bytes)) }
 
         /// Says nothing more, but goes on to listen.
         func finish() { outbound.finish() }
 
         /// Hears the next part, however long it is.
-        mutating func hearSome() async throws {
-            if let part = try await inbound.next(isolation: #isolation) { heard += String(buffer: part) }
+        mutating func receiveSome() async throws {
+            if let part = try await inbound.next(isolation: #isolation) { received += String(buffer: part) }
         }
 
         /// Everything that was heard, once it ends with a text or the server has closed.
-        mutating func hear(until end: String? = nil) async throws -> String {
+        mutating func receive(until end: String? = nil) async throws -> String {
             do {
-                while end.map({ !heard.hasSuffix($0) }) ?? true {
+                while end.map({ !received.hasSuffix($0) }) ?? true {
                     guard let part = try await inbound.next(isolation: #isolation) else { break }
-                    heard += String(buffer: part)
+                    received += String(buffer: part)
                 }
             } catch is IOError {
                 // The server has closed while something was on its way to it.
             }
-            return heard
+            return received
         }
     }
 }

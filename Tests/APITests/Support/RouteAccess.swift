@@ -6,14 +6,14 @@ enum RouteAccess: Sendable {
     /// Needs no token, and looks at none.
     case everybody
     /// Needs no token; refuses one that does not hold.
-    case knownOrNot
+    case optionalToken
     /// For users. Somebody who asks for what is another's gets this status.
     case users(foreign: Int)
     /// For administrators.
     case admins
 
     /// What is asked of a user about himself: there is nothing of another's to ask for.
-    static let himself = users(foreign: 200)
+    static let ownData = users(foreign: 200)
 
     /// The rows of one capability.
     struct Part {
@@ -49,23 +49,23 @@ enum RouteAccess: Sendable {
         "GET /.well-known/jwks.json": .everybody, "GET /openapi.json": .everybody, "GET /docs": .everybody,
         "POST /v1/users": .everybody, "POST /v1/sessions": .everybody, "POST /v1/sessions/refresh": .everybody,
 
-        "GET /v1/events": .knownOrNot, "GET /v1/events/:event": .knownOrNot,
-        "GET /v1/events/:event/totals": .knownOrNot,
+        "GET /v1/events": .optionalToken, "GET /v1/events/:event": .optionalToken,
+        "GET /v1/events/:event/totals": .optionalToken,
 
-        "GET /v1/users/me": .himself, "PATCH /v1/users/me": .himself, "PUT /v1/users/me/password": .himself,
-        "DELETE /v1/sessions/current": .himself, "GET /v1/users/me/donations": .himself,
-        "GET /v1/wallet": .himself, "GET /v1/wallet/entries": .himself, "POST /v1/wallet/top-ups": .himself,
-        "POST /v1/donations": .himself, "POST /v1/events": .himself,
-        "GET /v1/organizations": .himself, "POST /v1/organizations": .himself,
+        "GET /v1/users/me": .ownData, "PATCH /v1/users/me": .ownData, "PUT /v1/users/me/password": .ownData,
+        "DELETE /v1/sessions/current": .ownData, "GET /v1/users/me/donations": .ownData,
+        "GET /v1/wallet": .ownData, "GET /v1/wallet/entries": .ownData, "POST /v1/wallet/top-ups": .ownData,
+        "POST /v1/donations": .ownData, "POST /v1/events": .ownData,
+        "GET /v1/organizations": .ownData, "POST /v1/organizations": .ownData,
 
         "GET /v1/wallet/top-ups/:topUp": .users(foreign: 404), "GET /v1/donations/:donation": .users(foreign: 404),
         "GET /v1/transactions/:transaction": .users(foreign: 404),
-        "POST /v1/recurring-gifts": .himself, "GET /v1/users/me/recurring-gifts": .himself,
+        "POST /v1/recurring-gifts": .ownData, "GET /v1/users/me/recurring-gifts": .ownData,
         "GET /v1/recurring-gifts/:gift": .users(foreign: 404), "PATCH /v1/recurring-gifts/:gift": .users(foreign: 404),
         "DELETE /v1/recurring-gifts/:gift": .users(foreign: 404),
         "POST /v1/recurring-gifts/:gift/card": .users(foreign: 404),
         "POST /v1/payments/:payment/cancel": .users(foreign: 404),
-        "GET /v1/users/me/payments": .himself, "GET /v1/payments/:payment": .users(foreign: 404),
+        "GET /v1/users/me/payments": .ownData, "GET /v1/payments/:payment": .users(foreign: 404),
         // Its signature says who asks.
         "POST /v1/gateway/callbacks": .everybody,
         "POST /v1/donations/:donation/refunds": .users(foreign: 404),
@@ -100,11 +100,12 @@ enum RouteAccess: Sendable {
         "PUT /v1/organizations/:id/members/:user": .users(foreign: 403),
         "DELETE /v1/organizations/:id/members/:user": .users(foreign: 403),
 
-        "GET /v1/events/:event/ticket-types": .knownOrNot, "GET /v1/events/:event/ticket-types/:type": .knownOrNot,
-        "GET /v1/events/:event/availability": .knownOrNot,
+        "GET /v1/events/:event/ticket-types": .optionalToken,
+        "GET /v1/events/:event/ticket-types/:type": .optionalToken,
+        "GET /v1/events/:event/availability": .optionalToken,
         "POST /v1/events/:event/ticket-types": .users(foreign: 403),
         "PATCH /v1/events/:event/ticket-types/:type": .users(foreign: 403),
-        "POST /v1/reservations": .himself, "GET /v1/users/me/reservations": .himself,
+        "POST /v1/reservations": .ownData, "GET /v1/users/me/reservations": .ownData,
         "GET /v1/reservations/:reservation": .users(foreign: 404),
         "DELETE /v1/reservations/:reservation": .users(foreign: 404),
         "POST /v1/reservations/:reservation/payment": .users(foreign: 404),
@@ -116,24 +117,24 @@ enum RouteAccess: Sendable {
         "POST /v1/events/:event/promo-codes/end": .users(foreign: 404),
         // Everybody may wait; there are places here.
         "GET /v1/events/:event/waitlist": .users(foreign: 404), "POST /v1/events/:event/waitlist": .users(foreign: 422),
-        "GET /v1/users/me/waitlist": .himself, "DELETE /v1/waitlist/:entry": .users(foreign: 404),
-        "GET /v1/users/me/tickets": .himself, "GET /v1/tickets/:ticket": .users(foreign: 404),
-        "GET /v1/users/me/donations/statement": .himself,
+        "GET /v1/users/me/waitlist": .ownData, "DELETE /v1/waitlist/:entry": .users(foreign: 404),
+        "GET /v1/users/me/tickets": .ownData, "GET /v1/tickets/:ticket": .users(foreign: 404),
+        "GET /v1/users/me/donations/statement": .ownData,
         "GET /v1/tickets/:ticket/paper": .users(foreign: 404),
         "GET /v1/donations/:donation/receipt": .users(foreign: 404),
         "GET /v1/transactions/:transaction/receipt": .users(foreign: 404),
-        "GET /v1/users/me/export": .himself, "DELETE /v1/users/me": .himself,
+        "GET /v1/users/me/export": .ownData, "DELETE /v1/users/me": .ownData,
         "GET /v1/users/:id/export": .admins, "DELETE /v1/users/:id": .admins, "GET /v1/users/:id/erasure": .admins,
         "GET /v1/tickets/:ticket/qr": .users(foreign: 404), "POST /v1/tickets/:ticket/transfer": .users(foreign: 404),
         // Whose ticket it is decides what is answered.
-        "POST /v1/check-ins": .himself, "GET /v1/events/:event/door": .users(foreign: 404),
+        "POST /v1/check-ins": .ownData, "GET /v1/events/:event/door": .users(foreign: 404),
         "GET /v1/events/:event/check-ins": .users(foreign: 404),
 
-        "GET /v1/notifications": .himself, "PUT /v1/notifications/read": .himself,
-        "GET /v1/notifications/feed": .himself, "GET /v1/events/:event/feed": .users(foreign: 200),
-        "GET /v1/users/me/notification-settings": .himself, "PATCH /v1/users/me/notification-settings": .himself,
+        "GET /v1/notifications": .ownData, "PUT /v1/notifications/read": .ownData,
+        "GET /v1/notifications/feed": .ownData, "GET /v1/events/:event/feed": .users(foreign: 200),
+        "GET /v1/users/me/notification-settings": .ownData, "PATCH /v1/users/me/notification-settings": .ownData,
         // A device that is another's is none of the caller's: there is nothing to forget.
-        "POST /v1/users/me/devices": .himself, "DELETE /v1/users/me/devices/:device": .users(foreign: 204),
+        "POST /v1/users/me/devices": .ownData, "DELETE /v1/users/me/devices/:device": .users(foreign: 204),
         "POST /v1/password-resets": .everybody, "POST /v1/password-resets/complete": .everybody,
         "GET /password-reset": .everybody, "GET /v1/unsubscribe/:token": .everybody,
         "POST /v1/unsubscribe/:token": .everybody,
@@ -147,7 +148,7 @@ enum RouteAccess: Sendable {
         "GET /v1/webhooks/:webhook/deliveries": .users(foreign: 404),
         "POST /v1/webhooks/:webhook/deliveries/:delivery/redeliver": .users(foreign: 404),
         "GET /v1/deliveries": .admins, "POST /v1/deliveries/:delivery/redeliver": .admins,
-        "DELETE /v1/users/me/bounce": .himself, "DELETE /v1/users/:id/bounce": .admins, "POST /v1/mail/test": .admins,
+        "DELETE /v1/users/me/bounce": .ownData, "DELETE /v1/users/:id/bounce": .admins, "POST /v1/mail/test": .admins,
         "GET /v1/events/:event/listing": .users(foreign: 403), "GET /v1/moderation/events": .admins,
         "POST /v1/events/:event/hide": .admins, "POST /v1/events/:event/show": .admins,
         "GET /v1/moderation/approved-organizers": .admins, "GET /v1/moderation/blocked-users": .admins,
@@ -159,11 +160,11 @@ enum RouteAccess: Sendable {
         "GET /v1/users": .admins, "GET /v1/users/:id": .admins, "PUT /v1/users/:id/roles": .admins,
         "DELETE /v1/users/:id/sessions": .admins,
         "GET /v1/users/:id/second-factor": .admins, "DELETE /v1/users/:id/second-factor": .admins,
-        "GET /v1/users/me/second-factor": .himself, "POST /v1/users/me/second-factor": .himself,
-        "POST /v1/users/me/second-factor/activate": .himself, "POST /v1/users/me/second-factor/remove": .himself,
-        "POST /v1/users/me/second-factor/recovery-codes": .himself,
-        "POST /v1/users/me/email/confirmation": .himself, "POST /v1/users/me/email/confirm": .himself,
-        "POST /v1/users/me/phone/confirmation": .himself, "POST /v1/users/me/phone/confirm": .himself,
+        "GET /v1/users/me/second-factor": .ownData, "POST /v1/users/me/second-factor": .ownData,
+        "POST /v1/users/me/second-factor/activate": .ownData, "POST /v1/users/me/second-factor/remove": .ownData,
+        "POST /v1/users/me/second-factor/recovery-codes": .ownData,
+        "POST /v1/users/me/email/confirmation": .ownData, "POST /v1/users/me/email/confirm": .ownData,
+        "POST /v1/users/me/phone/confirmation": .ownData, "POST /v1/users/me/phone/confirm": .ownData,
         "POST /v1/email-confirmations": .everybody, "POST /v1/email-changes/undo": .everybody,
         "GET /v1/kv": .admins, "PUT /v1/kv": .admins, "DELETE /v1/kv": .admins,
         "GET /v1/kv/**": .admins, "PUT /v1/kv/**": .admins, "DELETE /v1/kv/**": .admins,

@@ -28,7 +28,7 @@ extension TestServer.Client {
         return Array(body.text.readableBytesView)
     }
 
-    func signUp(_ username: String) async throws -> Answer {
+    func signUp(_ username: String) async throws -> APIResponse {
         try await send(.post, "/v1/users", [.authorization: ""], body: Self.signUpBody(username))
     }
 
@@ -50,7 +50,7 @@ extension TestServer.Client {
         )
     }
 
-    func refresh(_ token: String) async throws -> Answer {
+    func refresh(_ token: String) async throws -> APIResponse {
         let body = JSON.object([("refreshToken", .string(token))]).text
         return try await send(.post, "/v1/sessions/refresh", [.authorization: ""], body: Array(body.readableBytesView))
     }
@@ -62,7 +62,7 @@ extension TestServer.Client {
         as user: TestUser,
         ifMatch tag: String? = nil,
         body: String? = nil
-    ) async throws -> Answer {
+    ) async throws -> APIResponse {
         var headers: HTTPFields = [.authorization: user.authorization]
         headers[.ifMatch] = tag
         return try await send(method, uri, headers, body: body.map { Array($0.utf8) })

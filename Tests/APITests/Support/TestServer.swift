@@ -152,7 +152,7 @@ struct TestServer {
             _ uri: String,
             _ headers: HTTPFields = [:],
             body: [UInt8]? = nil
-        ) async throws -> Answer {
+        ) async throws -> APIResponse {
             var headers = headers
             if headers[.authorization] == nil { headers[.authorization] = "Bearer \(token)" }
             if headers[.authorization] == "" { headers[.authorization] = nil }
@@ -162,7 +162,7 @@ struct TestServer {
                 headers: headers,
                 body: body.map { ByteBuffer(bytes: $0) }
             )
-            let answer = Answer(response: response)
+            let answer = APIResponse(response: response)
             contract?.check(method, uri, answer)
             return answer
         }
@@ -172,12 +172,12 @@ struct TestServer {
             _ uri: String,
             _ headers: HTTPFields = [:],
             body: String
-        ) async throws -> Answer { try await send(method, uri, headers, body: Array(body.utf8)) }
+        ) async throws -> APIResponse { try await send(method, uri, headers, body: Array(body.utf8)) }
     }
 }
 
 /// What came back.
-struct Answer: Sendable {
+struct APIResponse: Sendable {
     let response: TestResponse
 
     var status: Int { response.status.code }

@@ -4,7 +4,7 @@ import Testing
 extension RouteAccess.Part {
     static let support = Self(
         table: [
-            "GET /v1/support/cases": .himself, "POST /v1/support/cases": .himself,
+            "GET /v1/support/cases": .ownData, "POST /v1/support/cases": .ownData,
             "GET /v1/support/cases/:case": .users(foreign: 404), "PATCH /v1/support/cases/:case": .users(foreign: 404),
             "GET /v1/support/cases/:case/messages": .users(foreign: 404),
             "POST /v1/support/cases/:case/messages": .users(foreign: 404),

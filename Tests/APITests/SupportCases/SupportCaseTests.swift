@@ -9,258 +9,260 @@ import Testing
 
 @Suite struct SupportCaseTests {
     @Test func aCaseGoesThroughItsLifeCycle() async throws {
-        try await SupportDesk.run { desk in
-            let (jo, gil, path) = (desk.jo, desk.gil, try await desk.raise())
-            let new = try await desk.get(path, as: jo).json
+        try await SupportScene.run { scene in
+            let (jo, gil, path) = (scene.jo, scene.gil, try await scene.raise())
+            let new = try await scene.get(path, as: jo).json
             #expect(new["number"].int == 1_001 && new["status"].string == "new" && new["team"].string == "general")
-            #expect(try await desk.post(path + "/wait", as: gil).code == "illegal-transition")
-            #expect(try await desk.post(path + "/claim", as: jo).status == 403)
-            #expect(try await desk.patch(path, as: jo, #"{"priority": "urgent"}"#).status == 403)
-            #expect(try await desk.say("Psst", in: path, as: jo, #", "internal": true"#).status == 403)
-            #expect(try await desk.post(path + "/rating", as: jo, #"{"score": 5}"#).code == "not-closed")
+            #expect(try await scene.post(path + "/wait", as: gil).code == "illegal-transition")
+            #expect(try await scene.post(path + "/claim", as: jo).status == 403)
+            #expect(try await scene.patch(path, as: jo, #"{"priority": "urgent"}"#).status == 403)
+            #expect(try await scene.say("Psst", in: path, as: jo, #", "internal": true"#).status == 403)
+            #expect(try await scene.post(path + "/rating", as: jo, #"{"score": 5}"#).code == "not-closed")
 
-            try await desk.say("Hello", in: path, as: gil)
-            #expect(try await desk.get(path, as: jo).json["assigneeId"].string == gil.id)
-            let pending = try await desk.post(path + "/wait", as: gil)
+            try await scene.say("Hello", in: path, as: gil)
+            #expect(try await scene.get(path, as: jo).json["assigneeId"].string == gil.id)
+            let pending = try await scene.post(path + "/wait", as: gil)
             #expect(pending.json["status"].string == "pending")
-            #expect(try await desk.post(path + "/wait", as: gil).bytes == pending.bytes)
-            try await desk.say("Here", in: path, as: jo)
-            #expect(try await desk.status(path) == "open")
-            #expect(try await desk.post(path + "/close", as: jo).json["status"].string == "closed")
-            #expect(try await desk.post(path + "/rating", as: gil, #"{"score": 5}"#).status == 403)
-            #expect(try await desk.post(path + "/rating", as: jo, #"{"score": 4}"#).status == 201)
-            #expect(try await desk.post(path + "/rating", as: jo, #"{"score": 1}"#).code == "already-rated")
-            #expect(try await desk.post(path + "/reopen", as: jo).json["status"].string == "open")
+            #expect(try await scene.post(path + "/wait", as: gil).bytes == pending.bytes)
+            try await scene.say("Here", in: path, as: jo)
+            #expect(try await scene.status(path) == "open")
+            #expect(try await scene.post(path + "/close", as: jo).json["status"].string == "closed")
+            #expect(try await scene.post(path + "/rating", as: gil, #"{"score": 5}"#).status == 403)
+            #expect(try await scene.post(path + "/rating", as: jo, #"{"score": 4}"#).status == 201)
+            #expect(try await scene.post(path + "/rating", as: jo, #"{"score": 1}"#).code == "already-rated")
+            #expect(try await scene.post(path + "/reopen", as: jo).json["status"].string == "open")
 
-            try await desk.post(path + "/wait", as: gil)
-            try await desk.pass(hours: 14 * 24 - 1)
-            #expect(try await desk.status(path) == "pending")
-            try await desk.pass(hours: 2)
-            #expect(try await desk.status(path) == "closed")
-            try await desk.pass(hours: 30 * 24 + 1)
-            #expect(try await desk.say("Late", in: path, as: jo).code == "illegal-transition")
-            #expect(try await desk.post(path + "/reopen", as: jo).code == "illegal-transition")
+            try await scene.post(path + "/wait", as: gil)
+            try await scene.pass(hours: 14 * 24 - 1)
+            #expect(try await scene.status(path) == "pending")
+            try await scene.pass(hours: 2)
+            #expect(try await scene.status(path) == "closed")
+            try await scene.pass(hours: 30 * 24 + 1)
+            #expect(try await scene.say("Late", in: path, as: jo).code == "illegal-transition")
+            #expect(try await scene.post(path + "/reopen", as: jo).code == "illegal-transition")
             let events = "created answered waiting replied closed rated reopened waiting expired archived"
-            #expect(try await desk.list("event", path + "/history", as: gil).joined(separator: " ") == events)
+            #expect(try await scene.list("event", path + "/history", as: gil).joined(separator: " ") == events)
         }
     }
 
     @Test func ofTwoAgentsOneGetsTheCase() async throws {
-        try await SupportDesk.run { desk in
-            let path = try await desk.raise()
-            @Sendable func claim(_ agent: TestUser) async throws -> Answer {
+        try await SupportScene.run { scene in
+            let path = try await scene.raise()
+            @Sendable func claim(_ agent: TestUser) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: agent.authorization, .idempotencyKey: "k"]
-                return try await desk.client.send(.post, path + "/claim", headers)
+                return try await scene.client.send(.post, path + "/claim", headers)
             }
-            async let first = claim(desk.gil)
-            async let second = claim(desk.hana)
+            async let first = claim(scene.gil)
+            async let second = claim(scene.hana)
             let answers = try await [first, second]
             #expect(answers.map(\.status).sorted() == [200, 409])
-            let (winner, loser) = answers[0].status == 200 ? (desk.gil, desk.hana) : (desk.hana, desk.gil)
+            let (winner, loser) = answers[0].status == 200 ? (scene.gil, scene.hana) : (scene.hana, scene.gil)
             #expect(answers.allSatisfy { $0.json["assigneeId"].string == winner.id })
-            let (replayed, keyless) = (try await claim(loser), try await desk.post(path + "/claim", as: loser))
+            let (replayed, keyless) = (try await claim(loser), try await scene.post(path + "/claim", as: loser))
             #expect(replayed.headers[.idempotentReplayed] == "true")
             for refusal in [replayed, keyless] {
                 #expect(refusal.code == "already-claimed" && refusal.json["assigneeId"].string == winner.id)
             }
-            #expect(try await desk.post(path + "/claim", as: winner).status == 200)
+            #expect(try await scene.post(path + "/claim", as: winner).status == 200)
         }
     }
 
     @Test func aRepeatedRequestHasOneEffect() async throws {
-        try await SupportDesk.run { desk in
-            let headers: HTTPFields = [.authorization: desk.jo.authorization, .idempotencyKey: "k"]
+        try await SupportScene.run { scene in
+            let headers: HTTPFields = [.authorization: scene.jo.authorization, .idempotencyKey: "k"]
             for _ in 0..<2 {
-                let new = try await desk.client.send(
+                let new = try await scene.client.send(
                     .post,
-                    SupportDesk.cases,
+                    SupportScene.cases,
                     headers,
                     body: #"{"subject": "A", "text": "B"}"#
                 )
                 let path = try #require(new.headers[.location])
                 #expect(
-                    try await desk.client.send(.post, path + "/messages", headers, body: #"{"text": "C"}"#).status
+                    try await scene.client.send(.post, path + "/messages", headers, body: #"{"text": "C"}"#).status
                         == 201
                 )
-                #expect(try await desk.list("text", path + "/messages", as: desk.jo) == ["B", "C"])
+                #expect(try await scene.list("text", path + "/messages", as: scene.jo) == ["B", "C"])
             }
-            #expect(try await desk.get(desk.raise(), as: desk.jo).json["number"].int == 1_002)
+            #expect(try await scene.get(scene.raise(), as: scene.jo).json["number"].int == 1_002)
         }
     }
 
     @Test func aUserRaisesALimitedNumberOfCasesADay() async throws {
-        try await SupportDesk.run { desk in
-            let allowance = Allowance.messages(to: "support \(desk.jo.id)", perDay: SupportLimits.casesPerDay)
-            _ = try await desk.server.platform.services.database.transact { txn in
+        try await SupportScene.run { scene in
+            let allowance = Allowance.messages(to: "support \(scene.jo.id)", perDay: SupportLimits.casesPerDay)
+            _ = try await scene.server.platform.services.database.transact { txn in
                 for _ in 1..<SupportLimits.casesPerDay { _ = try await allowance.take(at: txn.now(), txn) }
             }
-            _ = try await desk.raise()
+            _ = try await scene.raise()
             let body = #"{"subject": "A", "text": "B"}"#
-            #expect(try await desk.post(SupportDesk.cases, as: desk.jo, body).code == "too-many-cases")
-            try await desk.pass(hours: 24)
-            _ = try await desk.raise()
+            #expect(try await scene.post(SupportScene.cases, as: scene.jo, body).code == "too-many-cases")
+            try await scene.pass(hours: 24)
+            _ = try await scene.raise()
         }
     }
 
     @Test func targetsCountWorkingTimeAndEachMissIsReportedOnce() async throws {
-        try await SupportDesk.run { desk in
-            let (gil, path) = (desk.gil, try await desk.raise())
+        try await SupportScene.run { scene in
+            let (gil, path) = (scene.gil, try await scene.raise())
             func dues() async throws -> [String?] {
-                let found = try await desk.get(path, as: gil).json
+                let found = try await scene.get(path, as: gil).json
                 return ["answerDue", "closeDue"].map { found[$0].string.map { String($0.prefix(13)) } }
             }
             #expect(try await dues() == ["2025-06-16T17", "2025-06-20T17"])
-            try await desk.patch(path, as: gil, #"{"priority": "urgent", "assigneeId": "\#(gil.id)"}"#)
+            try await scene.patch(path, as: gil, #"{"priority": "urgent", "assigneeId": "\#(gil.id)"}"#)
             #expect(try await dues() == ["2025-06-16T10", "2025-06-16T17"])
-            try await desk.post(path + "/wait", as: gil)
+            try await scene.post(path + "/wait", as: gil)
             #expect(try await dues() == ["2025-06-16T10", nil])
 
             // To Tuesday, just after 15:00. Eight working hours from then end on Wednesday.
-            try await desk.pass(hours: 48)
-            #expect(try await desk.get(path, as: desk.jo).json["escalated"] == .bool(true))
-            try await desk.say("Well?", in: path, as: desk.jo)
-            try await desk.say("Sorry", in: path, as: gil)
+            try await scene.pass(hours: 48)
+            #expect(try await scene.get(path, as: scene.jo).json["escalated"] == .bool(true))
+            try await scene.say("Well?", in: path, as: scene.jo)
+            try await scene.say("Sorry", in: path, as: gil)
             #expect(try await dues() == [nil, "2025-06-18T15"])
-            try await desk.pass(hours: 25)
-            try await desk.post(path + "/close", as: gil)
+            try await scene.pass(hours: 25)
+            try await scene.post(path + "/close", as: gil)
             #expect(try await dues() == [nil, nil])
-            try await desk.post(path + "/reopen", as: gil)
-            try await desk.pass(hours: 100)
+            try await scene.post(path + "/reopen", as: gil)
+            try await scene.pass(hours: 100)
             let overdue = ["[#1001] The first answer is overdue", "[#1001] Closing the case is overdue"]
-            #expect(try await desk.notices(of: gil).filter { $0.contains("overdue") } == overdue)
-            #expect(try await desk.notices(of: desk.jo).allSatisfy { !$0.contains("overdue") })
+            #expect(try await scene.notices(of: gil).filter { $0.contains("overdue") } == overdue)
+            #expect(try await scene.notices(of: scene.jo).allSatisfy { !$0.contains("overdue") })
         }
     }
 
     @Test func aMergedCaseContinuesInItsTarget() async throws {
-        try await SupportDesk.run { desk in
-            let (a, b, c) = (try await desk.raise("A"), try await desk.raise("B"), try await desk.raise("C"))
-            #expect(try await desk.merge(a, into: desk.raise(by: desk.hana)).code == "not-mergeable")
-            #expect(try await desk.merge(a, into: a).code == "not-mergeable")
-            #expect(try await desk.merge(a, into: "/5").status == 422)
-            let merged = try await desk.merge(a, into: b)
+        try await SupportScene.run { scene in
+            let (a, b, c) = (try await scene.raise("A"), try await scene.raise("B"), try await scene.raise("C"))
+            #expect(try await scene.merge(a, into: scene.raise(by: scene.hana)).code == "not-mergeable")
+            #expect(try await scene.merge(a, into: a).code == "not-mergeable")
+            #expect(try await scene.merge(a, into: "/5").status == 422)
+            let merged = try await scene.merge(a, into: b)
             #expect(
-                merged.json["status"].string == "closed" && merged.json["mergedInto"].string == SupportDesk.id(in: b)
+                merged.json["status"].string == "closed" && merged.json["mergedInto"].string == SupportScene.id(in: b)
             )
-            #expect(try await desk.merge(a, into: b).bytes == merged.bytes)
-            #expect(try await desk.merge(b, into: a).code == "not-mergeable")
-            #expect(try await desk.merge(a, into: c).code == "illegal-transition")
-            #expect(try await desk.post(a + "/reopen", as: desk.jo).code == "illegal-transition")
-            try await desk.merge(b, into: c)
-            #expect(try await desk.say("Later", in: a, as: desk.jo).json["caseId"].string == SupportDesk.id(in: c))
-            #expect(try await desk.status(a) == "closed")
+            #expect(try await scene.merge(a, into: b).bytes == merged.bytes)
+            #expect(try await scene.merge(b, into: a).code == "not-mergeable")
+            #expect(try await scene.merge(a, into: c).code == "illegal-transition")
+            #expect(try await scene.post(a + "/reopen", as: scene.jo).code == "illegal-transition")
+            try await scene.merge(b, into: c)
+            #expect(try await scene.say("Later", in: a, as: scene.jo).json["caseId"].string == SupportScene.id(in: c))
+            #expect(try await scene.status(a) == "closed")
             #expect(
-                try await desk.list("text", c + "/messages", as: desk.jo) == ["About A", "About B", "About C", "Later"]
+                try await scene.list("text", c + "/messages", as: scene.jo) == [
+                    "About A", "About B", "About C", "Later",
+                ]
             )
         }
     }
 
     @Test func noticesGoToTheAssigneeOrElseTheTeam() async throws {
-        try await SupportDesk.run { desk in
-            let (gil, hana) = (desk.gil, desk.hana)
-            func putTeam(_ name: String, _ member: TestUser) async throws -> Answer {
+        try await SupportScene.run { scene in
+            let (gil, hana) = (scene.gil, scene.hana)
+            func putTeam(_ name: String, _ member: TestUser) async throws -> APIResponse {
                 let body = #"{"members": ["\#(member.id)"], "categories": ["Rückzahlung"]}"#
-                return try await desk.client.send(.put, "/v1/support/teams/" + name, body: body)
+                return try await scene.client.send(.put, "/v1/support/teams/" + name, body: body)
             }
-            #expect(try await putTeam("money", desk.jo).json["errors"].array?.first?["pointer"].string == "/members/0")
+            #expect(try await putTeam("money", scene.jo).json["errors"].array?.first?["pointer"].string == "/members/0")
             #expect(try await putTeam("general", hana).status == 422)
             #expect(try await putTeam("big%20money", hana).status == 200)
             #expect(try await putTeam("other", gil).json["errors"].array?.first?["pointer"].string == "/categories/0")
-            #expect(try await desk.list("name", "/v1/support/teams", as: gil) == ["big money"])
+            #expect(try await scene.list("name", "/v1/support/teams", as: gil) == ["big money"])
 
-            let path = try await desk.raise("A", #", "category": "RUCKZAHLUNG""#)
-            #expect(try await desk.get(path, as: gil).json["team"].string == "big money")
-            _ = try await desk.raise("B")
-            try await desk.pass()
-            try await desk.post(path + "/claim", as: gil)
-            try await desk.say("More", in: path, as: desk.jo)
-            try await desk.say("Answer", in: path, as: gil)
+            let path = try await scene.raise("A", #", "category": "RUCKZAHLUNG""#)
+            #expect(try await scene.get(path, as: gil).json["team"].string == "big money")
+            _ = try await scene.raise("B")
+            try await scene.pass()
+            try await scene.post(path + "/claim", as: gil)
+            try await scene.say("More", in: path, as: scene.jo)
+            try await scene.say("Answer", in: path, as: gil)
             #expect(
-                try await desk.notices(of: hana).sorted() == ["[#1001] New support case", "[#1002] New support case"]
+                try await scene.notices(of: hana).sorted() == ["[#1001] New support case", "[#1002] New support case"]
             )
-            #expect(try await desk.notices(of: gil) == ["[#1002] New support case", "[#1001] New message"])
-            #expect(try await desk.notices(of: desk.jo).count == 2)
-            #expect(desk.mails(to: "joe@example.org").count { $0.contains("Answer") && $0.contains("Reply-To") } == 1)
+            #expect(try await scene.notices(of: gil) == ["[#1002] New support case", "[#1001] New message"])
+            #expect(try await scene.notices(of: scene.jo).count == 2)
+            #expect(scene.mails(to: "joe@example.org").count { $0.contains("Answer") && $0.contains("Reply-To") } == 1)
 
-            #expect(try await desk.patch(path, as: gil, #"{"team": "none"}"#).status == 422)
-            #expect(try await desk.patch(path, as: gil, #"{"assigneeId": "\#(desk.jo.id)"}"#).status == 422)
-            #expect(try await desk.patch(path, as: gil, #"{"category": null}"#).json["team"].string == "general")
-            #expect(try await desk.client.send(.delete, "/v1/support/teams/Big%20Money").status == 204)
+            #expect(try await scene.patch(path, as: gil, #"{"team": "none"}"#).status == 422)
+            #expect(try await scene.patch(path, as: gil, #"{"assigneeId": "\#(scene.jo.id)"}"#).status == 422)
+            #expect(try await scene.patch(path, as: gil, #"{"category": null}"#).json["team"].string == "general")
+            #expect(try await scene.client.send(.delete, "/v1/support/teams/Big%20Money").status == 204)
         }
     }
 
     @Test func moreAgentsThanFitOneCommitAreNotifiedOnceEvenIfTheIndexLacksThem() async throws {
-        try await SupportDesk.run { desk in
-            var agents = [desk.gil]
-            for number in 1...20 { agents.append(try await SupportDesk.agent("agent\(number)", desk.client)) }
+        try await SupportScene.run { scene in
+            var agents = [scene.gil]
+            for number in 1...20 { agents.append(try await SupportScene.agent("agent\(number)", scene.client)) }
             // As for an agent from an earlier release.
-            let key = AgentIndex.key(of: try #require(UserID(desk.gil.id)))
-            _ = try await desk.server.platform.services.database.transact { $0.delete(key) }
-            _ = try await desk.raise()
-            for agent in agents { #expect(try await desk.notices(of: agent) == ["[#1001] New support case"]) }
+            let key = AgentIndex.key(of: try #require(UserID(scene.gil.id)))
+            _ = try await scene.server.platform.services.database.transact { $0.delete(key) }
+            _ = try await scene.raise()
+            for agent in agents { #expect(try await scene.notices(of: agent) == ["[#1001] New support case"]) }
         }
     }
 
     @Test func listsShowOrganizersTheirOrganizationsCasesAndAgentsAll() async throws {
-        try await SupportDesk.run { desk in
-            let (jo, cleo, cases) = (desk.jo, try await desk.client.user("cleo"), SupportDesk.cases)
+        try await SupportScene.run { scene in
+            let (jo, cleo, cases) = (scene.jo, try await scene.client.user("cleo"), SupportScene.cases)
             let id = try #require(
-                try await desk.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string
+                try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string
             )
             let member = "/v1/organizations/\(id)/members/\(cleo.id)"
-            let shared = try await desk.raise("Shared café", #", "organizationId": "\#(id)""#)
-            let own = try await desk.raise("Private")
+            let shared = try await scene.raise("Shared café", #", "organizationId": "\#(id)""#)
+            let own = try await scene.raise("Private")
             let foreign = #"{"subject": "A", "text": "B", "organizationId": "\#(id)"}"#
-            #expect(try await desk.post(cases, as: cleo, foreign).status == 422)
-            #expect(try await desk.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#).status < 300)
-            #expect(try await desk.list("subject", cases, as: cleo) == ["Shared café"])
-            #expect(try await desk.list("subject", cases, as: jo) == ["Private", "Shared café"])
-            #expect(try await desk.list("subject", cases + "?q=1002", as: cleo) == [])
-            #expect(try await desk.merge(own, into: shared).code == "not-mergeable")
+            #expect(try await scene.post(cases, as: cleo, foreign).status == 422)
+            #expect(try await scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#).status < 300)
+            #expect(try await scene.list("subject", cases, as: cleo) == ["Shared café"])
+            #expect(try await scene.list("subject", cases, as: jo) == ["Private", "Shared café"])
+            #expect(try await scene.list("subject", cases + "?q=1002", as: cleo) == [])
+            #expect(try await scene.merge(own, into: shared).code == "not-mergeable")
 
-            try await desk.say("The roof leaks", in: shared, as: cleo)
-            try await desk.say("We come", in: shared, as: desk.gil)
-            #expect(try await desk.notices(of: cleo) == ["[#1001] New message"])
-            for query in ["q=CAFE", "q=leaks+roof", "q=%231001", "status=open", "assigneeId=\(desk.gil.id)"] {
+            try await scene.say("The roof leaks", in: shared, as: cleo)
+            try await scene.say("We come", in: shared, as: scene.gil)
+            #expect(try await scene.notices(of: cleo) == ["[#1001] New message"])
+            for query in ["q=CAFE", "q=leaks+roof", "q=%231001", "status=open", "assigneeId=\(scene.gil.id)"] {
                 #expect(
-                    try await desk.list("subject", "\(cases)?\(query)", as: desk.hana) == ["Shared café"],
+                    try await scene.list("subject", "\(cases)?\(query)", as: scene.hana) == ["Shared café"],
                     "\(query)"
                 )
             }
-            let cursor = try #require(try await desk.get(cases + "?limit=1", as: jo).json["nextCursor"].string)
-            #expect(try await desk.list("subject", "\(cases)?cursor=\(cursor)", as: jo) == ["Shared café"])
-            #expect(try await desk.client.send(.delete, member, as: jo).status == 204)
-            #expect(try await desk.get(shared, as: cleo).status == 404)
+            let cursor = try #require(try await scene.get(cases + "?limit=1", as: jo).json["nextCursor"].string)
+            #expect(try await scene.list("subject", "\(cases)?cursor=\(cursor)", as: jo) == ["Shared café"])
+            #expect(try await scene.client.send(.delete, member, as: jo).status == 204)
+            #expect(try await scene.get(shared, as: cleo).status == 404)
         }
     }
 
     @Test func aRequesterWithoutAnAccountIsAnsweredByMail() async throws {
-        try await SupportDesk.run { desk in
+        try await SupportScene.run { scene in
             let (platform, id, sender) = (
-                desk.server.platform, SupportCaseID(900_001), SupportParty.mail("x@example.com")
+                scene.server.platform, SupportCaseID(900_001), SupportParty.mail("x@example.com")
             )
-            let path = "\(SupportDesk.cases)/\(id)"
+            let path = "\(SupportScene.cases)/\(id)"
             _ = try await platform.services.database.transact { txn in
                 var first = SupportMessageDraft(SupportMessageID(900_002), text: "Buy pills\r\n", author: sender)
                 first.mailID = "<first@example.com>"
                 return try await platform.supportCases.open(id, subject: "Pills", first, in: txn)
             }
-            try await desk.post(path + "/claim", as: desk.gil)
-            try await desk.pass()
-            try await desk.say("No thanks", in: path, as: desk.gil)
-            try await desk.pass()
-            let mails = desk.mails(to: "x@example.com")
+            try await scene.post(path + "/claim", as: scene.gil)
+            try await scene.pass()
+            try await scene.say("No thanks", in: path, as: scene.gil)
+            try await scene.pass()
+            let mails = scene.mails(to: "x@example.com")
             try #require(mails.count == 2)
             #expect(mails[0].contains("[#1001] We have your message") && !mails[0].lowercased().contains("pills"))
             #expect(mails[1].contains("No thanks") && mails[1].contains("In-Reply-To: <first@example.com>"))
 
-            try await desk.post(path + "/close", as: desk.gil)
+            try await scene.post(path + "/close", as: scene.gil)
             _ = try await platform.services.database.transact { txn in
                 var away = SupportMessageDraft(SupportMessageID(900_003), text: "I am away", author: sender)
                 away.isAutomatic = true
                 return try await platform.supportCases.add(away, fromRequesterTo: id, in: txn)
             }
-            #expect(try await desk.status(path) == "closed")
+            #expect(try await scene.status(path) == "closed")
         }
     }
 }

@@ -5,20 +5,22 @@ import Testing
 
 /// The support pages, in a browser without scripts.
 @Suite struct SupportPageTests {
-    private static func browser(_ username: String, _ password: String, _ desk: SupportDesk) async throws -> Browser {
-        let browser = Browser(desk.client.client)
+    private static func browser(_ username: String, _ password: String, _ scene: SupportScene) async throws -> Browser {
+        let browser = Browser(scene.client.client)
         _ = try await browser.send(browser.open("/sign-in").form(), ["username": username, "password": password])
         return browser
     }
 
-    private static func browser(of user: TestUser, _ desk: SupportDesk) async throws -> Browser {
-        try await browser(user.username, user.password, desk)
+    private static func browser(of user: TestUser, _ scene: SupportScene) async throws -> Browser {
+        try await browser(user.username, user.password, scene)
     }
 
     @Test func aRequesterAndTwoAgentsWorkOnACase() async throws {
-        try await SupportDesk.run { desk in
-            let jo = try await Self.browser(of: desk.jo, desk)
-            let (gil, hana) = (try await Self.browser(of: desk.gil, desk), try await Self.browser(of: desk.hana, desk))
+        try await SupportScene.run { scene in
+            let jo = try await Self.browser(of: scene.jo, scene)
+            let (gil, hana) = (
+                try await Self.browser(of: scene.gil, scene), try await Self.browser(of: scene.hana, scene)
+            )
             let form = try await jo.open("/support/new").form()
             let refused = try await jo.send(form, ["text": "Kept"])
             #expect(refused.status == 422 && refused.text.contains("Subject") && refused.text.contains("Kept"))
@@ -53,9 +55,11 @@ import Testing
     }
 
     @Test func anAgentMergesByNumber() async throws {
-        try await SupportDesk.run { desk in
-            let pages = try await [desk.raise("A"), desk.raise("B")].map { "/support/cases/" + SupportDesk.id(in: $0) }
-            let gil = try await Self.browser(of: desk.gil, desk)
+        try await SupportScene.run { scene in
+            let pages = try await [scene.raise("A"), scene.raise("B")].map {
+                "/support/cases/" + SupportScene.id(in: $0)
+            }
+            let gil = try await Self.browser(of: scene.gil, scene)
             let form = try await gil.open(pages[0]).form(pages[0] + "?merge")
             #expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
             let target = try await gil.send(form, ["into": "# 1002"])
@@ -65,9 +69,9 @@ import Testing
     }
 
     @Test func anAdminGrantsTheRoleAndKeepsTeams() async throws {
-        try await SupportDesk.run { desk in
+        try await SupportScene.run { scene in
             let (admin, jo) = (
-                try await Self.browser("admin", "secret", desk), try await Self.browser(of: desk.jo, desk)
+                try await Self.browser("admin", "secret", scene), try await Self.browser(of: scene.jo, scene)
             )
             #expect(try await jo.open("/console/support").status == 403)
             let form = try await admin.open("/console/support").form()
@@ -75,11 +79,11 @@ import Testing
             #expect(try await admin.send(form, ["username": "joe"]).text.contains("Name of joe"))
             #expect(try await !admin.send(form, ["remove": "hana"]).text.contains("Name of hana"))
 
-            let team = ["name": "Money", "categories": "Refunds\r\n\r\n Payouts", "member-\(desk.gil.id)": "on"]
+            let team = ["name": "Money", "categories": "Refunds\r\n\r\n Payouts", "member-\(scene.gil.id)": "on"]
             let saved = try await admin.send(admin.open("/console/support/team").form(), team)
             #expect(saved.text.contains("Money Refunds, Payouts Name of gil"), "\(saved.text)")
             let editor = try await admin.open("/console/support/team?team=Money")
-            #expect(try editor.form().fields["member-\(desk.gil.id)"] == "on")
+            #expect(try editor.form().fields["member-\(scene.gil.id)"] == "on")
             let deleted = try await admin.send(editor.form("/console/support/team?delete"), ["step": "delete"])
             #expect(deleted.status == 200 && !deleted.text.contains("Refunds"))
         }

@@ -1,6 +1,8 @@
 import ChildProcesses
 import Domain
 import HTTPTypes
+import KVStore
+import ModelStore
 import Testing
 
 @testable import API
@@ -19,7 +21,7 @@ import Testing
             _ uri: String,
             _ body: String = "{}",
             as user: TestUser? = nil
-        ) async throws -> Answer {
+        ) async throws -> APIResponse {
             try await world.client.send(method, uri, as: user ?? world.owner, body: body)
         }
 
@@ -50,6 +52,25 @@ import Testing
             #expect(
                 try await world.client.send(.patch, uri, as: world.owner, ifMatch: version, body: body).status == 200
             )
+        }
+    }
+
+    @Test func erasureRemovesABuyerFromTheIndexOfTicketsThatWerePassedOn() async throws {
+        try await Self.run { evening in
+            let (world, platform) = (evening.world, evening.world.server.platform)
+            try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
+            let (ticket, _) = (try await evening.ticket(), try await evening.ticket())
+            let body = #"{"username": "\#(world.owner.username)"}"#
+            #expect(try await world.post("/v1/tickets/\(ticket.id)/transfer", body, as: evening.ada).status == 200)
+            try await world.runJobs()
+            func words() throws -> Int {
+                try world.server.backend.contents.count { try KeyReader($0.key).table == .extended(31) }
+            }
+            #expect(try await evening.names(matching: "ada").count == 2 && words() > 0)
+            #expect(try await world.client.send(.delete, "/v1/users/\(evening.ada.id)").status == 204)
+            try await world.runJobs(after: .seconds(60))
+            #expect(try words() == 0)
+            #expect(try await Verification(platform.services.database).run().breaches.isEmpty)
         }
     }
 
@@ -114,11 +135,11 @@ import Testing
             let held = try await evening.reserve(2)
             #expect(held["status"] == .string("held"))
             let reservation = "/v1/reservations/\(try #require(held["id"].string))"
-            func pay(_ key: String) async throws -> Answer {
+            func pay(_ key: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: evening.ada.authorization, .idempotencyKey: key]
                 return try await evening.world.client.send(.post, reservation + "/payment", headers, body: "{}")
             }
-            func answer(_ meal: String) async throws -> Answer {
+            func answer(_ meal: String) async throws -> APIResponse {
                 let body = """
                     {"attendees": [{"name": "Zoë O’Neil", "answers": [{"questionId": 1, "answer": "\(meal)"}, \
                     {"questionId": 2, "answer": "=1+1"}]}, {"name": "Bo", "answers": [{"questionId": 1, "answer": "Fish"}]}]}

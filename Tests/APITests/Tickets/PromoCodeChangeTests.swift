@@ -17,7 +17,7 @@ import Testing
             try #require(made.status == 201)
         }
 
-        func reserve(_ code: String) async throws -> Answer {
+        func reserve(_ code: String) async throws -> APIResponse {
             let items = #""items": [{"ticketTypeId": "\#(type)", "quantity": 1}]"#
             return try await world.post(
                 "/v1/reservations",

@@ -7,27 +7,27 @@ import Testing
 @Suite struct PromoCodeLimitTests {
     /// An event with the code `SPRING`.
     private struct Sale: Sendable {
-        let town: TicketTown
+        let scene: TicketScene
         let type: String
 
-        init(_ town: TicketTown) async throws {
-            self.town = town
-            let (client, event) = (town.client, "/v1/events/\(town.event)")
+        init(_ scene: TicketScene) async throws {
+            self.scene = scene
+            let (client, event) = (scene.client, "/v1/events/\(scene.event)")
             let code = #"{"code": "SPRING", "percentOff": 10}"#
-            let made = try await client.send(.post, event + "/promo-codes", as: town.organizer, body: code)
+            let made = try await client.send(.post, event + "/promo-codes", as: scene.organizer, body: code)
             try #require(made.status == 201)
-            let types = try await client.send(.get, event + "/ticket-types", as: town.organizer)
+            let types = try await client.send(.get, event + "/ticket-types", as: scene.organizer)
             type = try #require(types.json["items"].array?.first?["id"].string)
         }
 
-        func reserve(code: String?, key: String, as user: TestUser) async throws -> Answer {
+        func reserve(code: String?, key: String, as user: TestUser) async throws -> APIResponse {
             let items = #""items": [{"ticketTypeId": "\#(type)", "quantity": 1}]"#
             let promoCode = code.map { #", "promoCode": "\#($0)""# } ?? ""
-            return try await town.client.send(
+            return try await scene.client.send(
                 .post,
                 "/v1/reservations",
                 [.authorization: user.authorization, .idempotencyKey: key],
-                body: #"{"eventId": "\#(town.event)", \#(items)\#(promoCode)}"#
+                body: #"{"eventId": "\#(scene.event)", \#(items)\#(promoCode)}"#
             )
         }
 
@@ -45,9 +45,9 @@ import Testing
     }
 
     @Test func wrongCodesAreLimitedOnlyForTheUserWhoTriedThem() async throws {
-        try await TicketTown.browse { town, _ in
-            let sale = try await Sale(town)
-            let (eva, ada) = (try await town.client.user("eva"), try await town.client.user("ada"))
+        try await TicketScene.browse { scene, _ in
+            let sale = try await Sale(scene)
+            let (eva, ada) = (try await scene.client.user("eva"), try await scene.client.user("ada"))
             let statuses = try await sale.statuses(of: (0..<150).map { "WRONG\($0)" }, as: eva)
             #expect(statuses == [422: 10, 429: 140])
             for code in ["WRONG", "SPRING"] {
@@ -58,15 +58,15 @@ import Testing
             #expect(try await sale.reserve(code: nil, key: "none", as: eva).status == 201)
             #expect(try await sale.reserve(code: "WRONG", key: "a", as: ada).status == 422)
             #expect(try await sale.reserve(code: "SPRING", key: "b", as: ada).status == 201)
-            town.server.advance(seconds: 60)
+            scene.server.advance(seconds: 60)
             #expect(try await sale.reserve(code: "SPRING", key: "later", as: eva).status == 201)
         }
     }
 
     @Test func correctCodesNeitherUseNorRestoreTheQuota() async throws {
-        try await TicketTown.browse { town, _ in
-            let sale = try await Sale(town)
-            let ada = try await town.client.user("ada")
+        try await TicketScene.browse { scene, _ in
+            let sale = try await Sale(scene)
+            let ada = try await scene.client.user("ada")
             #expect(try await sale.statuses(of: (0..<9).map { "WRONG\($0)" }, as: ada) == [422: 9])
             let statuses = try await sale.statuses(of: Array(repeating: "spring", count: 30), as: ada)
             #expect(statuses == [201: 10, 409: 20])
@@ -75,12 +75,12 @@ import Testing
     }
 
     @Test func theEventPageSharesTheLimitWithTheAPI() async throws {
-        try await TicketTown.browse { town, browser in
-            let sale = try await Sale(town)
-            let eva = try await town.client.user("eva")
+        try await TicketScene.browse { scene, browser in
+            let sale = try await Sale(scene)
+            let eva = try await scene.client.user("eva")
             let signIn = try await browser.open("/sign-in").form()
             _ = try await browser.send(signIn, ["username": eva.username, "password": eva.password])
-            let form = try await browser.open("/events/\(town.event)?places1=1").form()
+            let form = try await browser.open("/events/\(scene.event)?places1=1").form()
             for number in 0..<10 { #expect(try await browser.send(form, ["code": "WRONG\(number)"]).status == 422) }
             let limited = try await browser.send(form, ["code": "WRONG"])
             #expect(limited.status == 429 && limited.headers[.retryAfter] != nil)

@@ -1,7 +1,7 @@
 extension RouteAccess.Part {
     static let ticketGuests = Self(
         table: [
-            "GET /v1/events/:event/ticket-questions": .knownOrNot,
+            "GET /v1/events/:event/ticket-questions": .optionalToken,
             "PUT /v1/events/:event/ticket-questions": .users(foreign: 403),
             "PUT /v1/reservations/:reservation/attendees": .users(foreign: 404),
             "PUT /v1/tickets/:ticket/attendee": .users(foreign: 404),

@@ -108,7 +108,7 @@ import Testing
                 client,
                 #"{"name": "Runner", "price": {"amount": 5, "currency": "USD"}, "quantity": 3}"#
             )
-            func reserve(_ quantity: Int, _ key: String, more: String = "") async throws -> Answer {
+            func reserve(_ quantity: Int, _ key: String, more: String = "") async throws -> APIResponse {
                 let body = Self.draft(event, type, quantity, more: more)
                 return try await client.send(.post, "/v1/reservations", key: key, body: body)
             }
@@ -205,7 +205,7 @@ import Testing
     @Test func organizersGivePlacesAway() async throws {
         try await MoneyServer().test { client async throws in
             let (event, type) = try await Self.sale(client)
-            func give(_ more: String, as person: MoneyServer.Person = .organizer) async throws -> Answer {
+            func give(_ more: String, as person: MoneyServer.Person = .organizer) async throws -> APIResponse {
                 let body = Self.draft(event, type, 2, more: more)
                 return try await client.send(.post, "/v1/reservations", as: person, key: more, body: body)
             }

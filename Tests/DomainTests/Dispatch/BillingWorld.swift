@@ -12,7 +12,7 @@ struct BillingWorld: Sendable {
     let maker: OrderMaker
     let rita: UserID
     let sandbox = SandboxWorld()
-    let moods = CardPlatform.Moods()
+    let behaviors = CardPlatform.BehaviorQueue()
     private let workers: JobWorkers
 
     /// Runs a script, and then verifies the store and reconciles it with the gateway.
@@ -29,11 +29,11 @@ struct BillingWorld: Sendable {
     init(start: UInt64) async throws {
         let model = ModelBackend(startMilliseconds: start)
         let services = Services(database: Database(model), ids: CountingIDs())
-        let outside = SimulatedOutside(seed: 1)
+        let outside = SimulatedOutbound(seed: 1)
         let gateway = SandboxClient(
             sandbox,
             now: { Int64(model.estimatedNow.milliseconds) },
-            mood: { [moods] in moods.take() }
+            behavior: { [behaviors] in behaviors.take() }
         )
         let registry = ServiceRegistry(
             services,

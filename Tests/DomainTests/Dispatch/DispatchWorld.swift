@@ -25,7 +25,7 @@ struct DispatchWorld: Sendable {
     init(seed: UInt64 = 1) async throws {
         model = ModelBackend(seed: seed)
         let services = Services(database: Database(model), ids: CountingIDs())
-        let outside = SimulatedOutside(seed: seed)
+        let outside = SimulatedOutbound(seed: seed)
         registry = ServiceRegistry(
             services,
             organizers: Organizations(services),
@@ -88,7 +88,7 @@ struct DispatchWorld: Sendable {
         let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
         let username = try #require(Username(name))
         let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
-        return try await Accounts(registry.services, secrets: MadeUpSecrets()).signUp(request).record.id
+        return try await Accounts(registry.services, secrets: SeededSecrets()).signUp(request).record.id
     }
 
     /// Returns the point that is so far north of the place of requests.

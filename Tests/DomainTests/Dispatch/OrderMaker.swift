@@ -30,7 +30,7 @@ struct OrderMaker: Sendable {
         let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
         let username = try #require(Username(name))
         let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
-        return try await Accounts(registry.services, secrets: MadeUpSecrets()).signUp(request).record.id
+        return try await Accounts(registry.services, secrets: SeededSecrets()).signUp(request).record.id
     }
 
     static func actor(_ user: UserID) -> Actor { Actor(user: user, roles: .donor) }

@@ -8,7 +8,7 @@ import Testing
 /// Mails and requests can be held back, and are in a copy of a cluster until somebody lets them go.
 @Suite struct EffectsTests {
     /// Calls somebody, for whom it is only a number.
-    private struct Ring: Job {
+    private struct ExternalCall: Job {
         static let kind = JobKind(211, "ring")
         let subject: UInt64
         var unknownFields = UnknownFields()
@@ -17,7 +17,7 @@ import Testing
         init(from reader: inout RecordReader) throws(RecordError) { subject = try reader.number(1) }
         func write(to writer: inout RecordWriter) { writer.number(1, subject) }
 
-        static let handler = JobHandler.call(Ring.self, limit: 500) { _, _ in
+        static let handler = JobHandler.call(ExternalCall.self, limit: 500) { _, _ in
             .done
         } conclude: { _, _, _, _ in
             .over
@@ -52,7 +52,7 @@ import Testing
 
     @Test func staleValueAllowsNoCallWhileTheSwitchIsUnreadable() async throws {
         let model = ModelBackend()
-        let node = MortalNode(model)
+        let node = CrashableNode(model)
         let jobs = TestJobs(model, at: node, cluster: "one")
         let gate = EffectsGate(Effects(jobs.services, cluster: "one"), mustHold: false)
         let start = jobs.services.now
@@ -109,12 +109,14 @@ import Testing
     }
 
     @Test func thousandsThatAreHeldBackHideNoTimer() async throws {
-        let jobs = TestJobs(more: [Ring.handler, JobTests.Count.handler], cluster: "one")
+        let jobs = TestJobs(more: [ExternalCall.handler, JobTests.Count.handler], cluster: "one")
         try await Self.set(.hold, jobs)
         let due = jobs.services.now
         for part in stride(from: 0, to: 2_000, by: 500) {
             _ = try await jobs.services.database.transact { txn in
-                for number in part..<part + 500 { try txn.schedule(Ring(UInt64(number)), at: Home(1), due: due) }
+                for number in part..<part + 500 {
+                    try txn.schedule(ExternalCall(UInt64(number)), at: Home(1), due: due)
+                }
             }
         }
         _ = try await jobs.services.database.transact { txn in

@@ -38,7 +38,7 @@ import Testing
     }
 
     /// Calls somebody outside.
-    struct Ring: Job {
+    struct ExternalCall: Job {
         static let kind = JobKind(201, "ring")
         let subject: UInt64
         var unknownFields = UnknownFields()
@@ -105,9 +105,9 @@ import Testing
     }
 
     @Test func whatACommitWithoutAnAnswerHasDoneIsNotTriedAgain() async throws {
-        let told = Told()
+        let recorder = Recorder()
         let count = JobHandler.commit(Count.self) { job, _ in
-            await told.add(job.revision)
+            await recorder.add(job.revision)
             return { txn in try txn.add(1, to: Count.key) }
         }
         let jobs = TestJobs(more: [count])
@@ -115,7 +115,7 @@ import Testing
         jobs.model.failures = FailureOdds(unknownWithEffect: 1_000)
         try await jobs.drain()
         #expect(try await Self.count(jobs) == 40)
-        #expect(await told.all.count == 40)
+        #expect(await recorder.all.count == 40)
     }
 
     @Test func jobsThatCostLessTogetherArePlannedTogetherAsFarAsATransactionHasRoom() async throws {
@@ -142,21 +142,21 @@ import Testing
     }
 
     @Test func whileTheStoreCanDoNothingJobsAreNotTriedInParts() async throws {
-        let told = Told()
+        let recorder = Recorder()
         let count = JobHandler.together(Count.self) { jobs, _ in
-            await told.add(UInt64(jobs.count))
+            await recorder.add(UInt64(jobs.count))
             throw TransactionError.noLeader
         }
         let jobs = TestJobs(more: [count])
         try await Self.schedule(jobs, (1...40 as ClosedRange<UInt64>).map { Count(9, revision: $0) })
         try await jobs.drain()
-        #expect(await told.all.count == 1)
+        #expect(await recorder.all.count == 1)
     }
 
     @Test func jobsOfOneKindArePlannedTogetherWhateverIsDueBetweenThem() async throws {
-        let told = Told()
+        let recorder = Recorder()
         let count = JobHandler.together(Count.self) { jobs, _ in
-            await told.add(UInt64(jobs.count))
+            await recorder.add(UInt64(jobs.count))
             return { txn in try txn.add(Int64(jobs.count), to: Count.key) }
         }
         let other = JobHandler.commit(Other.self) { _, _ in { txn in try txn.add(1, to: Count.key) } }
@@ -171,7 +171,7 @@ import Testing
         jobs.model.advance(by: .seconds(1))
         try await jobs.drain()
         #expect(try await Self.count(jobs) == 10)
-        #expect(await told.all.count == 1)
+        #expect(await recorder.all.count == 1)
     }
 
     @Test func nothingIsLostOrDoubledWhereTheStoreFails() async throws {
@@ -228,9 +228,9 @@ import Testing
     }
 
     @Test func jobsOfALineFollowEachOtherInTheOrderOfTheirCommits() async throws {
-        let told = Told()
-        let ring = JobHandler.call(Ring.self, limit: 8) { job, run in
-            await told.add(job.subject)
+        let recorder = Recorder()
+        let ring = JobHandler.call(ExternalCall.self, limit: 8) { job, run in
+            await recorder.add(job.subject)
             return run.attempt == 1 && job.subject % 2 == 0 ? .refusedForNow(reason: "busy") : .done
         } conclude: { _, result, _, _ in
             result == .done ? .over : .again(after: .seconds(5))
@@ -238,45 +238,45 @@ import Testing
         let jobs = TestJobs(more: [ring])
         for subject in [4, 9, 2, 8] as [UInt64] {
             _ = try await jobs.services.database.transact { txn in
-                try await txn.schedule(Ring(subject), inLine: 1, at: Home(5), due: jobs.services.now)
+                try await txn.schedule(ExternalCall(subject), inLine: 1, at: Home(5), due: jobs.services.now)
             }
         }
         try await jobs.drain(for: .seconds(60), steps: 10)
-        #expect(await told.all == [4, 4, 9, 2, 2, 8, 8])
+        #expect(await recorder.all == [4, 4, 9, 2, 2, 8, 8])
         let range = JobKeys.line(1, at: Home(5)).range
         #expect(try await jobs.services.database.snapshot().scan(range, limit: 10).entries.isEmpty)
     }
 
     @Test func aNewJobIsWrittenAsItsRecordWouldBe() {
-        #expect(JobRecord.encoded(new: Ring(5)) == JobRecord(Ring(5)).encoded)
+        #expect(JobRecord.encoded(new: ExternalCall(5)) == JobRecord(ExternalCall(5)).encoded)
     }
 
     @Test func aCallWhoseNodeHasDiedIsMadeAgainAndKnowsIt() async throws {
-        let told = Told()
-        let ring = JobHandler.call(Ring.self, limit: 8) { job, run in
-            if run.mayHaveHappened { await told.add(job.subject) }
+        let recorder = Recorder()
+        let ring = JobHandler.call(ExternalCall.self, limit: 8) { job, run in
+            if run.mayHaveHappened { await recorder.add(job.subject) }
             return .done
         } conclude: { _, _, _, _ in
             .over
         }
         let jobs = TestJobs(more: [ring])
         // What a node leaves behind that dies after its claim.
-        var record = JobRecord(Ring(5))
+        var record = JobRecord(ExternalCall(5))
         record.isClaimed = true
         record.tries = 1
-        let place = JobIdentity(of: Ring(5))
+        let place = JobIdentity(of: ExternalCall(5))
         let due = jobs.services.now.advanced(by: HomeWorker.claim)
         let left = record
         _ = try await jobs.services.database.transact { txn in
             try txn.insert(left, at: place.key(due: due, at: Home(1)))
         }
         try await jobs.drain()
-        #expect(await told.all.isEmpty)
+        #expect(await recorder.all.isEmpty)
         try await jobs.drain(for: .seconds(61))
-        #expect(await told.all == [5])
+        #expect(await recorder.all == [5])
     }
 
-    private actor Told {
+    private actor Recorder {
         private(set) var all: [UInt64] = []
         func add(_ subject: UInt64) { all.append(subject) }
     }

@@ -14,7 +14,7 @@ import ModelStore
 struct TestJobs: Sendable {
     let model: ModelBackend
     let services: Services
-    let outside = TestOutside()
+    let outside = TestTransport()
     let notifications: Notifications
     let workers: JobWorkers
     let handlers: JobHandlers
@@ -28,7 +28,7 @@ struct TestJobs: Sendable {
     ///   - cluster: Whose switch for effects is looked at; nil for none.
     init(
         _ model: ModelBackend = ModelBackend(),
-        at node: MortalNode? = nil,
+        at node: CrashableNode? = nil,
         settings: NotificationSettings? = nil,
         more: [JobHandler] = [],
         cluster: String? = nil,
@@ -51,7 +51,7 @@ struct TestJobs: Sendable {
             services,
             settings,
             organizers: Organizations(services),
-            secrets: MadeUpSecrets(),
+            secrets: SeededSecrets(),
             outside: outside,
             bodies: TestBodies()
         )
@@ -65,7 +65,7 @@ struct TestJobs: Sendable {
         )
     }
 
-    var accounts: Accounts { Accounts(services, secrets: MadeUpSecrets()) }
+    var accounts: Accounts { Accounts(services, secrets: SeededSecrets()) }
 
     func user(_ name: String) async throws -> Stored<User> {
         guard let username = Username(name) else { throw RecordError("\(name) is no user name") }
@@ -85,7 +85,7 @@ struct TestJobs: Sendable {
 }
 
 /// Takes mail and requests, and answers as it is told.
-actor TestOutside: OutboundTransport {
+actor TestTransport: OutboundTransport {
     private(set) var mails: [OutgoingMail] = []
     private(set) var posts: [OutgoingPost] = []
     private var answers: [CallResult] = []

@@ -12,12 +12,12 @@ import Testing
 
     /// A whole pass, and how many steps it took.
     @discardableResult
-    private func sweep() async throws -> (removed: Int, steps: Int) {
-        let sweep = RequestGarbageCollector(platform.services.database)
+    private func collect() async throws -> (removed: Int, steps: Int) {
+        let collect = RequestGarbageCollector(platform.services.database)
         var (removed, steps): (Int, Int) = (0, 0)
         var place: RequestGarbageCollector.Place?
         repeat {
-            let step = try await sweep.step(from: place)
+            let step = try await collect.step(from: place)
             removed += step.removed
             steps += 1
             place = step.next
@@ -32,11 +32,11 @@ import Testing
         try await platform.take(100, key: "a")
         let first = try await platform.give([(cause, 7)], key: "g")
         platform.model.advance(by: RequestGarbageCollector.kept - .seconds(60))
-        #expect(try await sweep().removed == 0)
+        #expect(try await collect().removed == 0)
         let replay = try await platform.give([(cause, 7)], key: "g")
         #expect(replay.isReplay && replay.conclusion == first.conclusion)
         platform.model.advance(by: .seconds(120))
-        #expect(try await sweep().removed == 2)
+        #expect(try await collect().removed == 2)
         #expect(records == 0)
         #expect(try await !platform.give([(cause, 7)], key: "g").isReplay)
         #expect(try await platform.available() == 86)
@@ -53,12 +53,12 @@ import Testing
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
         try await platform.give([(cause, 1)], from: UserID(2), key: "young")
         let others = platform.model.contents.filter { $0.key[3] != Table.requests.rawValue }
-        let swept = try await sweep()
-        #expect(swept.removed == 601)
-        #expect(swept.steps > 10)
+        let collected = try await collect()
+        #expect(collected.removed == 601)
+        #expect(collected.steps > 10)
         #expect(records == 1)
         #expect(platform.model.contents.filter { $0.key[3] != Table.requests.rawValue } == others)
-        #expect(try await sweep().removed == 0)
+        #expect(try await collect().removed == 0)
         #expect(try await platform.breaches() == [])
     }
 
@@ -67,12 +67,12 @@ import Testing
         try await platform.take(1_000, key: "a")
         for number in 0..<250 { try await platform.give([(cause, 1)], key: "\(number)") }
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
-        #expect(try await sweep().removed == 251)
+        #expect(try await collect().removed == 251)
         #expect(records == 0)
     }
 
     /// A gateway that never answers, and a store that is away when the answer is to be recorded.
-    private struct Silence: BuiltInGateway {
+    private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sources = "tok_ok"
 
@@ -87,11 +87,11 @@ import Testing
     }
 
     @Test func aRequestThatHasNotEndedKeepsItsRecord() async throws {
-        let silent = TestPlatform(platform.model, gateway: Silence(model: platform.model))
+        let silent = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
         await #expect(throws: TransactionError.unknown) { try await silent.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: RequestGarbageCollector.kept + RequestGarbageCollector.kept)
-        #expect(try await sweep().removed == 0)
+        #expect(try await collect().removed == 0)
         // The copy finds the charge of the first.
         #expect(try await platform.take(500, key: "a").status == 201)
         #expect(try await platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count == 1)
@@ -106,11 +106,11 @@ import Testing
         }
         platform.model.failures = .each(perMille: 40)
         await withTaskGroup(of: Void.self) { group in
-            for _ in 0..<4 { group.addTask { for _ in 0..<4 { _ = try? await sweep() } } }
+            for _ in 0..<4 { group.addTask { for _ in 0..<4 { _ = try? await collect() } } }
         }
         platform.model.failures = .none
         platform.model.settle()
-        try await sweep()
+        try await collect()
         #expect(records == 50)
         for user in 1...50 as ClosedRange<UInt64> {
             #expect(try await platform.give([(cause, 1)], from: UserID(user), key: "g").isReplay)
@@ -120,6 +120,6 @@ import Testing
     @Test func whatCannotBeReadStays() async throws {
         platform.model.damage(TestPlatform.key("odd").place.bytes, .bytes([9]))
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
-        #expect(try await sweep().removed == 0)
+        #expect(try await collect().removed == 0)
     }
 }

@@ -30,7 +30,7 @@ struct MeetingWorld: Sendable {
     init() async throws {
         model = ModelBackend(startMilliseconds: Self.instant("2027-03-01T00:00").milliseconds)
         let services = Services(database: Database(model), ids: CountingIDs())
-        let outside = SimulatedOutside(seed: 1)
+        let outside = SimulatedOutbound(seed: 1)
         registry = ServiceRegistry(
             services,
             organizers: Organizations(services),

@@ -11,14 +11,14 @@ import Testing
     private let platform = TestPlatform()
 
     /// Tells the world before it tells who asked, as a callback does that overtakes the answer.
-    private struct Hasty: BuiltInGateway {
+    private struct EarlyCallbackGateway: BuiltInGateway {
         let sources = "tok_ok"
-        let tellTheWorld: @Sendable () async throws -> Void
+        let callback: @Sendable () async throws -> Void
 
         func accepts(_ source: String) -> Bool { true }
 
         func charge(_ charge: Charge) async -> ChargeResult {
-            try? await tellTheWorld()
+            try? await callback()
             return .succeeded
         }
 
@@ -27,15 +27,15 @@ import Testing
 
     @Test func whatIsTrueBeforeTheAnswerCountsOnce() async throws {
         let others = TestPlatform(platform.model)
-        let hasty = TestPlatform(
+        let early = TestPlatform(
             platform.model,
-            gateway: Hasty {
+            gateway: EarlyCallbackGateway {
                 others.model.advance(by: .seconds(2))
                 let settled = try await others.topUps.reconcile().settled
                 #expect(settled == 1)
             }
         )
-        #expect(try await hasty.take(500, key: "a").status == 201)
+        #expect(try await early.take(500, key: "a").status == 201)
         #expect(try await platform.available() == 500)
         #expect(try await platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count == 1)
         #expect(try await platform.breaches() == [])

@@ -43,17 +43,17 @@ import Testing
     }
 
     /// Says of each charge what it is told to say, at any time.
-    private struct Oracle: BuiltInGateway {
-        let says: ChargeResult
+    private struct FixedStatusGateway: BuiltInGateway {
+        let result: ChargeResult
         let sources = "tok_any"
 
         func accepts(_ source: String) -> Bool { true }
         func charge(_ charge: Charge) async -> ChargeResult { .processing }
-        func status(of charge: Charge, age: Duration) async -> ChargeResult { says }
+        func status(of charge: Charge, age: Duration) async -> ChargeResult { result }
     }
 
     @Test func noTimeEndsAPaymentOfWhichNobodyCanTell() async throws {
-        let platform = TestPlatform(gateway: Oracle(says: .processing))
+        let platform = TestPlatform(gateway: FixedStatusGateway(result: .processing))
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         platform.model.advance(by: .seconds(365 * 86_400))
         #expect(try await reconcile(platform).waiting == 1)
@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test func aLateRefusalOfTheGatewayGivesNothing() async throws {
-        let platform = TestPlatform(gateway: Oracle(says: .declined(reason: "No.")))
+        let platform = TestPlatform(gateway: FixedStatusGateway(result: .declined(reason: "No.")))
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         platform.model.advance(by: .seconds(3))
         #expect(try await reconcile(platform).settled == 1)
@@ -73,7 +73,7 @@ import Testing
     }
 
     /// Takes the money, and takes the store down with it.
-    private struct Earthquake: BuiltInGateway {
+    private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sources = "tok_ok"
 
@@ -88,8 +88,8 @@ import Testing
     }
 
     @Test func whatANodeLeftBetweenItsTwoCommitsIsSettledByAnother() async throws {
-        let shaken = TestPlatform(platform.model, gateway: Earthquake(model: platform.model))
-        await #expect(throws: TransactionError.unknown) { try await shaken.take(500, key: "a") }
+        let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
+        await #expect(throws: TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: .seconds(3))
         #expect(try await reconcile(platform).settled == 1)
@@ -207,7 +207,7 @@ import Testing
             try await platform.take(5, from: "tok_late", by: UserID(user), key: "a")
         }
         platform.model.advance(by: .seconds(3))
-        let store = DeafBackend(platform.model, at: Home(of: TestPlatform.donor))
+        let store = DegradedBackend(platform.model, at: Home(of: TestPlatform.donor))
         let services = Services(database: Database(store), ids: platform.services.ids)
         let topUps = TopUps(services, gateway: SandboxGateway())
         let first = try await topUps.reconcile()

@@ -53,7 +53,7 @@ import Testing
     }
 
     /// A gateway that takes the money, and takes the store down with it.
-    private struct Earthquake: BuiltInGateway {
+    private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sources = "tok_ok"
 
@@ -68,8 +68,8 @@ import Testing
     }
 
     @Test func whoComesAfterACrashGoesOnWithTheSameTopUp() async throws {
-        let shaken = TestPlatform(platform.model, gateway: Earthquake(model: platform.model))
-        await #expect(throws: TransactionError.unknown) { try await shaken.take(500, key: "a") }
+        let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
+        await #expect(throws: TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
             caller: TestPlatform.donor,

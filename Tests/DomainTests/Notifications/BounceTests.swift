@@ -8,7 +8,7 @@ import Testing
 /// Mails that come back.
 @Suite struct BounceTests {
     /// Ada's welcome mail has arrived, as its server said.
-    private struct Welcomed {
+    private struct WelcomeScene {
         let jobs = TestJobs()
         let user: Stored<User>
         let mail: String
@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func aMailThatComesBackEndsMailToTheAddressUntilItIsChanged() async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail)
         #expect(try await welcomed.take(report))
         #expect(try await welcomed.isBounced)
@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test func theHeaderAloneIsEnough() async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         let end = try #require(welcomed.mail.firstRange(of: "\r\n\r\n"))
         let head = String(welcomed.mail[..<end.lowerBound])
         #expect(try await welcomed.take(Self.report(head, type: "text/rfc822-headers")))
@@ -109,7 +109,7 @@ import Testing
 
     /// As programs get mails from a pipe. The proof stands right before a boundary.
     @Test func linesMayEndWithoutCarriageReturns() async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         let proof = try #require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
         let report = Self.report("Gala-Proof: \(proof)", type: "text/rfc822-headers")
         #expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
@@ -117,12 +117,12 @@ import Testing
 
     /// Anybody can send a mail to where bounces go.
     @Test func whoHasNotGotTheMailCannotSayThatItCameBack() async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         let other = try await welcomed.jobs.user("eve")
         try await welcomed.jobs.drain()
         let foreign = try #require(await welcomed.jobs.outside.messages.last)
         let delivery = try await welcomed.delivery.id
-        let tokens = LinkTokens([[9]], MadeUpSecrets())
+        let tokens = LinkTokens([[9]], SeededSecrets())
         let forged = "Message-ID: <\(delivery)@localhost>\r\nGala-Proof: "
         for returned in [
             forged, forged + "x", forged + tokens.proof(of: delivery, to: "ada@example.org"), "", "Gala-Proof",
@@ -139,7 +139,7 @@ import Testing
         ("failed", "5.2.3"), ("failed", "5.1.8"), ("failed", "5.1"), ("failed", "no"), ("", ""),
     ])
     func whatIsNotAboutTheAddressOrNotForGoodChangesNothing(action: String, status: String) async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail, action: action, status: status, diagnostic: "smtp; 550 rejected")
         #expect(try await !welcomed.take(report))
         #expect(try await !welcomed.isBounced)
@@ -161,7 +161,7 @@ import Testing
 
     @Test(arguments: otherFailures)
     func spamFullMailboxesAndRoutingDoNotMarkTheAddress(status: String, diagnostic: String) async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         #expect(try await !welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic)))
         #expect(try await !welcomed.isBounced)
     }
@@ -176,14 +176,14 @@ import Testing
 
     @Test(arguments: unknownMailboxes)
     func anUnknownMailboxIsNamedByStatusOrText(status: String, diagnostic: String) async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail, action: " Failed", status: status, diagnostic: diagnostic)
         #expect(try await welcomed.take(report))
         #expect(try await welcomed.isBounced)
     }
 
     @Test func ordinaryMailsAndOddOnesAreNoReports() async throws {
-        let welcomed = try await Welcomed()
+        let welcomed = try await WelcomeScene()
         #expect(BounceReport(Array(welcomed.mail.utf8)) == nil)
         #expect(BounceReport([]) == nil)
         let report = Array(Self.report(welcomed.mail).utf8)

@@ -8,7 +8,7 @@ import Testing
 @Suite struct MailContentTests {
     private static func tokens(_ keys: [[UInt8]]) -> MailTokens {
         let settings = NotificationSettings(sender: .init(name: "", address: "gala+out@example.org"), linkKeys: keys)
-        return MailTokens(settings, secrets: SimulatedOutside(seed: 1))
+        return MailTokens(settings, secrets: SimulatedOutbound(seed: 1))
     }
 
     @Test func anAddressHoldsItsNumbersForOnePurpose() throws {

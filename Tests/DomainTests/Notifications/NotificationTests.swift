@@ -13,7 +13,7 @@ import Testing
 /// Who is told what, and how often.
 @Suite struct NotificationTests {
     /// A donor with a gift of 12.50 dollars to an event of the organizer's own.
-    private struct Given {
+    private struct DonationScene {
         let jobs: TestJobs
         let donor: UserID
         let organizer: UserID
@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func aGiftMakesOneReceiptInTheInboxAndOneMail() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         try await given.jobs.drain()
         try await given.give()
         try await given.give()
@@ -93,7 +93,7 @@ import Testing
     }
 
     @Test func receiptsThatAreWrittenTogetherAreInTheOrderOfTheDonations() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         try await given.jobs.drain()
         _ = try await given.webhook([.donationReceived])
         for number in 0..<5 { try await given.give("gift \(number)") }
@@ -180,7 +180,7 @@ import Testing
     }
 
     @Test func usersAreToldAsTheyChoose() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         let inbox = given.jobs.notifications.inbox
         var change = PreferencesChange()
         change.language = .german
@@ -209,7 +209,7 @@ import Testing
     }
 
     @Test func whatWasReadStaysReadAndNewOnesDoNot() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         try await given.jobs.drain()
         let inbox = given.jobs.notifications.inbox
         let first = try #require(try await inbox.list(of: given.donor, PageRequest()).items.first)
@@ -284,7 +284,7 @@ import Testing
     // MARK: Webhooks
 
     @Test func aWebhookIsToldInOrderWhatHappensToOneEvent() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         _ = try await given.webhook([.eventUpdated, .eventCancelled])
         await given.jobs.outside.answer([.refusedForNow(reason: "500"), .refusedForNow(reason: "500")])
         for name in ["One", "Two", "Three"] { try await given.change(name) }
@@ -296,7 +296,7 @@ import Testing
     }
 
     @Test func requestsAreSignedByBothKeysForADay() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         let webhook = try await given.webhook()
         let webhooks = given.jobs.notifications.webhooks
         _ = try await webhooks.replaceKey(of: webhook.id, by: given.organizer)
@@ -309,7 +309,7 @@ import Testing
         let signatures = try #require(fields["webhook-signature"]).split(separator: " ")
         #expect(signatures.count == 2)
         let secret = try #require(Base64.decodePadded(webhook.secret.dropFirst(6)))
-        let digest = MadeUpSecrets().digest(Array("\(id).\(time).".utf8) + post.body, key: secret)
+        let digest = SeededSecrets().digest(Array("\(id).\(time).".utf8) + post.body, key: secret)
         #expect(signatures.last == "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
         #expect(post.author == .user)
         #expect(String(decoding: post.body, as: UTF8.self).hasPrefix("donation.received"))
@@ -321,7 +321,7 @@ import Testing
     }
 
     @Test func aWebhookThatIsGoneIsDisabledAndItsOwnerIsTold() async throws {
-        let given = try await Given()
+        let given = try await DonationScene()
         let webhook = try await given.webhook()
         try await given.jobs.drain()
         await given.jobs.outside.answer([.refusedForGood(reason: "410")])

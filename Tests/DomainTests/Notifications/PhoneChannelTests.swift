@@ -27,7 +27,7 @@ import Testing
                 jobs.services,
                 settings,
                 organizers: Organizations(jobs.services),
-                secrets: MadeUpSecrets(),
+                secrets: SeededSecrets(),
                 outside: jobs.outside,
                 encoder: MessageEncoder(TestBodies()),
                 capabilities: [NotificationsCapability.self, Probe.self]
@@ -230,7 +230,7 @@ import Testing
 }
 
 /// Records both kinds of messages as requests.
-extension TestOutside: WebPushTransport, TwilioTransport {
+extension TestTransport: WebPushTransport, TwilioTransport {
     nonisolated func publicKey(of privateKey: [UInt8]) -> [UInt8]? { [4] + privateKey + privateKey }
     nonisolated func isPublicKey(_ bytes: [UInt8]) -> Bool { bytes.count == 65 }
 

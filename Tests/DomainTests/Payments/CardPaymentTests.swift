@@ -110,11 +110,11 @@ import Testing
     }
 
     /// Requests that do not arrive, and answers that get lost, at each step of a charge: money is taken once.
-    @Test(arguments: 0..<4, [SandboxClient.Mood.deafened, .silenced])
-    func whateverGetsLostTheMoneyIsTakenOnce(step: Int, mood: SandboxClient.Mood) async throws {
+    @Test(arguments: 0..<4, [SandboxClient.Behavior.requestLost, .responseLost])
+    func whateverGetsLostTheMoneyIsTakenOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
         let cause = try await platform.money.cause()
-        let willing = Array(repeating: SandboxClient.Mood.willing, count: step)
-        platform.moods.set(willing + [mood, mood])
+        let healthy = Array(repeating: SandboxClient.Behavior.healthy, count: step)
+        platform.behaviors.set(healthy + [behavior, behavior])
         let given = try await platform.give([(cause, 1_000)], key: "g")
         #expect(given.status == (step < 2 ? 202 : 201))
         try await platform.pass(20)
@@ -128,7 +128,7 @@ import Testing
     @Test(arguments: 1...12)
     func whereverANodeDiesAnotherGoesOn(calls: Int) async throws {
         let cause = try await platform.money.cause()
-        let backend = MortalBackend(platform.model, Turns(seed: 1, tasks: 1), 0, calls: calls)
+        let backend = CrashingBackend(platform.model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls)
         let doomed = CardPlatform(platform.money, world: platform.world, backend: backend)
         _ = try? await doomed.give([(cause, 1_000)], key: "g")
         try await platform.pass(40)

@@ -13,7 +13,7 @@ import PaymentSandbox
 struct CardPlatform: Sendable {
     let model: ModelBackend
     let world: SandboxWorld
-    let moods = Moods()
+    let behaviors = BehaviorQueue()
     let services: Services
     let payments: Payments
     let topUps: TopUps
@@ -24,13 +24,13 @@ struct CardPlatform: Sendable {
     let workers: JobWorkers
 
     /// How the next requests to the gateway fare; all others are answered.
-    final class Moods: Sendable {
-        private let next = NIOLockedValueBox<[SandboxClient.Mood]>([])
+    final class BehaviorQueue: Sendable {
+        private let next = NIOLockedValueBox<[SandboxClient.Behavior]>([])
 
-        func set(_ moods: [SandboxClient.Mood]) { next.withLockedValue { $0 = moods } }
+        func set(_ behaviors: [SandboxClient.Behavior]) { next.withLockedValue { $0 = behaviors } }
 
-        func take() -> SandboxClient.Mood {
-            next.withLockedValue { $0.isEmpty ? .willing : $0.removeFirst() }
+        func take() -> SandboxClient.Behavior {
+            next.withLockedValue { $0.isEmpty ? .healthy : $0.removeFirst() }
         }
     }
 
@@ -54,7 +54,7 @@ struct CardPlatform: Sendable {
         let gateway = SandboxClient(
             world,
             now: { Int64(model.estimatedNow.milliseconds) },
-            mood: { [moods] in moods.take() },
+            behavior: { [behaviors] in behaviors.take() },
             callBack: { event in
                 guard case .intent(let intent) = event.object else { return }
                 let payment = intent.metadata["payment"].flatMap { PaymentID($0) }

@@ -45,7 +45,7 @@ import Testing
         let cause = try await platform.money.cause()
         try await platform.give([(cause, 500)], from: "tok_timeout", key: "g")
         let intent = "pi_x1"
-        platform.moods.set([.deafened])
+        platform.behaviors.set([.requestLost])
         await #expect(throws: GatewayUnavailable.self) {
             try await platform.payments.heard(ofIntent: intent, payment: nil)
         }
@@ -62,7 +62,7 @@ import Testing
     /// the other charge.
     @Test func aNodeThatComesTooLateEndsNoPayment() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.deafened])
+        platform.behaviors.set([.requestLost])
         let given = try await platform.give([(cause, 500)], from: "tok_late", key: "g")
         let known = try #require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
         #expect(known.record.intent == nil)
@@ -92,11 +92,11 @@ import Testing
     /// No time-out ends a payment of which nobody can tell.
     @Test func aPaymentOfWhichNobodyCanTellStaysOpen() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.willing, .silenced])
+        platform.behaviors.set([.healthy, .responseLost])
         let given = try await platform.give([(cause, 500)], key: "g")
         #expect(given.status == 202)
         platform.model.advance(by: .seconds(40 * 86_400))
-        platform.moods.set([.deafened, .deafened])
+        platform.behaviors.set([.requestLost, .requestLost])
         #expect(try await platform.status(of: given.ids[0]) == .processing)
         try await platform.pass(20)
         #expect(try await platform.status(of: given.ids[0]) == .succeeded)
@@ -121,7 +121,7 @@ import Testing
     /// The money comes when nobody wants it any more: all of it goes back to the card.
     @Test(arguments: ["tok_late", "tok_refund_fails"])
     func moneyThatComesTooLateGoesBack(source: String) async throws {
-        let platform = CardPlatform(more: [Nothing()])
+        let platform = CardPlatform(more: [ExpiredPurpose()])
         let id = TransferID(64)
         let order = CardOrder(
             payer: TestPlatform.donor,
@@ -146,7 +146,7 @@ import Testing
     }
 
     /// A purpose that never has any use for the money.
-    private struct Nothing: PaymentPurpose {
+    private struct ExpiredPurpose: PaymentPurpose {
         let kind = Payment.Purpose.Kind.order
 
         func succeeded(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> MoneyUse {

@@ -11,7 +11,7 @@ import Testing
 /// When a confirmation is sent, and when a payment may be called declined.
 @Suite struct ConfirmationTests {
     private let platform = CardPlatform()
-    private static let refusedKey = SandboxClient.Mood.refusing(GatewayError(.keyRefused, "Expired API Key"))
+    private static let refusedKey = SandboxClient.Behavior.refusing(GatewayError(.keyRefused, "Expired API Key"))
 
     private func payment() async throws -> Payment {
         try #require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
@@ -19,7 +19,7 @@ import Testing
 
     @Test func nobodyConfirmsWhileAConfirmationMayBeInFlight() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.willing, .deafened])
+        platform.behaviors.set([.healthy, .requestLost])
         let given = try await platform.give([(cause, 500)], key: "g")
         let intent = try #require(try await payment().intent)
         for _ in 0..<3 {
@@ -37,7 +37,7 @@ import Testing
     @Test(arguments: [0, 1])
     func nothingIsChargedAfterThirtyMinutes(answered: Int) async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set(Array(repeating: .willing, count: answered) + [.deafened])
+        platform.behaviors.set(Array(repeating: .healthy, count: answered) + [.requestLost])
         #expect(try await platform.give([(cause, 500)], key: "g").status == 202)
         platform.model.advance(by: .seconds(30 * 60))
         try await platform.pass(2)
@@ -48,7 +48,7 @@ import Testing
 
     @Test func aChargeWhoseResponseWasLostStaysProcessingWhileTheKeyIsRefused() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.willing, .silenced])
+        platform.behaviors.set([.healthy, .responseLost])
         try await platform.give([(cause, 500)], key: "g")
         platform.world.expireKey()
         platform.model.advance(by: .seconds(3_600))
@@ -61,7 +61,7 @@ import Testing
 
     @Test func aKeyThatIsRefusedAtTheOnlyConfirmationEndsThePayment() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.willing, Self.refusedKey])
+        platform.behaviors.set([.healthy, Self.refusedKey])
         await #expect(throws: GatewayUnavailable.self) { try await platform.give([(cause, 500)], key: "g") }
         try await platform.pass(30)
         #expect(try await payment().cause == .unavailable)
@@ -70,7 +70,7 @@ import Testing
 
     @Test func aKeyThatIsRefusedAtALaterConfirmationDoesNot() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.willing, .deafened, .willing, Self.refusedKey])
+        platform.behaviors.set([.healthy, .requestLost, .healthy, Self.refusedKey])
         try await platform.give([(cause, 500)], key: "g")
         platform.model.advance(by: .seconds(21))
         #expect(try await platform.payments.refresh(payment()).status == .processing)
@@ -80,14 +80,14 @@ import Testing
     /// The limit applies in the account's currency, so only the gateway knows it exactly.
     @Test func anAmountThatTheGatewayRefusesIsNoDecline() async throws {
         let cause = try await platform.money.cause()
-        platform.moods.set([.refusing(GatewayError(.amountTooSmall, "Amount must convert to at least 50 cents."))])
+        platform.behaviors.set([.refusing(GatewayError(.amountTooSmall, "Amount must convert to at least 50 cents."))])
         let error = await #expect(throws: DomainError.self) { try await platform.give([(cause, 55)], key: "g") }
         #expect(error?.faults.map(\.code) == ["unsupported-amount"])
         #expect(try await platform.breaches() == [])
     }
 
     @Test func aSessionWhoseResponseWasLostIsNeverShown() async throws {
-        platform.moods.set([.silenced])
+        platform.behaviors.set([.responseLost])
         let source = CardSource.checkout(returnURL: "https://example.org")
         _ = try await platform.topUps.take(Money(500, TestPlatform.usd), by: source, once: TestPlatform.key("t")) { _ in
             RecordedResponse(status: 202, content: [])

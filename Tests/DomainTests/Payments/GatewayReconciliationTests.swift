@@ -201,11 +201,11 @@ extension CardPlatform {
         try await gift(from: "tok_timeout")
         world.payOut(usd, amount: 1_000, at: platform.now)
         // Only the lists and the balance are answered.
-        platform.moods.set([.willing, .deafened, .deafened, .willing, .willing, .deafened])
+        platform.behaviors.set([.healthy, .requestLost, .requestLost, .healthy, .healthy, .requestLost])
         let report = try await platform.reconciliation.run()
         #expect(report.differences.map(\.kind) == [.unbooked])
         #expect(try await platform.balance(.bank) == -1_000)
-        platform.moods.set([])
+        platform.behaviors.set([])
         #expect(try await platform.reconcile().differences == [])
         #expect(try await platform.breaches() == [])
     }

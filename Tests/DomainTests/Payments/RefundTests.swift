@@ -136,10 +136,10 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test(arguments: [SandboxClient.Mood.deafened, .silenced])
-    func aLostAnswerDoesNotRefundTwice(mood: SandboxClient.Mood) async throws {
+    @Test(arguments: [SandboxClient.Behavior.requestLost, .responseLost])
+    func aLostAnswerDoesNotRefundTwice(behavior: SandboxClient.Behavior) async throws {
         let (_, donation) = try await gift()
-        platform.moods.set([mood, mood])
+        platform.behaviors.set([behavior, behavior])
         #expect(try await platform.refund(donation, key: "r").status == 202)
         try await platform.pass(30)
         let now = Int64(platform.model.estimatedNow.milliseconds)
@@ -186,5 +186,22 @@ import Testing
         await #expect(throws: DomainError.self) { try await platform.refund(donation, [(EventID(4), 5)], key: "s") }
         await #expect(throws: DomainError.self) { try await platform.refund(donation, [], key: "s") }
         #expect(try await platform.breaches() == [])
+    }
+
+    @Test func anOrderThatNamesAnEventTwiceIsRejected() async throws {
+        let (cause, donation) = try await gift()
+        let share = RefundOrder.Share(cause, .gifts, amount: 100)
+        let order = RefundOrder(
+            to: TestPlatform.donor,
+            of: .init(.donation, DonationID(donation)),
+            paidBy: nil,
+            TestPlatform.usd,
+            [share, share]
+        )
+        let changes = try await platform.refunds.give(order) { _, _ in }
+        await #expect(throws: DomainError.invalid("/shares", "duplicate", "must name each event once")) {
+            _ = try await platform.services.database.transact(changes)
+        }
+        #expect(try await balance(of: cause).gifts.refunded == 0)
     }
 }

@@ -24,7 +24,7 @@ struct QueryWorld: Sendable {
     init() async throws {
         let (model, sandbox) = (ModelBackend(startMilliseconds: 1_806_148_800_000), SandboxWorld())
         let gateway = SandboxClient(sandbox, now: { Int64(model.estimatedNow.milliseconds) })
-        let node = PaymentNode(model, CountingIDs(), gateway: gateway, outside: SimulatedOutside(seed: 1)) { _ in }
+        let node = PaymentNode(model, CountingIDs(), gateway: gateway, outside: SimulatedOutbound(seed: 1)) { _ in }
         var users: [UserID] = []
         for (index, name) in ["Olga", "Sam", "Jörg Groß", "=Ada", "ada", "Zoë"].enumerated() {
             let request = Accounts.SignUp(
@@ -33,7 +33,7 @@ struct QueryWorld: Sendable {
                 profile: Profile(name: name, email: "user\(index)@example.org"),
                 roles: .donor
             )
-            let accounts = Accounts(node.registry.services, secrets: SimulatedOutside(seed: 2))
+            let accounts = Accounts(node.registry.services, secrets: SimulatedOutbound(seed: 2))
             users.append(try await accounts.signUp(request).record.id)
         }
         (self.model, self.sandbox, self.node) = (model, sandbox, node)

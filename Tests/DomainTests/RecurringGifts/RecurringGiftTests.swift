@@ -128,7 +128,7 @@ import Testing
     // MARK: Failures
 
     @Test func aCardThatIsDeclinedIsTriedAgainAndThenPaused() async throws {
-        try await platform.introduceDonor()
+        try await platform.createDonor()
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_chargeCustomerFail")
         let date = try #require(try await platform.gift(made).next)
@@ -179,7 +179,7 @@ import Testing
 
     @Test(arguments: [Event.Status.closed, .cancelled], [nil, "tok_ok"])
     func aClosedEventPausesAtOnce(end: Event.Status, card: String?) async throws {
-        try await platform.introduceDonor()
+        try await platform.createDonor()
         let (a, b) = (try await cause(), try await cause())
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(a, 60), (b, 40)], from: card)
@@ -270,7 +270,7 @@ import Testing
         let made = try await platform.make([(event, 500)], from: "tok_ok")
         let card = try #require(try await platform.gift(made).card)
         try await platform.change(made, .init(next: platform.now().advanced(by: .seconds(60))))
-        platform.cards.moods.set([.deafened])
+        platform.cards.behaviors.set([.requestLost])
         try await platform.pass(61)
         #expect(try await platform.outcomes() == [.succeeded, .processing])
         try await platform.gifts.end(RecurringGiftID(made.ids[0]), by: TestPlatform.donor)

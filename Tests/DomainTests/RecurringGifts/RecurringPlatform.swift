@@ -41,7 +41,7 @@ struct RecurringPlatform: Sendable {
             cards.services,
             settings,
             organizers: TestPlatform.OneOrganizer(),
-            secrets: MadeUpSecrets(),
+            secrets: SeededSecrets(),
             outside: AcceptingTransport(),
             bodies: TestBodies()
         )
@@ -55,8 +55,8 @@ struct RecurringPlatform: Sendable {
     }
 
     /// Makes the donor, so that he can be told of something.
-    func introduceDonor() async throws {
-        try await MoneyNode(model, cards.services.ids).introduce(TestPlatform.donor)
+    func createDonor() async throws {
+        try await MoneyNode(model, cards.services.ids).createUser(TestPlatform.donor)
     }
 
     /// Lets time pass, and jobs be done at each step.

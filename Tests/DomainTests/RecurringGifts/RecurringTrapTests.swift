@@ -33,7 +33,7 @@ import Testing
     @Test(arguments: [nil, "tok_ok"])
     func noGiftIsOlderThanItsDate(card: String?) async throws {
         let money = TestPlatform()
-        let slow = DeafBackend(money.model, behindBy: .seconds(3))
+        let slow = DegradedBackend(money.model, behindBy: .seconds(3))
         let platform = RecurringPlatform(CardPlatform(money, backend: slow))
         let event = try await money.cause()
         try await money.take(1_000, key: "t")
@@ -50,12 +50,12 @@ import Testing
     }
 
     /// Requests that do not arrive, and answers that get lost, at each step of a charge.
-    @Test(arguments: 0..<3, [SandboxClient.Mood.deafened, .silenced])
-    func whateverGetsLostADateIsChargedOnce(step: Int, mood: SandboxClient.Mood) async throws {
+    @Test(arguments: 0..<3, [SandboxClient.Behavior.requestLost, .responseLost])
+    func whateverGetsLostADateIsChargedOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_ok")
         let next = try #require(try await platform.gift(made).next)
-        platform.cards.moods.set(Array(repeating: .willing, count: step) + [mood, mood])
+        platform.cards.behaviors.set(Array(repeating: .healthy, count: step) + [behavior, behavior])
         model.advance(by: next.duration(since: platform.now()))
         try await platform.workers.drain()
         #expect(try await platform.outcomes().last != .declined)
@@ -69,11 +69,11 @@ import Testing
     @Test func whileAPaymentIsUndecidedNoOtherIsBegun() async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], .weekly, from: "tok_ok")
-        platform.cards.moods.set([.willing, .silenced] + Array(repeating: .deafened, count: 100_000))
+        platform.cards.behaviors.set([.healthy, .responseLost] + Array(repeating: .requestLost, count: 100_000))
         try await platform.pass(30 * RecurringPlatform.day, steps: 60)
         #expect(try await platform.outcomes() == [.succeeded, .processing])
         #expect(try await platform.gift(made).status == .active)
-        platform.cards.moods.set([])
+        platform.cards.behaviors.set([])
         try await platform.pass(7_200, steps: 20)
         #expect(try await platform.outcomes() == [.succeeded, .succeeded, .succeeded])
         #expect(try await platform.cards.breaches() == [])
@@ -87,7 +87,7 @@ import Testing
         let made = try await platform.make([(event, 1_000)], from: card)
         let next = try #require(try await platform.gift(made).next)
         model.advance(by: next.duration(since: platform.now()) + .seconds(1))
-        let backend = MortalBackend(model, Turns(seed: 1, tasks: 1), 0, calls: calls)
+        let backend = CrashingBackend(model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls)
         let doomed = RecurringPlatform(
             CardPlatform(platform.money, world: platform.cards.world, backend: backend),
             sleep: { _ in if backend.isDead { throw CancellationError() } }
@@ -129,7 +129,7 @@ import Testing
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_chargeCustomerFail")
         let next = try #require(try await platform.gift(made).next)
-        platform.cards.moods.set([.willing, .deafened, .deafened])
+        platform.cards.behaviors.set([.healthy, .requestLost, .requestLost])
         model.advance(by: next.duration(since: platform.now()))
         try await platform.workers.drain()
         #expect(try await platform.outcomes() == [.succeeded, .processing])
@@ -170,7 +170,7 @@ import Testing
         let timer = JobIdentity(of: Renewal<WalletPayer>(gift)).key(due: gift.nextTry, at: Home(of: TestPlatform.donor))
         let kept = try #require(model.contents.first { $0.key == timer.bytes }?.entry.content)
         model.damage(timer.bytes, nil)
-        #expect(try await platform.money.breaches().contains { $0.contains("has no job") })
+        #expect(try await platform.money.breaches().contains { $0.hasPrefix("timer: recurring-gifts") })
         model.damage(timer.bytes, kept)
         #expect(try await platform.money.breaches() == [])
         let listed = try await platform.cards.donations.history(of: TestPlatform.donor, PageRequest()).items
@@ -178,6 +178,24 @@ import Testing
         last.date = listed[1].record.date
         model.damage(DonationKeys.donation(last.id, of: last.donor).bytes, .bytes(last.encoded))
         #expect(try await platform.money.breaches().contains { $0.contains("charged twice") })
+    }
+
+    @Test(arguments: [nil, "tok_ok"])
+    func aNodeWhoseClockIsAheadChargesNoGiftEarly(card: String?) async throws {
+        let money = TestPlatform()
+        let ahead = DegradedBackend(money.model, behindBy: .seconds(-3))
+        let platform = RecurringPlatform(CardPlatform(money, backend: ahead))
+        let event = try await money.cause()
+        try await money.take(1_000, key: "t")
+        let made = try await platform.make([(event, 10)], .weekly, from: card)
+        let next = try #require(try await platform.gift(made).next)
+        money.model.advance(by: next.duration(since: money.model.estimatedNow.instant) - .seconds(2))
+        try #require(platform.cards.services.now > next)
+        try await platform.workers.drain()
+        #expect(try await platform.outcomes().count == 1)
+        money.model.advance(by: .seconds(3))
+        try await platform.workers.drain()
+        #expect(try await platform.outcomes().count == 2)
     }
 }
 

@@ -9,7 +9,7 @@ import Raft
 struct Fixture {
     let backend: ModelBackend
     let services: Services
-    let secrets = MadeUpSecrets()
+    let secrets = SeededSecrets()
 
     init(seed: UInt64 = 1, failures: FailureOdds = .none) {
         backend = ModelBackend(seed: seed, failures: failures)
@@ -60,7 +60,7 @@ extension Stored where Value == User {
 }
 
 /// Secrets that anybody can guess, and a digest that nobody should rely on: enough to see who knows what.
-struct MadeUpSecrets: SecretMaker {
+struct SeededSecrets: SecretMaker {
     private let generator = NIOLockedValueBox(SeededGenerator(seed: 99))
 
     func random(_ count: Int) -> [UInt8] {

@@ -103,9 +103,9 @@ import Testing
     func moneyThatComesAfterTheHoldHasPlacesOrGoesBack(isSoldToOthers: Bool, card: String) async throws {
         let (event, type, held) = try await sale()
         // The first request to the gateway gets no answer, and no node asks again before the time is over.
-        platform.moods.set([.willing, .silenced])
+        platform.behaviors.set([.healthy, .responseLost])
         #expect(try await platform.pay(held, from: card, key: "p").status == 202)
-        platform.moods.set(Array(repeating: .deafened, count: 1_000))
+        platform.behaviors.set(Array(repeating: .requestLost, count: 1_000))
         platform.model.advance(by: .seconds(16))
         try await platform.workers.drain()
         #expect(try await platform.status(of: held) == .expired)
@@ -113,7 +113,7 @@ import Testing
         if isSoldToOthers {
             #expect(try await platform.reserve([(type, 1)], at: event, by: UserID(8), key: "x").status == 201)
         }
-        platform.moods.set([])
+        platform.behaviors.set([])
         try await platform.pass(seconds: 8)
         let seen = try await shown(held)
         #expect(seen.status == (isSoldToOthers ? .expired : .paid))
@@ -205,7 +205,7 @@ import Testing
     @Test func aRefundWhoseAnswerIsLostHappensOnce() async throws {
         let (_, _, bought) = try await sale()
         _ = try await platform.pay(bought, from: "tok_refund_late", key: "p")
-        platform.moods.set([.silenced])
+        platform.behaviors.set([.responseLost])
         let first = try await refund(bought)
         #expect(first.money?.status == .processing && first.part.tickets.count == 1)
         #expect(try await platform.status(of: bought) == .refunded)
@@ -221,7 +221,7 @@ import Testing
         _ = try await platform.pay(bought, from: "tok_ok", key: "p")
         let model = platform.model
         let doomed = PaymentNode(
-            MortalBackend(model, Turns(seed: 1, tasks: 1), 0, calls: calls),
+            CrashingBackend(model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls),
             platform.services.ids,
             gateway: SandboxClient(platform.sandbox, now: { Int64(model.estimatedNow.milliseconds) }),
             sleep: { _ in }

@@ -79,7 +79,7 @@ import Testing
         #expect(unknown?.faults.first?.code == "unknown-user")
         let name = try #require(Username("guest"))
         let profile = Profile(name: "A guest", email: "guest@example.org")
-        let accounts = Accounts(platform.services, secrets: MadeUpSecrets())
+        let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let ada = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         // The codes are for the guest, who finds them among his tickets.
         #expect(try await give([(type, 1)], at: event, to: ada, key: "d").codes == [])

@@ -60,7 +60,7 @@ import Testing
     /// Members of the organization work at its doors, whatever else they may do.
     @Test func staffAreTheMembersOfTheOrganization() async throws {
         let organizations = Organizations(platform.services)
-        let accounts = Accounts(platform.services, secrets: MadeUpSecrets())
+        let accounts = Accounts(platform.services, secrets: SeededSecrets())
         func user(_ name: String) async throws -> UserID {
             let username = try #require(Username(name))
             let profile = Profile(name: name, email: "\(name)@example.org")
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test func aTicketThatWasGivenAwayHasANewCode() async throws {
-        let accounts = Accounts(platform.services, secrets: MadeUpSecrets())
+        let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let name = try #require(Username("Grace"))
         let profile = Profile(name: "Grace", email: "grace@example.org")
         let grace = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id

@@ -281,10 +281,11 @@ import Testing
 
     @Test func thePriceOfATransferredTicketStaysReserved() async throws {
         let sale = try await sale()
-        var ticket = try #require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
+        let old = try #require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
+        var ticket = old
         ticket.holder = TicketPlatform.organizer
         _ = try await platform.services.database.transact { [ticket] txn in
-            txn.put(ticket, at: TicketKeys.ticket(ticket.id, of: ticket.event))
+            try await txn.save(ticket, replacing: old)
         }
         #expect(try await outlook(of: sale.event).refundableSales == 200)
     }

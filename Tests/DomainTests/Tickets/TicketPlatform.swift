@@ -23,11 +23,11 @@ struct TicketPlatform: Sendable {
     let wallets: Wallets
     let notifications: Notifications
     let workers: JobWorkers
-    let outside = TestOutside()
+    let outside = TestTransport()
     /// What takes money from cards.
     let sandbox = SandboxWorld()
     /// How its next answers fare.
-    let moods = CardPlatform.Moods()
+    let behaviors = CardPlatform.BehaviorQueue()
     let payments: Payments
     let refunds: Refunds
     let disputes: Disputes
@@ -46,7 +46,7 @@ struct TicketPlatform: Sendable {
         let gateway = SandboxClient(
             sandbox,
             now: { Int64(model.estimatedNow.milliseconds) },
-            mood: { [moods] in moods.take() }
+            behavior: { [behaviors] in behaviors.take() }
         )
         payments = Payments(
             services,
@@ -60,7 +60,7 @@ struct TicketPlatform: Sendable {
             settings,
             organizers: organizers,
             signer: PlainSigner(),
-            secrets: MadeUpSecrets(),
+            secrets: SeededSecrets(),
             payments: payments,
             refunds: refunds,
             notifications: notices
@@ -69,7 +69,7 @@ struct TicketPlatform: Sendable {
             services,
             notices,
             organizers: organizers,
-            secrets: MadeUpSecrets(),
+            secrets: SeededSecrets(),
             outside: outside,
             bodies: TestBodies()
         )
@@ -240,13 +240,13 @@ struct TicketPlatform: Sendable {
             try await pass(.seconds(1))
             let now = Int64(model.estimatedNow.milliseconds)
             for event in sandbox.with({ $0.dueEvents(at: now) }) {
-                for _ in 0..<2 { try await hear(event) }
+                for _ in 0..<2 { try await handleCallback(event) }
                 _ = sandbox.with { $0.perform(.delivered(event: event.id), at: now) }
             }
         }
     }
 
-    private func hear(_ event: SandboxEvent) async throws {
+    private func handleCallback(_ event: SandboxEvent) async throws {
         switch event.object {
         case .intent(let intent): try await payments.heard(ofIntent: intent.id, payment: nil)
         case .refund(let refund): try await refunds.heard(ofRefund: refund.id)

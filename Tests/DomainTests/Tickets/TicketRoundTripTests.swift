@@ -72,7 +72,7 @@ import Testing
             (first, try await platform.type(of: first) { $0.name = "Walker" }),
             (second, try await platform.type(of: second) { $0.name = "Runner" }),
         ]
-        let accounts = Accounts(platform.services, secrets: MadeUpSecrets())
+        let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let (name, profile) = (try #require(Username("ada")), Profile(name: "Ada", email: "ada@example.org"))
         let user = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         var counts: [Int] = []

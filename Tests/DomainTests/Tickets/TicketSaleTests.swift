@@ -299,7 +299,7 @@ import Testing
         let users = (1...10 as ClosedRange<UInt64>).map { UserID(200 + $0) }
         for user in users { try await platform.fund(user, 1_000) }
         platform.model.failures = .each(perMille: 40)
-        @Sendable func insist(_ request: () async throws -> IdempotentResult) async -> IdempotentResult? {
+        @Sendable func sendUntilKnown(_ request: () async throws -> IdempotentResult) async -> IdempotentResult? {
             for _ in 0..<200 {
                 do { return try await request() } catch is DomainError { return nil } catch {}
             }
@@ -311,11 +311,11 @@ import Testing
                     var paid: Int64 = 0
                     for number in 0..<3 {
                         let key = "\(number)"
-                        let reserved = await insist {
+                        let reserved = await sendUntilKnown {
                             try await platform.reserve([(type, 1)], at: event, by: user, key: key)
                         }
                         guard let reserved, reserved.status == 201, number != 1 else { continue }
-                        let sold = await insist { try await platform.pay(reserved, by: user, key: key) }
+                        let sold = await sendUntilKnown { try await platform.pay(reserved, by: user, key: key) }
                         if sold?.status == 200 { paid += 1 }
                     }
                     return paid

@@ -79,13 +79,13 @@ import Testing
 
     /// A payment by card whose hold ends before the gateway answers.
     private func payTooLate(_ held: IdempotentResult) async throws {
-        platform.moods.set([.willing, .silenced])
+        platform.behaviors.set([.healthy, .responseLost])
         #expect(try await platform.pay(held, from: "tok_ok", key: "late").status == 202)
-        platform.moods.set(Array(repeating: .deafened, count: 1_000))
+        platform.behaviors.set(Array(repeating: .requestLost, count: 1_000))
         platform.model.advance(by: .seconds(16))
         try await platform.workers.drain()
         #expect(try await platform.status(of: held) == .expired)
-        platform.moods.set([])
+        platform.behaviors.set([])
     }
 
     @Test func lateMoneyDoesNotUseAPromoCodeThatIsUsedUp() async throws {
@@ -152,7 +152,7 @@ import Testing
     }
 
     @Test func whoHasPaidIsToldOnce() async throws {
-        let accounts = Accounts(platform.services, secrets: MadeUpSecrets())
+        let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let name = try #require(Username("ada"))
         let profile = Profile(name: "Ada", email: "ada@example.org")
         let ada = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id

@@ -5,9 +5,9 @@ internal import NIOConcurrencyHelpers
 package final class Journal: Sendable {
     private struct Page {
         var planned: Plan.Planned
-        var said: Heard?
+        var lastResult: ObservedOutcome?
         /// True if something on the way may have made two copies of one that was sent.
-        var mayBeDoubled = false
+        var mayBeDuplicated = false
     }
 
     private struct State {
@@ -27,20 +27,21 @@ package final class Journal: Sendable {
     /// Notes what was heard of a request that was sent once.
     ///
     /// - Parameter mayBeDoubled: True if there may have been two copies: that one had no effect says nothing of the other.
-    package func note(_ key: String, _ planned: Plan.Planned, _ heard: Heard, mayBeDoubled: Bool = false) {
-        if case .impossible(let text) = heard { fail("request \(key) comes to what cannot be: \(text)") }
+    package func note(_ key: String, _ planned: Plan.Planned, _ outcome: ObservedOutcome, mayBeDuplicated: Bool = false)
+    {
+        if case .unexpected(let text) = outcome { fail("request \(key) comes to what cannot be: \(text)") }
         state.withLockedValue { state in
             var page = state.pages[key] ?? Page(planned: planned)
-            page.mayBeDoubled = page.mayBeDoubled || mayBeDoubled
-            switch (page.said, heard) {
-            case (nil, .concluded), (nil, .unknown): page.said = heard
+            page.mayBeDuplicated = page.mayBeDuplicated || mayBeDuplicated
+            switch (page.lastResult, outcome) {
+            case (nil, .concluded), (nil, .unknown): page.lastResult = outcome
             // A copy that had no effect says nothing of the others.
-            case (_, .nothing), (_, .impossible): break
-            case (.unknown, .concluded): page.said = heard
+            case (_, .noEffect), (_, .unexpected): break
+            case (.unknown, .concluded): page.lastResult = outcome
             case (.some, .unknown): break
             case (.some(let before), .concluded):
-                if before != heard {
-                    state.failure = state.failure ?? "request \(key) is answered \(before), and then \(heard)"
+                if before != outcome {
+                    state.failure = state.failure ?? "request \(key) is answered \(before), and then \(outcome)"
                 }
             }
             state.pages[key] = page
@@ -53,7 +54,8 @@ package final class Journal: Sendable {
     package func openKeys(of user: UserID) -> [String] {
         state.withLockedValue { state in
             let open = state.pages.filter { key, page in
-                (page.said == .unknown || (page.said == nil && page.mayBeDoubled)) && key.hasPrefix("\(user)-")
+                (page.lastResult == .unknown || (page.lastResult == nil && page.mayBeDuplicated))
+                    && key.hasPrefix("\(user)-")
             }
             return open.map(\.key).sorted()
         }
@@ -62,7 +64,7 @@ package final class Journal: Sendable {
     /// Keys of requests of which it is known.
     package var closedKeys: [String] {
         state.withLockedValue { state in
-            state.pages.filter { if case .concluded = $0.value.said { true } else { false } }.map(\.key).sorted()
+            state.pages.filter { if case .concluded = $0.value.lastResult { true } else { false } }.map(\.key).sorted()
         }
     }
 
@@ -70,7 +72,7 @@ package final class Journal: Sendable {
     package var answers: [(planned: Plan.Planned, answer: RecordedResponse)] {
         state.withLockedValue { state in
             state.pages.sorted { $0.key < $1.key }.compactMap { _, page in
-                guard case .concluded(.answered(let answer)) = page.said else { return nil }
+                guard case .concluded(.answered(let answer)) = page.lastResult else { return nil }
                 return (page.planned, answer)
             }
         }
@@ -86,7 +88,8 @@ package final class Journal: Sendable {
                 weights[Self.user(of: key), default: 0] += MoneyNode.limits.weight(of: money)
             }
             return state.pages.filter { key, page in
-                guard case .take(_, let source) = page.planned.action, case .concluded(.refused(let error)) = page.said
+                guard case .take(_, let source) = page.planned.action,
+                    case .concluded(.refused(let error)) = page.lastResult
                 else { return false }
                 return switch error.code {
                 case "payment-declined": source != "tok_declined"

@@ -42,7 +42,7 @@ package struct MoneyAudit: Sendable {
             case .give(let gift):
                 expected -= gift.allocations.reduce(0) { $0 + $1.amount }
                 gifts.insert(String(String(decoding: answer.content, as: UTF8.self).prefix { $0 != " " }))
-            case .close, .look: break
+            case .close, .checkWallet: break
             }
         }
         let history = try await MoneyNode.everything { try await node.donations.history(of: user, $0) }
@@ -62,10 +62,10 @@ package struct MoneyAudit: Sendable {
         var receipts = written.filter { $0.kind == "donation-receipt" }.map { String($0.subject.id) }
         receipts += try await node.database.snapshot().outbox(of: user)
         // Jobs go on meanwhile: what waited before may be written by now, but then it waits no more.
-        var isDoubled = !unsent.isDisjoint(with: receipts)
-        if isDoubled { isDoubled = try await !unsentReceipts().isDisjoint(with: receipts) }
+        var isDuplicated = !unsent.isDisjoint(with: receipts)
+        if isDuplicated { isDuplicated = try await !unsentReceipts().isDisjoint(with: receipts) }
         receipts += unsent.intersection(gifts).subtracting(receipts)
-        guard !isDoubled, Set(receipts) == gifts, receipts.count == gifts.count else {
+        guard !isDuplicated, Set(receipts) == gifts, receipts.count == gifts.count else {
             throw CampaignFailure("user \(user) gave \(gifts.sorted()), and gets receipts for \(receipts)")
         }
     }

@@ -36,10 +36,15 @@ public struct MoneyCampaign: Sendable {
             world.model.failures = .each(perMille: perMille)
             let plans = Self.users.map { Plan(of: $0, to: events, steps: steps, &generator) }
             // Each user twice: the same requests with the same keys, at the same time.
-            let turns = Turns(seed: seed, tasks: plans.count * 2)
+            let scheduler = SeededScheduler(seed: seed, tasks: plans.count * 2)
             await withTaskGroup(of: Void.self) { group in
-                for (place, plan) in (plans + plans).enumerated() {
-                    let client = MoneyClient(number: place, world: world, turns: turns, seed: seed &+ UInt64(place))
+                for (index, plan) in (plans + plans).enumerated() {
+                    let client = MoneyClient(
+                        number: index,
+                        world: world,
+                        scheduler: scheduler,
+                        seed: seed &+ UInt64(index)
+                    )
                     group.addTask { await client.run(plan) }
                 }
             }

@@ -65,7 +65,7 @@ package struct MoneyNode: Sendable {
     }
 
     /// Makes a user, whose receipts are mailed to an address that begins with the id. It may be repeated.
-    package func introduce(_ user: UserID) async throws {
+    package func createUser(_ user: UserID) async throws {
         let key = DomainKey(Table(0x10), in: Bucket(of: user)).appending(user)
         _ = try await database.transact { txn in txn.put(PlainUser(id: user), at: key) }
     }
@@ -107,19 +107,19 @@ package struct MoneyNode: Sendable {
     /// told of before.
     ///
     /// - Returns: what is wrong; nil where nothing is.
-    package func look(at user: UserID, told gifts: [String] = []) async throws -> String? {
-        let moment = try await database.snapshot().timestamp
-        let balances = try await wallets.balances(of: user, at: moment)
+    package func checkWallet(of user: UserID, acknowledged gifts: [String] = []) async throws -> String? {
+        let timestamp = try await database.snapshot().timestamp
+        let balances = try await wallets.balances(of: user, at: timestamp)
         for balance in balances where balance.available.amount < 0 {
             return "wallet of \(user) is at \(balance.available)"
         }
-        let entries = try await Self.everything { try await wallets.entries(of: user, $0, at: moment) }
+        let entries = try await Self.everything { try await wallets.entries(of: user, $0, at: timestamp) }
         let sum = entries.reduce(0) { $0 + $1.entry.money.amount }
         if sum != balances.reduce(0, { $0 + $1.available.amount }) {
             return "the history of \(user) adds up to \(sum), not to \(balances)"
         }
         if gifts.isEmpty { return nil }
-        let history = try await Self.everything { try await donations.history(of: user, $0, at: moment) }
+        let history = try await Self.everything { try await donations.history(of: user, $0, at: timestamp) }
         let listed = Set(history.map(\.record.id.description))
         return gifts.first { !listed.contains($0) }.map { "user \(user) was told of gift \($0), and does not find it" }
     }
@@ -128,7 +128,7 @@ package struct MoneyNode: Sendable {
     /// what was begun at the first feature level is not counted.
     ///
     /// - Returns: what is wrong; nil where nothing is.
-    func lookAtLimits(of user: UserID) async throws -> String? {
+    func checkLimits(of user: UserID) async throws -> String? {
         let incoming = try await wallets.balances(of: user).reduce(0) { $0 + $1.incoming }
         return incoming > Self.limits.unsettledAmount ? "\(incoming) are unsettled for \(user), beyond the limit" : nil
     }
@@ -184,10 +184,10 @@ struct NoBodies: MessageBodies {
     func textMessage(to phone: String, text: String) -> [UInt8] { [] }
     func pushMessage(to device: String, title: String, text: String, about: NoticeSubject) -> [UInt8] { [] }
     func donation(_ posting: Posting, of event: EventID) -> [UInt8] { [] }
-    func event(_ type: WebhookEvent, _ event: Event, at moment: Instant) -> [UInt8] { [] }
-    func reservation(_ type: WebhookEvent, _ reservation: Reservation, at moment: Instant) -> [UInt8] { [] }
+    func event(_ type: WebhookEvent, _ event: Event, at timestamp: Instant) -> [UInt8] { [] }
+    func reservation(_ type: WebhookEvent, _ reservation: Reservation, at timestamp: Instant) -> [UInt8] { [] }
     func checkIn(_ checkIn: CheckIn) -> [UInt8] { [] }
-    func test(at moment: Instant) -> [UInt8] { [] }
+    func test(at timestamp: Instant) -> [UInt8] { [] }
 }
 
 /// Nobody acts for organizations here.

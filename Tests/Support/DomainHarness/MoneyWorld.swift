@@ -24,15 +24,15 @@ final class MoneyWorld: Sendable {
         for plan in plans {
             for key in journal.openKeys(of: plan.user) {
                 guard let planned = journal.planned(key) else { continue }
-                let sent = await Sending.send(planned.action, key: key, user: plan.user, node)
+                let sent = await RequestSender.send(planned.action, key: key, user: plan.user, node)
                 journal.note(key, planned, sent)
                 if case .unknown = sent { throw CampaignFailure("request \(key) does not come to an end") }
             }
         }
         model.advance(by: .seconds(10))
         // Nobody looks at what is late any more: it settles by itself.
-        var place: TopUps.Place?
-        repeat { place = try await node.topUps.reconcile(from: place, limit: 5).next } while place != nil
+        var cursor: TopUps.Place?
+        repeat { cursor = try await node.topUps.reconcile(from: cursor, limit: 5).next } while cursor != nil
         try await settleLate(for: plans.map(\.user))
     }
 
@@ -43,7 +43,7 @@ final class MoneyWorld: Sendable {
             for (number, source) in ["tok_late", "tok_late", "tok_ok"].enumerated() {
                 let key = "\(user)-history-\(number)"
                 let planned = Plan.Planned(key: key, action: .take(Money(7, MoneyNode.currency), source: source))
-                journal.note(key, planned, await Sending.send(planned.action, key: key, user: user, node))
+                journal.note(key, planned, await RequestSender.send(planned.action, key: key, user: user, node))
             }
         }
         let report = try await Verification(node.database).run()
@@ -51,8 +51,8 @@ final class MoneyWorld: Sendable {
         var before: [UserID: [TransferID]] = [:]
         for user in users { before[user] = try await history(of: user) }
         model.advance(by: .seconds(3))
-        var place: TopUps.Place?
-        repeat { place = try await node.topUps.reconcile(from: place).next } while place != nil
+        var cursor: TopUps.Place?
+        repeat { cursor = try await node.topUps.reconcile(from: cursor).next } while cursor != nil
         for user in users {
             let after = try await history(of: user)
             guard after.count > 2, Array(after.dropFirst(2)) == before[user] else {

@@ -32,7 +32,7 @@ package struct PaymentNode: Sendable {
         _ ids: any IdentifierSource,
         gateway: any PaymentGateway,
         tickets: TicketSettings = TicketSettings(),
-        outside: SimulatedOutside? = nil,
+        outside: SimulatedOutbound? = nil,
         sleep: @escaping @Sendable (Duration) async throws -> Void
     ) {
         database = Database(backend)

@@ -17,8 +17,8 @@ package struct PlainSigner: TicketSigner {
     private func signature(_ message: [UInt8], _ key: [UInt8]) -> [UInt8] {
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325
         for byte in key + message { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        return (0..<64).map { place in
-            hash = (hash ^ (hash >> 29)) &* 0xBF58_476D_1CE4_E5B9 &+ UInt64(place)
+        return (0..<64).map { index in
+            hash = (hash ^ (hash >> 29)) &* 0xBF58_476D_1CE4_E5B9 &+ UInt64(index)
             return UInt8(truncatingIfNeeded: hash >> 56)
         }
     }

@@ -20,7 +20,7 @@ package struct Plan: Sendable {
         case take(Money, source: String)
         case give(Gift)
         case close(EventID)
-        case look
+        case checkWallet
     }
 
     package init(of user: UserID, to events: [EventID], steps: Int, _ generator: inout SeededGenerator) {
@@ -43,8 +43,8 @@ package struct Plan: Sendable {
         case 14..<35:
             let count = 1 + draw(3)
             let first = draw(events.count)
-            let allocations = (0..<count).map { place in
-                Gift.Allocation(event: events[(first + place) % events.count], amount: Int64(1 + draw(25)))
+            let allocations = (0..<count).map { index in
+                Gift.Allocation(event: events[(first + index) % events.count], amount: Int64(1 + draw(25)))
             }
             return .give(
                 Gift(
@@ -55,7 +55,7 @@ package struct Plan: Sendable {
                 )
             )
         case 35: return .close(events[draw(events.count)])
-        default: return .look
+        default: return .checkWallet
         }
     }
 }

@@ -4,22 +4,22 @@ package import PaymentSandbox
 /// The way from one node to the gateway.
 package struct SandboxClient: ExtendedGateway {
     /// How a request fares.
-    package enum Mood: Sendable {
+    package enum Behavior: Sendable {
         /// It is answered.
-        case willing
+        case healthy
         /// It takes that long to arrive.
         case slow(Duration)
         /// It never arrives.
-        case deafened
+        case requestLost
         /// It arrives, and the answer is lost.
-        case silenced
+        case responseLost
         /// It is refused with this error, and has no effect.
         case refusing(GatewayError)
     }
 
     /// Small, so that tests cross page boundaries.
     private static let pageSize = 7
-    private static let silence = GatewayError(.unknown, "no answer")
+    private static let noResponse = GatewayError(.unknown, "no answer")
     private static let missing = GatewayError(.notFound, code: "resource_missing", "There is no such object.")
     private static let expiredKey = GatewayError(
         status: 401,
@@ -29,7 +29,7 @@ package struct SandboxClient: ExtendedGateway {
 
     private let world: SandboxWorld
     private let now: @Sendable () -> Int64
-    private let mood: @Sendable () -> Mood
+    private let behavior: @Sendable () -> Behavior
     private let sleep: @Sendable (Duration) async throws -> Void
     private let callBack: @Sendable (SandboxEvent) async -> Void
 
@@ -41,13 +41,13 @@ package struct SandboxClient: ExtendedGateway {
     package init(
         _ world: SandboxWorld,
         now: @escaping @Sendable () -> Int64,
-        mood: @escaping @Sendable () -> Mood = { .willing },
+        behavior: @escaping @Sendable () -> Behavior = { .healthy },
         sleep: @escaping @Sendable (Duration) async throws -> Void = { _ in },
         callBack: @escaping @Sendable (SandboxEvent) async -> Void = { _ in }
     ) {
         self.world = world
         self.now = now
-        self.mood = mood
+        self.behavior = behavior
         self.sleep = sleep
         self.callBack = callBack
     }
@@ -101,9 +101,9 @@ package struct SandboxClient: ExtendedGateway {
         }
         var customer = charge.keptCard?.customer
         if charge.keepsCard {
-            switch await ask(.makeCustomer, "customer-\(attempt)", timeout) {
+            switch await request(.makeCustomer, "customer-\(attempt)", timeout) {
             case .success(.customer(let id)): customer = id
-            case .success: return .failure(Self.silence)
+            case .success: return .failure(Self.noResponse)
             case .failure(let error): return .failure(error)
             }
         }
@@ -116,7 +116,7 @@ package struct SandboxClient: ExtendedGateway {
             keepsCard: charge.keepsCard,
             description: charge.description
         )
-        return await askForIntent(command, attempt, timeout)
+        return await requestIntent(command, attempt, timeout)
     }
 
     package func confirmIntent(
@@ -126,12 +126,12 @@ package struct SandboxClient: ExtendedGateway {
         attempt: UInt64,
         timeout: Duration
     ) async -> GatewayResponse<PaymentIntent> {
-        await askForIntent(.confirm(intent: id, returnURL: returnURL, isOffSession: isUnattended), attempt, timeout)
+        await requestIntent(.confirm(intent: id, returnURL: returnURL, isOffSession: isUnattended), attempt, timeout)
     }
 
     package func cancelIntent(_ id: String, attempt: UInt64, timeout: Duration) async -> GatewayResponse<PaymentIntent>
     {
-        await askForIntent(.cancel(intent: id), attempt, timeout)
+        await requestIntent(.cancel(intent: id), attempt, timeout)
     }
 
     package func fetchIntent(_ id: String, timeout: Duration) async -> GatewayResponse<PaymentIntent> {
@@ -140,16 +140,16 @@ package struct SandboxClient: ExtendedGateway {
     }
 
     package func detachCard(_ card: KeptCard, timeout: Duration) async -> GatewayResponse<KeptCard> {
-        await ask(.detach(method: card.method), "detach-\(card.method)", timeout).map { _ in card }
+        await request(.detach(method: card.method), "detach-\(card.method)", timeout).map { _ in card }
     }
 
-    private func askForIntent(
+    private func requestIntent(
         _ command: SandboxCommand,
         _ attempt: UInt64,
         _ timeout: Duration
     ) async -> GatewayResponse<PaymentIntent> {
-        await ask(command, "\(attempt)", timeout).flatMap { response in
-            response.intent.map { .success(PaymentIntent($0, world.mode)) } ?? .failure(Self.silence)
+        await request(command, "\(attempt)", timeout).flatMap { response in
+            response.intent.map { .success(PaymentIntent($0, world.mode)) } ?? .failure(Self.noResponse)
         }
     }
 
@@ -183,7 +183,7 @@ package struct SandboxClient: ExtendedGateway {
         (parameters.locale, parameters.customer) = (request.locale, request.customer)
         parameters.customerEmail = request.customer == nil ? request.customerEmail : nil
         parameters.createsCustomer = request.keepsCard || parameters.amount == nil
-        return await askForSession(.createSession(parameters), attempt, timeout)
+        return await requestSession(.createSession(parameters), attempt, timeout)
     }
 
     package func fetchSession(_ id: String, timeout: Duration) async -> GatewayResponse<CheckoutSession> {
@@ -197,19 +197,19 @@ package struct SandboxClient: ExtendedGateway {
         attempt: UInt64,
         timeout: Duration
     ) async -> GatewayResponse<CheckoutSession> {
-        let response = await askForSession(.expireSession(id), attempt, timeout)
+        let response = await requestSession(.expireSession(id), attempt, timeout)
         guard case .failure(let error) = response, error.kind == .rejected else { return response }
         return await fetchSession(id, timeout: timeout)
     }
 
-    private func askForSession(
+    private func requestSession(
         _ command: SandboxCommand,
         _ attempt: UInt64,
         _ timeout: Duration
     ) async -> GatewayResponse<CheckoutSession> {
         let mode = world.mode
-        return await ask(command, "\(attempt)", timeout).flatMap { response in
-            guard case .session(let session) = response else { return .failure(Self.silence) }
+        return await request(command, "\(attempt)", timeout).flatMap { response in
+            guard case .session(let session) = response else { return .failure(Self.noResponse) }
             return .success(world.with { CheckoutSession(session, mode, in: &$0) })
         }
     }
@@ -233,8 +233,8 @@ package struct SandboxClient: ExtendedGateway {
             amount: refund.money.amount,
             metadata: ["refund": refund.refund.description, "ledger": refund.ledger].compactMapValues { $0 }
         )
-        return await ask(command, "refund-\(refund.refund)", timeout).flatMap { response in
-            guard case .refund(let made) = response else { return .failure(Self.silence) }
+        return await request(command, "refund-\(refund.refund)", timeout).flatMap { response in
+            guard case .refund(let made) = response else { return .failure(Self.noResponse) }
             return .success(GatewayRefund(made))
         }
     }
@@ -262,38 +262,38 @@ package struct SandboxClient: ExtendedGateway {
         _ timeout: Duration,
         _ body: (inout SandboxBook, Int64) -> Value?
     ) async -> GatewayResponse<Value> {
-        switch await settledMood(timeout) {
-        case .willing: break
+        switch await behaviorAfterDelay(timeout) {
+        case .healthy: break
         case .refusing(let error): return .failure(error)
-        case .slow, .deafened, .silenced: return await silence(for: timeout)
+        case .slow, .requestLost, .responseLost: return await noResponse(for: timeout)
         }
         if world.with({ $0.isKeyExpired }) { return .failure(Self.expiredKey) }
         return world.with { body(&$0, now()) }.map { .success($0) } ?? .failure(Self.missing)
     }
 
     /// How a request fares that is on its way no more.
-    private func settledMood(_ timeout: Duration) async -> Mood {
-        let mood = mood()
-        guard case .slow(let time) = mood else { return mood }
+    private func behaviorAfterDelay(_ timeout: Duration) async -> Behavior {
+        let behavior = behavior()
+        guard case .slow(let time) = behavior else { return behavior }
         try? await sleep(min(time, timeout))
-        return time < timeout ? .willing : .silenced
+        return time < timeout ? .healthy : .responseLost
     }
 
-    private func silence<Value>(for timeout: Duration) async -> GatewayResponse<Value> {
+    private func noResponse<Value>(for timeout: Duration) async -> GatewayResponse<Value> {
         try? await sleep(timeout)
-        return .failure(Self.silence)
+        return .failure(Self.noResponse)
     }
 
-    private func ask(
+    private func request(
         _ command: SandboxCommand,
         _ key: String,
         _ timeout: Duration
     ) async -> GatewayResponse<SandboxResponse> {
-        let mood = await settledMood(timeout)
-        if case .refusing(let error) = mood { return .failure(error) }
-        if case .deafened = mood { return await silence(for: timeout) }
+        let behavior = await behaviorAfterDelay(timeout)
+        if case .refusing(let error) = behavior { return .failure(error) }
+        if case .requestLost = behavior { return await noResponse(for: timeout) }
         if world.with({ $0.isKeyExpired }) {
-            guard case .willing = mood else { return await silence(for: timeout) }
+            guard case .healthy = behavior else { return await noResponse(for: timeout) }
             return .failure(Self.expiredKey)
         }
         let response = world.with { $0.perform(command, key: key, at: now()) }
@@ -303,7 +303,7 @@ package struct SandboxClient: ExtendedGateway {
         {
             await callBack(event)
         }
-        guard case .willing = mood, response != .silence else { return await silence(for: timeout) }
+        guard case .healthy = behavior, response != .silence else { return await noResponse(for: timeout) }
         switch response {
         case .refused(let code, let message):
             return .failure(GatewayError(status: 400, code: code.isEmpty ? nil : code, message: message))

@@ -25,12 +25,12 @@ final class DonationClient: Sendable {
         var topUps: [TransferID] = []
     }
 
-    init(_ workload: DonationWorkload, _ cluster: SimulatedCluster<MoneyNode>, _ plan: Plan, place: Int) {
+    init(_ workload: DonationWorkload, _ cluster: SimulatedCluster<MoneyNode>, _ plan: Plan, index: Int) {
         self.workload = workload
         self.cluster = cluster
         self.plan = plan
-        name = "donor \(plan.user).\(place)"
-        isSecond = place > 0
+        name = "donor \(plan.user).\(index)"
+        isSecond = index > 0
     }
 
     /// Carries out the plan as long as there are faults.
@@ -41,18 +41,18 @@ final class DonationClient: Sendable {
             if case .close = planned.action, step % 4 != 0 { continue }
             if isSecond, step % 3 == 0 { continue }
             try await cluster.sleep(.microseconds(Int64(cluster.draw(cluster.draw(6) == 0 ? 100_000 : 4_000))))
-            if case .look = planned.action { try await look() } else { try await carryOut(planned) }
+            if case .checkWallet = planned.action { try await checkWallet() } else { try await execute(planned) }
         }
     }
 
-    private func carryOut(_ planned: Plan.Planned) async throws {
+    private func execute(_ planned: Plan.Planned) async throws {
         for generation in 0..<3 {
             let key = "\(planned.key)-\(generation)"
             for _ in 0..<4 {
                 switch try await send(planned, key) {
-                case .concluded: return try await lookAtTopUps()
-                case .nothing where cluster.draw(4) != 0: break
-                case .unknown, .nothing, .impossible, nil:
+                case .concluded: return try await pollTopUps()
+                case .noEffect where cluster.draw(4) != 0: break
+                case .unknown, .noEffect, .unexpected, nil:
                     try await cluster.sleep(.milliseconds(Int64(1 + cluster.draw(60))))
                     continue
                 }
@@ -62,28 +62,28 @@ final class DonationClient: Sendable {
     }
 
     /// Sends a request once; nil where it went nowhere.
-    private func send(_ planned: Plan.Planned, _ key: String) async throws -> Heard? {
+    private func send(_ planned: Plan.Planned, _ key: String) async throws -> ObservedOutcome? {
         let began = cluster.elapsed
         let node = chosenNode()
         let user = plan.user
         // Where none is doubled, what had no effect never has one.
         let mayBeDuplicated = cluster.draw(2) == 0
-        let heard: Heard
+        let outcome: ObservedOutcome
         do throws(RequestFailure) {
-            heard = try await cluster.call(node, timeout: timeout(), mayBeDuplicated: mayBeDuplicated) { node in
-                await Sending.send(planned.action, key: key, user: user, node)
+            outcome = try await cluster.call(node, timeout: timeout(), mayBeDuplicated: mayBeDuplicated) { node in
+                await RequestSender.send(planned.action, key: key, user: user, node)
             }
         } catch {
             memory.withLockedValue { $0.favourite = nil }
             if error == .unreachable { return nil }
-            heard = .unknown
+            outcome = .unknown
         }
-        workload.journal.note(key, planned, heard, mayBeDoubled: mayBeDuplicated)
-        remember(planned, heard, at: node)
-        cluster.ended(heard.end, since: began)
-        cluster.note(plan.user.rawValue, "\(name), key \(key), \(planned.action.brief): \(heard.brief)")
+        workload.journal.note(key, planned, outcome, mayBeDuplicated: mayBeDuplicated)
+        remember(planned, outcome, at: node)
+        cluster.ended(outcome.end, since: began)
+        cluster.note(plan.user.rawValue, "\(name), key \(key), \(planned.action.brief): \(outcome.brief)")
         workload.check(cluster)
-        return heard
+        return outcome
     }
 
     private func chosenNode() -> NodeID {
@@ -95,21 +95,21 @@ final class DonationClient: Sendable {
         .milliseconds(Int64(cluster.draw(3) == 0 ? 20 + cluster.draw(200) : 300 + cluster.draw(2500)))
     }
 
-    private func remember(_ planned: Plan.Planned, _ heard: Heard, at node: NodeID) {
+    private func remember(_ planned: Plan.Planned, _ outcome: ObservedOutcome, at node: NodeID) {
         memory.withLockedValue { memory in
-            memory.favourite = heard == .unknown ? nil : node
-            guard case .concluded(.answered(let answer)) = heard else { return }
+            memory.favourite = outcome == .unknown ? nil : node
+            guard case .concluded(.answered(let answer)) = outcome else { return }
             let content = String(decoding: answer.content, as: UTF8.self)
             switch planned.action {
             case .give: memory.gifts.append(String(content.prefix { $0 != " " }))
             case .take: if answer.status == 202, let id = TransferID(content) { memory.topUps.append(id) }
-            case .close, .look: break
+            case .close, .checkWallet: break
             }
         }
     }
 
     /// Whoever was told that nobody knows yet asks at times what became of it.
-    private func lookAtTopUps() async throws {
+    private func pollTopUps() async throws {
         guard cluster.draw(4) == 0 else { return }
         let user = plan.user
         for id in memory.withLockedValue({ $0.topUps.suffix(3) }) {
@@ -122,25 +122,25 @@ final class DonationClient: Sendable {
     }
 
     /// Looks at the wallet, and for every gift that he was told of.
-    private func look() async throws {
+    private func checkWallet() async throws {
         let (user, gifts) = (plan.user, memory.withLockedValue { $0.gifts })
-        let looked = try? await cluster.call(chosenNode(), timeout: timeout()) { node in
-            await Looked { try await node.look(at: user, told: gifts) ?? "" }
+        let callOutcome = try? await cluster.call(chosenNode(), timeout: timeout()) { node in
+            await CallOutcome { try await node.checkWallet(of: user, acknowledged: gifts) ?? "" }
         }
-        if let text = looked?.impossible { cluster.fail("a look at a wallet comes to \(text)") }
+        if let text = callOutcome?.unexpected { cluster.fail("a look at a wallet comes to \(text)") }
         // What cannot be read now is read later.
-        guard let wrong = looked?.found else { return }
+        guard let wrong = callOutcome?.found else { return }
         cluster.count("looks at wallets")
         if !wrong.isEmpty { cluster.fail(wrong) }
     }
 }
 
-extension Heard {
+extension ObservedOutcome {
     var end: RequestOutcome {
         switch self {
         case .concluded: .answered
         case .unknown: .unknown
-        case .nothing, .impossible: .refused
+        case .noEffect, .unexpected: .refused
         }
     }
 
@@ -148,9 +148,9 @@ extension Heard {
         switch self {
         case .concluded(.answered(let answer)): "\(answer.status) \(String(decoding: answer.content, as: UTF8.self))"
         case .concluded(.refused(let error)): error.code
-        case .nothing(let reason): "nothing happened: \(reason)"
+        case .noEffect(let reason): "nothing happened: \(reason)"
         case .unknown: "unknown"
-        case .impossible(let text): "impossible: \(text)"
+        case .unexpected(let text): "impossible: \(text)"
         }
     }
 }
@@ -162,7 +162,7 @@ extension Plan.Action {
         case .give(let gift):
             "gives " + gift.allocations.map { "\($0.amount) to \($0.event)" }.joined(separator: ", ")
         case .close(let event): "closes \(event)"
-        case .look: "looks"
+        case .checkWallet: "looks"
         }
     }
 }

@@ -14,12 +14,12 @@ extension DonationWorkload {
         let open = users.flatMap { user in journal.openKeys(of: user) }
         cluster.count("requests open at the end", by: open.count)
         for key in open {
-            if let planned = journal.planned(key) { try await bringToItsEnd(key, planned, cluster) }
+            if let planned = journal.planned(key) { try await resolve(key, planned, cluster) }
         }
-        try await askAgain(cluster)
+        try await replayRequests(cluster)
         try await cluster.sleep(.seconds(3))
         for topUp in journal.topUps() {
-            try await patiently(cluster, "top-up \(topUp.id)") { node in
+            try await checkWithRetries(cluster, "top-up \(topUp.id)") { node in
                 try await node.topUps.look(at: topUp.id, of: topUp.user).status == .processing ? nil : ""
             }
         }
@@ -41,7 +41,7 @@ extension DonationWorkload {
         try await emptyOutbox(cluster, hasJobs: hasJobs)
         let began = cluster.elapsed
         repeat {
-            while try await mailsWait(cluster) {
+            while try await hasWaitingJobs(cluster) {
                 guard cluster.elapsed - began <= Self.mailBound else {
                     return cluster.fail("jobs do not come to their end")
                 }
@@ -49,23 +49,23 @@ extension DonationWorkload {
             }
         } while try await replayDead(cluster)
         let mails = mailServer.mails.sorted { $0.key < $1.key }
-        for (id, mail) in mails where mail.isSecretRepeat { cluster.fail("mail \(id) came again and did not say so") }
-        let told = mails.map(\.value.about).filter { $0.hasPrefix("donation/") }
-        if hasJobs, let missing = Set(gifts).subtracting(told).min() {
+        for (id, mail) in mails where mail.isUnmarkedRepeat { cluster.fail("mail \(id) came again and did not say so") }
+        let mailed = mails.map(\.value.about).filter { $0.hasPrefix("donation/") }
+        if hasJobs, let missing = Set(gifts).subtracting(mailed).min() {
             cluster.fail("no mail tells of \(missing)")
         }
-        if Set(told).count != told.count { cluster.fail("a gift has two mails with ids of their own") }
+        if Set(mailed).count != mailed.count { cluster.fail("a gift has two mails with ids of their own") }
         cluster.count("mails", by: mails.count)
         cluster.count("mails sent twice", by: mails.filter { $0.value.taken > 1 }.count)
     }
 
     /// A cluster that began at the first feature level has left receipts in the outbox: once it may, they become jobs.
     private func emptyOutbox(_ cluster: SimulatedCluster<MoneyNode>, hasJobs: Bool) async throws {
-        try await patiently(cluster, "the outbox") { node in
+        try await checkWithRetries(cluster, "the outbox") { node in
             guard !hasJobs || node.database.level >= 2 else { return nil }
-            let sweep = RequestGarbageCollector(node.database)
-            var place: RequestGarbageCollector.Place?
-            repeat { place = try await sweep.step(from: place).next } while place != nil
+            let collector = RequestGarbageCollector(node.database)
+            var cursor: RequestGarbageCollector.Place?
+            repeat { cursor = try await collector.step(from: cursor).next } while cursor != nil
             return ""
         }
     }
@@ -77,7 +77,7 @@ extension DonationWorkload {
     /// - Returns: whether there were any.
     private func replayDead(_ cluster: SimulatedCluster<MoneyNode>) async throws -> Bool {
         let replayed = NIOLockedValueBox(0)
-        try await patiently(cluster, "the dead jobs") { node in
+        try await checkWithRetries(cluster, "the dead jobs") { node in
             for job in try await MoneyNode.everything({ try await node.jobs.list(.dead, $0) }) {
                 if job.lastError != Jobs.endedNodes { return "job \(job.id) was given up: \(job.lastError ?? "")" }
                 try await node.jobs.replay(job.id)
@@ -91,7 +91,7 @@ extension DonationWorkload {
     }
 
     /// Whether any job is left, as far as some node can tell. Below the feature level of jobs there are none.
-    private func mailsWait(_ cluster: SimulatedCluster<MoneyNode>) async throws -> Bool {
+    private func hasWaitingJobs(_ cluster: SimulatedCluster<MoneyNode>) async throws -> Bool {
         let left = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
             try? await node.jobs.list(.waiting, PageRequest(limit: 1)).items.count
         }
@@ -99,7 +99,7 @@ extension DonationWorkload {
     }
 
     /// Sends a request until it is known what became of it.
-    func bringToItsEnd(
+    func resolve(
         _ key: String,
         _ planned: Plan.Planned,
         _ cluster: SimulatedCluster<MoneyNode>
@@ -109,36 +109,36 @@ extension DonationWorkload {
         // A slow opening lasts into the faults. Only the time after them is limited.
         var calmSince = began
         while true {
-            let heard = try? await cluster.call(cluster.anyNode, timeout: .seconds(6)) { node in
-                await Sending.send(planned.action, key: key, user: user, node)
+            let outcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(6)) { node in
+                await RequestSender.send(planned.action, key: key, user: user, node)
             }
-            if let heard {
-                journal.note(key, planned, heard)
-                cluster.note(user.rawValue, "alone: key \(key), \(planned.action.brief): \(heard.brief)")
+            if let outcome {
+                journal.note(key, planned, outcome)
+                cluster.note(user.rawValue, "alone: key \(key), \(planned.action.brief): \(outcome.brief)")
                 check(cluster)
-                if case .concluded = heard { return cluster.ended(.answered, since: began) }
+                if case .concluded = outcome { return cluster.ended(.answered, since: began) }
             }
             if cluster.isFaultPhase { calmSince = cluster.elapsed }
             guard cluster.elapsed - calmSince <= Self.bound else {
-                return cluster.fail("request \(key) does not come to an end: \(heard?.brief ?? "no answer")")
+                return cluster.fail("request \(key) does not come to an end: \(outcome?.brief ?? "no answer")")
             }
             try await cluster.sleep(.milliseconds(20))
         }
     }
 
     /// Whoever asks again what he knows hears the same.
-    private func askAgain(_ cluster: SimulatedCluster<MoneyNode>) async throws {
+    private func replayRequests(_ cluster: SimulatedCluster<MoneyNode>) async throws {
         let keys = journal.closedKeys
         for key in keys where cluster.draw(keys.count) < 40 {
             guard let planned = journal.planned(key) else { continue }
             cluster.count("requests asked again")
-            try await bringToItsEnd(key, planned, cluster)
+            try await resolve(key, planned, cluster)
         }
     }
 
     private func audit(_ cluster: SimulatedCluster<MoneyNode>, _ events: [EventID]) async throws {
         let (journal, users) = (journal, users)
-        try await patiently(cluster, "the audit") { node in
+        try await checkWithRetries(cluster, "the audit") { node in
             do {
                 try await MoneyAudit(node, journal, of: users).run(events)
                 return ""
@@ -154,20 +154,20 @@ extension DonationWorkload {
     }
 
     /// Does something at any node until one can, in time: what it finds wrong is a failure.
-    private func patiently(
+    private func checkWithRetries(
         _ cluster: SimulatedCluster<MoneyNode>,
         _ what: String,
         _ body: @escaping @Sendable (MoneyNode) async throws -> String?
     ) async throws {
         let began = cluster.elapsed
         while true {
-            let looked = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-                await Looked { try await body(node) }
+            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
+                await CallOutcome { try await body(node) }
             }
-            if let text = looked?.impossible { return cluster.fail("\(what) comes to \(text)") }
-            if let text = looked?.found ?? nil { return text.isEmpty ? () : cluster.fail(text) }
+            if let text = callOutcome?.unexpected { return cluster.fail("\(what) comes to \(text)") }
+            if let text = callOutcome?.found ?? nil { return text.isEmpty ? () : cluster.fail(text) }
             guard cluster.elapsed - began <= Self.bound else {
-                return cluster.fail("\(what) does not come to an end: \(looked?.reason ?? "no answer")")
+                return cluster.fail("\(what) does not come to an end: \(callOutcome?.reason ?? "no answer")")
             }
             try await cluster.sleep(.milliseconds(50))
         }
@@ -179,7 +179,7 @@ extension DonationWorkload {
             case .give: cluster.count("donations")
             case .take: cluster.count("top-ups")
             case .close: cluster.count("causes closed")
-            case .look: break
+            case .checkWallet: break
             }
         }
         cluster.count("refusals", by: journal.closedKeys.count - journal.answers.count)

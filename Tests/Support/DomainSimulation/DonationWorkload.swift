@@ -16,7 +16,7 @@ package import Simulation
 ///                 each gift has one receipt in the inbox and one mail, a second one only where an answer was lost
 package final class DonationWorkload: ServiceWorkload {
     let journal = Journal()
-    let gateway = WatchedGateway()
+    let gateway = RecordingGateway()
     let mailServer: MailServer
     let minted = MintedIDs()
     let users: [UserID]
@@ -43,14 +43,14 @@ package final class DonationWorkload: ServiceWorkload {
     }
 
     package func start(on node: SimulatedNode) -> MoneyNode {
-        let surroundings = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
-        let source = SnowflakeSource(Database(node), leaseLength: leaseLength, surroundings)
+        let dependencies = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
+        let source = SnowflakeSource(Database(node), leaseLength: leaseLength, dependencies)
         node.begin { await source.keepLease() }
         let money = MoneyNode(
             node,
-            WatchedIDs(source: source, minted: minted),
+            RecordingIDs(source: source, minted: minted),
             gateway: gateway,
-            outside: WatchedOutside(node: node, server: mailServer),
+            outside: MailServerTransport(node: node, server: mailServer),
             sleep: { try await node.sleep($0) }
         )
         node.begin { await money.workers.run() }
@@ -64,12 +64,12 @@ package final class DonationWorkload: ServiceWorkload {
             var generator = SeededGenerator(seed: seed)
             for user in users {
                 let plan = Plan(of: user, to: events, steps: Self.longestPlan, &generator)
-                for place in 0..<2 {
-                    let client = DonationClient(self, cluster, plan, place: place)
+                for index in 0..<2 {
+                    let client = DonationClient(self, cluster, plan, index: index)
                     group.addTask { try await client.run() }
                 }
             }
-            group.addTask { try await self.lookAround(cluster) }
+            group.addTask { try await self.verifyRepeatedly(cluster) }
             try await group.waitForAll()
         }
         try await close(cluster, events)
@@ -81,7 +81,7 @@ package final class DonationWorkload: ServiceWorkload {
             var isKnown = false
             while !isKnown {
                 let done = try? await cluster.call(cluster.anyNode, timeout: .seconds(3)) { node in
-                    (try? await node.introduce(user)) != nil
+                    (try? await node.createUser(user)) != nil
                 }
                 isKnown = done ?? false
             }
@@ -96,26 +96,26 @@ package final class DonationWorkload: ServiceWorkload {
         }
         for user in users {
             let money = Plan.Action.take(Money(200, MoneyNode.currency), source: "tok_ok")
-            try await bringToItsEnd("\(user)-opening", Plan.Planned(key: "\(user)-opening", action: money), cluster)
+            try await resolve("\(user)-opening", Plan.Planned(key: "\(user)-opening", action: money), cluster)
         }
         return events
     }
 
     /// What `galactl verify` does, again and again, at one moment each.
-    private func lookAround(_ cluster: SimulatedCluster<MoneyNode>) async throws {
-        var moments: [Timestamp] = []
+    private func verifyRepeatedly(_ cluster: SimulatedCluster<MoneyNode>) async throws {
+        var timestamps: [Timestamp] = []
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(100 + cluster.draw(900))))
-            let earlier = cluster.draw(3) == 0 && !moments.isEmpty ? moments[cluster.draw(moments.count)] : nil
-            let looked = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
-                await Looked { try await Verification(node.database).run(at: earlier) }
+            let earlier = cluster.draw(3) == 0 && !timestamps.isEmpty ? timestamps[cluster.draw(timestamps.count)] : nil
+            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
+                await CallOutcome { try await Verification(node.database).run(at: earlier) }
             }
-            if let text = looked?.impossible { cluster.fail("a verification comes to \(text)") }
-            guard let report = looked?.found else {
+            if let text = callOutcome?.unexpected { cluster.fail("a verification comes to \(text)") }
+            guard let report = callOutcome?.found else {
                 cluster.count("verifications in vain")
                 continue
             }
-            moments.append(report.at)
+            timestamps.append(report.at)
             cluster.count("verifications")
             cluster.note(report.at.rawValue, "verified \(report.counts.entries) entries at \(report.at)")
             if let breach = report.breaches.first {

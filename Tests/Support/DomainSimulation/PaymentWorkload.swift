@@ -37,7 +37,7 @@ package final class PaymentWorkload: ServiceWorkload {
 
     private struct Request {
         let order: Order
-        var said: RequestResult?
+        var lastResult: RequestResult?
     }
 
     private enum Order: Sendable {
@@ -56,19 +56,19 @@ package final class PaymentWorkload: ServiceWorkload {
     }
 
     package func start(on node: SimulatedNode) -> PaymentNode {
-        let surroundings = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
+        let dependencies = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
         let database = Database(node)
-        let source = SnowflakeSource(database, leaseLength: .seconds(3), surroundings)
+        let source = SnowflakeSource(database, leaseLength: .seconds(3), dependencies)
         node.begin { await source.keepLease() }
         let gateway = SandboxClient(
             sandbox,
             now: { Int64(database.estimatedNow.milliseconds) },
-            mood: { self.mood() },
+            behavior: { self.behavior() },
             sleep: { try await node.sleep($0) }
         )
         let platform = PaymentNode(
             node,
-            WatchedIDs(source: source, minted: minted),
+            RecordingIDs(source: source, minted: minted),
             gateway: gateway,
             sleep: { try await node.sleep($0) }
         )
@@ -76,14 +76,14 @@ package final class PaymentWorkload: ServiceWorkload {
         return platform
     }
 
-    private func mood() -> SandboxClient.Mood {
+    private func behavior() -> SandboxClient.Behavior {
         state.withLockedValue { state in
-            guard state.isFaultPhase else { return .willing }
+            guard state.isFaultPhase else { return .healthy }
             return switch state.generator.next() % 12 {
-            case 0: .deafened
-            case 1: .silenced
+            case 0: .requestLost
+            case 1: .responseLost
             case 2...5: .slow(.milliseconds(Int64(state.generator.next() % 1_500)))
-            default: .willing
+            default: .healthy
             }
         }
     }
@@ -110,7 +110,7 @@ package final class PaymentWorkload: ServiceWorkload {
             }
             group.addTask { try await self.callBack(cluster) }
             group.addTask { try await self.giveUp(cluster) }
-            group.addTask { try await self.lookAround(cluster) }
+            group.addTask { try await self.verifyRepeatedly(cluster) }
             try await group.waitForAll()
         }
         state.withLockedValue { $0.isFaultPhase = false }
@@ -171,7 +171,7 @@ package final class PaymentWorkload: ServiceWorkload {
         state.withLockedValue { state in
             state.requests.sorted { $0.key < $1.key }.compactMap { key, request in
                 guard key.hasPrefix("\(user)-"), case .give = request.order,
-                    case .answered(let answer) = request.said
+                    case .answered(let answer) = request.lastResult
                 else { return nil }
                 return DonationID(String(decoding: answer.content, as: UTF8.self))
             }
@@ -184,30 +184,30 @@ package final class PaymentWorkload: ServiceWorkload {
         guard let order = state.withLockedValue({ $0.requests[key]?.order }) else { return true }
         let began = cluster.elapsed
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-            await Looked { () -> RequestResult? in
+            await CallOutcome { () -> RequestResult? in
                 // Before an upgrade is finalized no card can pay.
                 guard node.database.level >= 2 else { return nil }
-                return try await Self.carryOut(order, key, node)
+                return try await Self.execute(order, key, node)
             }
         }
-        if let text = answer?.impossible { cluster.fail("request \(key) comes to \(text)") }
+        if let text = answer?.unexpected { cluster.fail("request \(key) comes to \(text)") }
         guard let found = answer?.found else {
             cluster.ended(answer == nil ? .unknown : .refused, since: began)
             return false
         }
-        guard let said = found else { return true }
+        guard let lastResult = found else { return true }
         cluster.ended(.answered, since: began)
         state.withLockedValue { state in
-            if let before = state.requests[key]?.said, before != said {
-                state.failure = state.failure ?? "request \(key) is answered \(before), and then \(said)"
+            if let before = state.requests[key]?.lastResult, before != lastResult {
+                state.failure = state.failure ?? "request \(key) is answered \(before), and then \(lastResult)"
             }
-            state.requests[key]?.said = said
+            state.requests[key]?.lastResult = lastResult
         }
         check(cluster)
         return true
     }
 
-    private static func carryOut(_ order: Order, _ name: String, _ node: PaymentNode) async throws -> RequestResult {
+    private static func execute(_ order: Order, _ name: String, _ node: PaymentNode) async throws -> RequestResult {
         let user = UserID(String(name.prefix { $0 != "-" })) ?? organizer
         switch order {
         case .give(let gift, let card):
@@ -282,14 +282,14 @@ package final class PaymentWorkload: ServiceWorkload {
         }
     }
 
-    private func lookAround(_ cluster: SimulatedCluster<PaymentNode>) async throws {
+    private func verifyRepeatedly(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(300 + cluster.draw(1_500))))
-            let looked = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
-                await Looked { try await Verification(node.database).run() }
+            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
+                await CallOutcome { try await Verification(node.database).run() }
             }
-            if let text = looked?.impossible { cluster.fail("a verification comes to \(text)") }
-            guard let report = looked?.found else { continue }
+            if let text = callOutcome?.unexpected { cluster.fail("a verification comes to \(text)") }
+            guard let report = callOutcome?.found else { continue }
             cluster.count("verifications")
             if let breach = report.breaches.first { cluster.fail("\(breach.rule): \(breach.detail)") }
         }
@@ -306,7 +306,7 @@ package final class PaymentWorkload: ServiceWorkload {
         for clients in otherClients { try await clients.finish(users, cluster) }
         let began = cluster.elapsed
         let keys = state.withLockedValue { $0.requests.keys.sorted() }
-        for key in keys where state.withLockedValue({ $0.requests[key]?.said }) == nil || cluster.draw(6) == 0 {
+        for key in keys where state.withLockedValue({ $0.requests[key]?.lastResult }) == nil || cluster.draw(6) == 0 {
             while try await !send(key, cluster) {
                 guard cluster.elapsed - began < Self.bound else {
                     return cluster.fail("request \(key) does not come to an end")
@@ -334,7 +334,7 @@ package final class PaymentWorkload: ServiceWorkload {
             cluster.count(clients.counterName, by: (count ?? nil) ?? 0)
         }
         for (_, request) in state.withLockedValue({ $0.requests }) {
-            switch (request.order, request.said) {
+            switch (request.order, request.lastResult) {
             case (.give, .answered): cluster.count("gifts")
             case (.take, .answered): cluster.count("top-ups")
             case (.refund, .answered): cluster.count("refunds")
@@ -357,7 +357,7 @@ package final class PaymentWorkload: ServiceWorkload {
             if let violation = try await clients.audit(users, node) { return violation }
         }
         for (key, request) in state.withLockedValue({ $0.requests }).sorted(by: { $0.key < $1.key }) {
-            guard case .give(let gift, _) = request.order, case .answered(let answer) = request.said,
+            guard case .give(let gift, _) = request.order, case .answered(let answer) = request.lastResult,
                 let id = DonationID(String(decoding: answer.content, as: UTF8.self))
             else { continue }
             let donation = try await node.donations.donation(id, for: gift.donor, isPrivileged: false).record

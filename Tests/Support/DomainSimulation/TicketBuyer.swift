@@ -58,7 +58,7 @@ struct TicketBuyer: Sendable {
         )
         let key = RequestKey(caller: user, route: "POST /reservations", key: name, fingerprint: [1])
         return try await count("reservations") {
-            try await client.insist("\(name) reserves") { node in
+            try await client.sendUntilKnown("\(name) reserves") { node in
                 try await node.tickets.reservations.reserve(draft, once: key) { Self.answer($0, 201) }.conclusion
             }
         }
@@ -66,7 +66,7 @@ struct TicketBuyer: Sendable {
 
     /// Once everything is calm, there is a place to be had and paid, or all are taken. A leader may still be missing for as long as
     /// a hold lasts.
-    func buyAtLast() async throws {
+    func buyAfterFaults() async throws {
         for attempt in 1...5 {
             let name = "\(user)-last-\(attempt)"
             guard case .answered(let answer) = try await reserve(sale.types[0], 1, seconds: 3, name) else { return }
@@ -76,7 +76,7 @@ struct TicketBuyer: Sendable {
     }
 
     /// Nothing is sold any more, whatever nodes remember of the sale.
-    func buyInVain() async throws {
+    func expectNoSale() async throws {
         for attempt in 1...6 {
             guard case .answered = try await reserve(sale.types[1], 1, seconds: 3, "\(user)-late-\(attempt)") else {
                 continue
@@ -112,7 +112,7 @@ struct TicketBuyer: Sendable {
 
     private func release(_ id: ReservationID) async throws {
         let user = user
-        _ = try await client.look("the release of \(id)") { node in
+        _ = try await client.call("the release of \(id)") { node in
             do { try await node.tickets.reservations.release(id, by: user) } catch is DomainError {}
         }
     }
@@ -121,7 +121,7 @@ struct TicketBuyer: Sendable {
     /// - Returns: what was sold; nil where nothing was, or nobody knows yet.
     private func pay(_ id: ReservationID, _ name: String, from card: String?) async throws -> Sold? {
         let key = RequestKey(caller: user, route: "POST /payment/\(id)", key: name, fingerprint: [2])
-        let paid = try await client.insist("\(name) pays \(id)") { node in
+        let paid = try await client.sendUntilKnown("\(name) pays \(id)") { node in
             let reservations = node.tickets.reservations
             guard let card else {
                 return try await reservations.pay(id, fromWallet: true, once: key) { Self.answer($0, 200) }.conclusion
@@ -152,7 +152,7 @@ struct TicketBuyer: Sendable {
         let draft = RefundDraft(isForWallet: cluster.draw(4) == 0)
         let key = RequestKey(caller: user, route: "POST /refunds/\(id)", key: name, fingerprint: [3])
         let refunded = try await count("refunds") {
-            try await client.insist("\(name) refunds \(id)") { node in
+            try await client.sendUntilKnown("\(name) refunds \(id)") { node in
                 try await node.tickets.reservations.refund(id, draft, once: key) { refund in
                     RecordedResponse(status: 201, content: Array("\(refund.part.amount)".utf8))
                 }.conclusion
@@ -167,7 +167,7 @@ struct TicketBuyer: Sendable {
         let (user, event, quantity) = (user, sale.event, Int64(1 + cluster.draw(2)))
         let key = RequestKey(caller: user, route: "POST /waitlist", key: name, fingerprint: [4])
         _ = try await count("entries of the waitlist") {
-            try await client.insist("\(name) waits") { node in
+            try await client.sendUntilKnown("\(name) waits") { node in
                 let waitlist = node.tickets.waitlist
                 return try await waitlist.join(event, for: type, quantity: quantity, once: key, by: user) { shown in
                     RecordedResponse(status: 201, content: Array(shown.entry.id.description.utf8))
@@ -178,7 +178,7 @@ struct TicketBuyer: Sendable {
 
     private func takeOffers(_ name: String) async throws {
         let user = user
-        let offered = try await client.look("the waitlist of \(user)") { node in
+        let offered = try await client.call("the waitlist of \(user)") { node in
             try await node.tickets.waitlist.list(of: user, PageRequest()).items
         }
         for entry in offered ?? [] where entry.status == .offered {
@@ -234,7 +234,7 @@ struct TicketDoor: Sendable {
             let scan = Scan(code: codes[cluster.draw(codes.count)], gate: gate, nonce: "\(gate)-\(number)")
             let began = cluster.elapsed
             for _ in 0..<(cluster.draw(4) == 0 ? 2 : 1) {
-                let result = try await client.look("scan \(scan.nonce)") { node in
+                let result = try await client.call("scan \(scan.nonce)") { node in
                     Self.brief(try await node.tickets.doors.scan(scan, by: TicketWorkload.organizer))
                 }
                 guard let result else { return }

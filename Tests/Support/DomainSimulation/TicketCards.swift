@@ -24,25 +24,25 @@ final class TicketCards: Sendable {
         return SandboxClient(
             sandbox,
             now: { Int64(database.estimatedNow.milliseconds) },
-            mood: { self.mood() },
+            behavior: { self.behavior() },
             sleep: { try await node.sleep($0) }
         )
     }
 
-    private func mood() -> SandboxClient.Mood {
-        guard isFaultPhase.withLockedValue({ $0 }) else { return .willing }
+    private func behavior() -> SandboxClient.Behavior {
+        guard isFaultPhase.withLockedValue({ $0 }) else { return .healthy }
         return switch generator.withLockedValue({ $0.next() % 12 }) {
-        case 0: .deafened
-        case 1: .silenced
-        default: .willing
+        case 0: .requestLost
+        case 1: .responseLost
+        default: .healthy
         }
     }
 
     /// Loses requests and answers from now on.
-    func trouble() { isFaultPhase.withLockedValue { $0 = true } }
+    func startFaults() { isFaultPhase.withLockedValue { $0 = true } }
 
     /// Answers everything from now on.
-    func calm() { isFaultPhase.withLockedValue { $0 = false } }
+    func stopFaults() { isFaultPhase.withLockedValue { $0 = false } }
 
     /// Delivers callbacks as long as there are faults.
     func callBack(_ cluster: SimulatedCluster<PaymentNode>) async throws {

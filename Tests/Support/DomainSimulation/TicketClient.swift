@@ -14,15 +14,15 @@ struct TicketClient: Sendable {
     /// Sends a request with the same key until it is known what it came to.
     ///
     /// - Returns: nil where the cluster does not come to an answer, which is a failure.
-    func insist(
+    func sendUntilKnown(
         _ key: String,
         _ request: @escaping @Sendable (PaymentNode) async throws -> RequestResult
     ) async throws -> RequestResult? {
         let began = cluster.elapsed
         var calm: Duration?
         while true {
-            let heard = try? await cluster.call(cluster.anyNode, timeout: timeout()) { node in
-                await Sending.hear {
+            let outcome = try? await cluster.call(cluster.anyNode, timeout: timeout()) { node in
+                await RequestSender.observe {
                     // A node that has not heard yet that an upgrade is finished sells nothing.
                     guard node.database.level >= 2 else { return nil }
                     do { return try await request(node) } catch let error as DomainError where error.kind == .gone {
@@ -31,37 +31,37 @@ struct TicketClient: Sendable {
                     }
                 }
             }
-            switch heard {
+            switch outcome {
             case .concluded(let conclusion):
                 journal.note(key, conclusion)
                 cluster.ended(.answered, since: began)
                 if let wrong = journal.wrong { cluster.fail(wrong) }
                 return conclusion
-            case .impossible(let text):
+            case .unexpected(let text):
                 cluster.fail("request \(key) comes to what cannot be: \(text)")
                 return nil
-            case .unknown, .nothing, nil: break
+            case .unknown, .noEffect, nil: break
             }
-            guard try await goOn(&calm, "request \(key)", heard.map { "\($0)" }) else { return nil }
+            guard try await waitToRetry(&calm, "request \(key)", outcome.map { "\($0)" }) else { return nil }
         }
     }
 
     /// Looks at something, until a node can tell.
-    func look<Value: Sendable>(
+    func call<Value: Sendable>(
         _ what: String,
         _ body: @escaping @Sendable (PaymentNode) async throws -> Value
     ) async throws -> Value? {
         var calm: Duration?
         while true {
-            let looked = try? await cluster.call(cluster.anyNode, timeout: timeout()) { node in
-                await Looked { try await body(node) }
+            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: timeout()) { node in
+                await CallOutcome { try await body(node) }
             }
-            if let found = looked?.found { return found }
-            if let text = looked?.impossible {
+            if let found = callOutcome?.found { return found }
+            if let text = callOutcome?.unexpected {
                 cluster.fail("\(what) comes to \(text)")
                 return nil
             }
-            guard try await goOn(&calm, what, looked?.reason) else { return nil }
+            guard try await waitToRetry(&calm, what, callOutcome?.reason) else { return nil }
         }
     }
 
@@ -71,7 +71,7 @@ struct TicketClient: Sendable {
     }
 
     /// - Parameter calm: Since when there are no faults, as far as this request has seen.
-    private func goOn(_ calm: inout Duration?, _ what: String, _ last: String?) async throws -> Bool {
+    private func waitToRetry(_ calm: inout Duration?, _ what: String, _ last: String?) async throws -> Bool {
         if !cluster.isFaultPhase {
             let since = calm ?? cluster.elapsed
             calm = since

@@ -4,7 +4,7 @@ internal import NIOConcurrencyHelpers
 /// What buyers and doors were told: once something is said for good, nothing else may be said.
 final class TicketJournal: Sendable {
     private struct State {
-        var said: [String: RequestResult] = [:]
+        var results: [String: RequestResult] = [:]
         var scans: [String: String] = [:]
         /// The scan with which somebody came in, by the ticket's code.
         var entrances: [String: String] = [:]
@@ -24,7 +24,7 @@ final class TicketJournal: Sendable {
     /// Notes what a request came to.
     func note(_ key: String, _ conclusion: RequestResult) {
         state.withLockedValue { state in
-            if let before = state.said.updateValue(conclusion, forKey: key), before != conclusion {
+            if let before = state.results.updateValue(conclusion, forKey: key), before != conclusion {
                 state.wrong = state.wrong ?? "request \(key) is answered \(before), and then \(conclusion)"
             }
         }

@@ -45,12 +45,12 @@ package final class TicketWorkload: ServiceWorkload {
     }
 
     package func start(on node: SimulatedNode) -> PaymentNode {
-        let surroundings = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
-        let source = SnowflakeSource(Database(node), leaseLength: leaseLength, surroundings)
+        let dependencies = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
+        let source = SnowflakeSource(Database(node), leaseLength: leaseLength, dependencies)
         node.begin { await source.keepLease() }
         let platform = PaymentNode(
             node,
-            WatchedIDs(source: source, minted: minted),
+            RecordingIDs(source: source, minted: minted),
             gateway: cards.client(of: node),
             tickets: Self.settings,
             sleep: { try await node.sleep($0) }
@@ -63,7 +63,7 @@ package final class TicketWorkload: ServiceWorkload {
         let client = TicketClient(cluster: cluster, journal: journal)
         guard let sale = try await open(client) else { return }
         cluster.opened()
-        cards.trouble()
+        cards.startFaults()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for user in users {
                 let buyer = TicketBuyer(user: user, client: client, sale: sale)
@@ -74,10 +74,10 @@ package final class TicketWorkload: ServiceWorkload {
                 group.addTask { try await door.run() }
             }
             group.addTask { try await self.cards.callBack(cluster) }
-            group.addTask { try await self.lookAround(cluster) }
+            group.addTask { try await self.verifyRepeatedly(cluster) }
             try await group.waitForAll()
         }
-        cards.calm()
+        cards.stopFaults()
         try await close(client, sale)
     }
 
@@ -88,7 +88,7 @@ package final class TicketWorkload: ServiceWorkload {
         try await waitForLevel(client)
         for user in users + [lastUser] {
             let key = RequestKey(caller: user, route: "POST /top-ups", key: "opening", fingerprint: [])
-            let funded = try await client.insist("\(user) opens") { node in
+            let funded = try await client.sendUntilKnown("\(user) opens") { node in
                 try await node.topUps.take(Money(Self.funds, PaymentNode.currency), from: "tok_ok", once: key) { _ in
                     RecordedResponse(status: 201, content: [])
                 }.conclusion
@@ -131,7 +131,7 @@ package final class TicketWorkload: ServiceWorkload {
     private func waitForLevel(_ client: TicketClient) async throws {
         let began = client.cluster.elapsed
         while true {
-            let level = try await client.look("the feature level") { node in node.database.level }
+            let level = try await client.call("the feature level") { node in node.database.level }
             guard let level, level < 2 else { return }
             // A new cluster has its level at once, and makes the sale before there are faults.
             if client.cluster.elapsed - began > .seconds(2) { client.cluster.opened() }
@@ -146,7 +146,7 @@ package final class TicketWorkload: ServiceWorkload {
         _ make: @escaping @Sendable (PaymentNode, RequestKey) async throws -> RequestResult
     ) async throws -> UInt64? {
         let key = RequestKey(caller: Self.organizer, route: "POST /things", key: name, fingerprint: [])
-        let made = try await client.insist(name) { node in try await make(node, key) }
+        let made = try await client.sendUntilKnown(name) { node in try await make(node, key) }
         guard case .answered(let answer) = made else { return nil }
         return UInt64(String(decoding: answer.content, as: UTF8.self))
     }
@@ -154,17 +154,17 @@ package final class TicketWorkload: ServiceWorkload {
     // MARK: Looking
 
     /// What `galactl verify` does, again and again, at one moment each.
-    private func lookAround(_ cluster: SimulatedCluster<PaymentNode>) async throws {
-        var moments: [Timestamp] = []
+    private func verifyRepeatedly(_ cluster: SimulatedCluster<PaymentNode>) async throws {
+        var timestamps: [Timestamp] = []
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(100 + cluster.draw(900))))
-            let earlier = cluster.draw(3) == 0 && !moments.isEmpty ? moments[cluster.draw(moments.count)] : nil
-            let looked = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
-                await Looked { try await Verification(node.database).run(at: earlier) }
+            let earlier = cluster.draw(3) == 0 && !timestamps.isEmpty ? timestamps[cluster.draw(timestamps.count)] : nil
+            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
+                await CallOutcome { try await Verification(node.database).run(at: earlier) }
             }
-            if let text = looked?.impossible { cluster.fail("a verification comes to \(text)") }
-            guard let report = looked?.found else { continue }
-            moments.append(report.at)
+            if let text = callOutcome?.unexpected { cluster.fail("a verification comes to \(text)") }
+            guard let report = callOutcome?.found else { continue }
+            timestamps.append(report.at)
             cluster.count("verifications")
             judge(report, cluster)
         }
@@ -180,20 +180,20 @@ package final class TicketWorkload: ServiceWorkload {
     private func close(_ client: TicketClient, _ sale: TicketSale) async throws {
         let cluster = client.cluster
         try await waitForMoney(client)
-        try await TicketBuyer(user: lastUser, client: client, sale: sale).buyAtLast()
+        try await TicketBuyer(user: lastUser, client: client, sale: sale).buyAfterFaults()
         if isCancelled {
             let key = RequestKey(caller: Self.organizer, route: "POST /cancel", key: "cancel", fingerprint: [])
-            _ = try await client.insist("the event is cancelled") { node in
+            _ = try await client.sendUntilKnown("the event is cancelled") { node in
                 try await node.events.bring(sale.event, to: .cancelled, by: Self.organizer, once: key) { _ in
                     RecordedResponse(status: 200, content: [])
                 }.conclusion
             }
             cluster.count("events cancelled")
-            try await TicketBuyer(user: lastUser, client: client, sale: sale).buyInVain()
+            try await TicketBuyer(user: lastUser, client: client, sale: sale).expectNoSale()
         }
-        try await waitForTheEnd(client, sale)
+        try await waitUntilSettled(client, sale)
         for user in users + [lastUser] { try await audit(user, client) }
-        if let report = try await client.look("the last verification", { try await Verification($0.database).run() }) {
+        if let report = try await client.call("the last verification", { try await Verification($0.database).run() }) {
             judge(report, cluster)
             cluster.count("tickets", by: report.counts.tickets)
         }
@@ -204,7 +204,7 @@ package final class TicketWorkload: ServiceWorkload {
     private func waitForMoney(_ client: TicketClient) async throws {
         let (began, user) = (client.cluster.elapsed, lastUser)
         while true {
-            let money = try await client.look("the wallet of \(user)") { node in
+            let money = try await client.call("the wallet of \(user)") { node in
                 try await node.wallets.balances(of: user).reduce(0) { $0 + $1.available.amount }
             }
             guard let money, money == 0 else { return }
@@ -216,12 +216,12 @@ package final class TicketWorkload: ServiceWorkload {
     }
 
     /// No place is held after its time, or kept for somebody; of a cancelled event, nothing is paid any more.
-    private func waitForTheEnd(_ client: TicketClient, _ sale: TicketSale) async throws {
+    private func waitUntilSettled(_ client: TicketClient, _ sale: TicketSale) async throws {
         let cluster = client.cluster
         let (began, users, isCancelled) = (cluster.elapsed, users + [lastUser], isCancelled)
         while true {
             try await cards.deliver(cluster)
-            let open = try await client.look("what is held") { node in
+            let open = try await client.call("what is held") { node in
                 let places = try await node.tickets.types.availability(of: sale.event).capacity
                 var paid = 0
                 for user in users where isCancelled {
@@ -241,7 +241,7 @@ package final class TicketWorkload: ServiceWorkload {
 
     /// A wallet has lost what it has paid for tickets, and what was returned to its owner twice.
     private func audit(_ user: UserID, _ client: TicketClient) async throws {
-        let wrong = try await client.look("the audit of \(user)") { node in
+        let wrong = try await client.call("the audit of \(user)") { node in
             let own = try await MoneyNode.everything { try await node.tickets.reservations.list(of: user, $0) }
             let spent = own.map(\.reservation).filter { [.paid, .refunded].contains($0.status) && $0.payment == nil }
                 .reduce(0) { $0 + $1.total.amount }

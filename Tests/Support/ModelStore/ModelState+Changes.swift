@@ -22,16 +22,16 @@ extension ModelState {
         guard cursor < now else { throw .invalid(FieldError("cursor", "must not lie in the future")) }
         var commits: [Timestamp: [[UInt8]]] = [:]
         for key in keys(in: ranges) {
-            for moment in writes(of: key, after: cursor) { commits[moment, default: []].append(key) }
+            for timestamp in writes(of: key, after: cursor) { commits[timestamp, default: []].append(key) }
         }
         var seen = Set<[UInt8]>()
         var end: Timestamp?
-        for (moment, keys) in commits.sorted(by: { $0.key < $1.key }) {
+        for (timestamp, keys) in commits.sorted(by: { $0.key < $1.key }) {
             seen.formUnion(keys)
             if let end, seen.count > limit {
                 return changes(of: ranges, after: cursor, through: end, isComplete: false)
             }
-            end = moment
+            end = timestamp
         }
         return changes(of: ranges, after: cursor, through: now, isComplete: true)
     }

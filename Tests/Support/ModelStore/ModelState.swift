@@ -20,6 +20,7 @@ struct ModelState {
     /// Commits that came without a task.
     var directCommits = 0
     var reads = 0
+    var rowsRead = 0
     var elapsedNanoseconds: UInt64 = 0
     var oldestReadable = Timestamp.zero
     var locks: [[UInt8]: Holder] = [:]
@@ -118,15 +119,15 @@ struct ModelState {
     }
 
     /// The keys of a range, also those at which there is nothing any more.
-    func keys(in range: KeyRange) -> ArraySlice<[UInt8]> { keys[place(of: range.lower)..<place(of: range.upper)] }
+    func keys(in range: KeyRange) -> ArraySlice<[UInt8]> { keys[index(of: range.lower)..<index(of: range.upper)] }
 
     /// Passes over as many keys that had nothing as the store does, and no more.
     func page(of range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> EntryPage {
-        let mostSteps = 4 * limit.entries + 256
+        let maxSteps = 4 * limit.entries + 256
         var entries: [EntryPage.Entry] = []
         var bytes = 0
         for (step, key) in keys(in: range).enumerated() {
-            guard entries.count < limit.entries, bytes < limit.bytes, step < mostSteps else {
+            guard entries.count < limit.entries, bytes < limit.bytes, step < maxSteps else {
                 return EntryPage(entries: entries, next: key)
             }
             guard let entry = entry(key, at: timestamp) else { continue }
@@ -146,7 +147,7 @@ struct ModelState {
     mutating func write(_ changes: [(key: [UInt8], content: StoredEntry.Content?)]) -> Timestamp {
         let timestamp = mint()
         for (key, content) in changes {
-            if versions[key] == nil { keys.insert(key, at: place(of: key)) }
+            if versions[key] == nil { keys.insert(key, at: index(of: key)) }
             versions[key, default: []].append(Version(timestamp: timestamp, content: content))
             written.append(key)
         }
@@ -154,7 +155,7 @@ struct ModelState {
     }
 
     /// Where a key lies among the keys, or would.
-    private func place(of key: [UInt8]) -> Int {
+    private func index(of key: [UInt8]) -> Int {
         var low = 0
         var high = keys.count
         while low < high {

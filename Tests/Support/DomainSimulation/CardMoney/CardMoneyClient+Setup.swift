@@ -13,7 +13,7 @@ extension CardMoneyClient {
     }
 
     /// Creates the account `user<id>`, with the address `user<id>@example.org`.
-    func signUp(_ user: UserID, _ roles: Roles, secrets: SimulatedOutside) async throws {
+    func signUp(_ user: UserID, _ roles: Roles, secrets: SimulatedOutbound) async throws {
         guard let name = Username("user\(user)") else { return cluster.fail("user \(user) has no valid name") }
         let profile = Profile(name: "User \(user)", email: "user\(user)@example.org", dateOfBirth: nil, location: nil)
         let request = Accounts.SignUp(username: name, passwordHash: "none", profile: profile, roles: roles)

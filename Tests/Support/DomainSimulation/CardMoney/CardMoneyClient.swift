@@ -24,19 +24,22 @@ struct CardMoneyClient: Sendable {
     ) async throws -> Value? {
         for _ in 0..<3 {
             let began = cluster.elapsed
-            let looked = try? await cluster.call(cluster.anyNode, timeout: timeout) { node in
-                await Looked { () -> Value? in
+            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: timeout) { node in
+                await CallOutcome { () -> Value? in
                     guard node.database.level >= .realMoney else { throw TransactionError.overloaded }
                     do { return try await body(node) } catch let error as DomainError
-                        where Sending.impossible(error) == nil
+                        where RequestSender.unexpected(error) == nil
                     {
                         return nil
                     }
                 }
             }
-            if let text = looked?.impossible { cluster.fail("\(name) fails with \(text)") }
-            cluster.ended(looked?.found != nil ? .answered : looked == nil ? .unknown : .refused, since: began)
-            if let found = looked?.found { return found }
+            if let text = callOutcome?.unexpected { cluster.fail("\(name) fails with \(text)") }
+            cluster.ended(
+                callOutcome?.found != nil ? .answered : callOutcome == nil ? .unknown : .refused,
+                since: began
+            )
+            if let found = callOutcome?.found { return found }
             try await cluster.sleep(.milliseconds(Int64(20 + cluster.draw(200))))
         }
         return nil

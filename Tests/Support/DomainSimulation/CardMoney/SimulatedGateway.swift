@@ -10,17 +10,17 @@ internal import Simulation
 /// requests and responses.
 final class SimulatedGateway: Sendable {
     let sandbox: SandboxWorld
-    private let moods: NIOLockedValueBox<SeededGenerator?>
+    private let behaviors: NIOLockedValueBox<SeededGenerator?>
 
     init(_ sandbox: SandboxWorld, _ generator: SeededGenerator) {
         self.sandbox = sandbox
-        moods = NIOLockedValueBox(generator)
+        behaviors = NIOLockedValueBox(generator)
     }
 
-    func calm() { moods.withLockedValue { $0 = nil } }
+    func calm() { behaviors.withLockedValue { $0 = nil } }
 
     /// Creates a node's services, connected to this gateway. The caller starts their job workers.
-    func services(on node: SimulatedNode, _ minted: MintedIDs, outside: SimulatedOutside?) -> PaymentNode {
+    func services(on node: SimulatedNode, _ minted: MintedIDs, outside: SimulatedOutbound?) -> PaymentNode {
         let dependencies = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
         let database = Database(node)
         let source = SnowflakeSource(database, leaseLength: .seconds(3), dependencies)
@@ -28,22 +28,22 @@ final class SimulatedGateway: Sendable {
         let gateway = SandboxClient(
             sandbox,
             now: { Int64(database.estimatedNow.milliseconds) },
-            mood: { self.mood() },
+            behavior: { self.behavior() },
             sleep: { try await node.sleep($0) }
         )
-        let ids = WatchedIDs(source: source, minted: minted)
+        let ids = RecordingIDs(source: source, minted: minted)
         return PaymentNode(node, ids, gateway: gateway, outside: outside) { try await node.sleep($0) }
     }
 
-    private func mood() -> SandboxClient.Mood {
-        moods.withLockedValue { generator in
-            guard let number = generator?.next() else { return .willing }
+    private func behavior() -> SandboxClient.Behavior {
+        behaviors.withLockedValue { generator in
+            guard let number = generator?.next() else { return .healthy }
             return switch number % 30 {
-            case 0: .deafened
-            case 1: .silenced
+            case 0: .requestLost
+            case 1: .responseLost
             case 2: .refusing(GatewayError(status: 429, code: "rate_limit", message: "Too many requests."))
             case 3...8: .slow(.milliseconds(Int64(number / 30 % 600)))
-            default: .willing
+            default: .healthy
             }
         }
     }

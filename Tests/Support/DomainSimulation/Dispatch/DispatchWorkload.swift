@@ -16,7 +16,7 @@ package final class DispatchWorkload: ServiceWorkload {
 
     private let plan: DispatchPlan
     private let gateway: SimulatedGateway
-    private let outside: SimulatedOutside
+    private let outside: SimulatedOutbound
     private let minted = MintedIDs()
 
     package let settlingTime = Duration.seconds(1_500)
@@ -25,7 +25,7 @@ package final class DispatchWorkload: ServiceWorkload {
         var generator = SeededGenerator(seed: seed &* 47 &+ 13)
         plan = DispatchPlan(&generator)
         gateway = SimulatedGateway(SandboxWorld(name: "d\(seed)x"), generator)
-        outside = SimulatedOutside(seed: seed)
+        outside = SimulatedOutbound(seed: seed)
     }
 
     package func start(on node: SimulatedNode) -> PaymentNode {
@@ -81,7 +81,7 @@ package final class DispatchWorkload: ServiceWorkload {
         for provider in plan.providers {
             services.append(try await create(provider.details, provider, "service", client))
             let admin = Actor(user: EventStaff.admin, roles: .admin)
-            try await insist(client) {
+            try await sendUntilKnown(client) {
                 try await client.send("promo codes", provider.promo.code, as: admin.user) { node, key, respond in
                     try await node.registry[DispatchPromoCodes.self].create(provider.promo, by: admin, once: key) { _ in
                         respond(0)
@@ -94,9 +94,11 @@ package final class DispatchWorkload: ServiceWorkload {
         let probeService = try await create(patient, plan.providers[0], "probe", client)
         let world = DispatchWorld(plan, client, gateway.sandbox, services: services)
         try await forEach(plan.helpers) { [self] helper in
-            for provider in plan.providers { try await insist(client) { try await world.engage(helper, by: provider) } }
+            for provider in plan.providers {
+                try await sendUntilKnown(client) { try await world.engage(helper, by: provider) }
+            }
             try await world.report(plan.randomPoint(client.cluster.draw), of: helper.user)
-            try await insist(client) { try await world.setShift(online: true, of: helper.user) }
+            try await sendUntilKnown(client) { try await world.setShift(online: true, of: helper.user) }
         }
         try await world.report(plan.center, of: DispatchPlan.prober)
         try await forEach(plan.requesters) { try await world.topUp(PaymentNode.currency, of: $0, "opening") }
@@ -132,7 +134,7 @@ package final class DispatchWorkload: ServiceWorkload {
     }
 
     /// Repeats a request until it succeeds. If it never does, the run fails for not finishing.
-    private func insist(_ client: CardMoneyClient, _ request: () async throws -> Bool) async throws {
+    private func sendUntilKnown(_ client: CardMoneyClient, _ request: () async throws -> Bool) async throws {
         while try await !request() { try await client.cluster.sleep(.milliseconds(50)) }
     }
 
@@ -194,7 +196,7 @@ package final class DispatchWorkload: ServiceWorkload {
 
     private func probe(_ world: DispatchWorld, _ service: DispatchServiceID) async throws {
         try await forEach(plan.helpers) { [self] helper in
-            try await insist(world.client) { try await world.engage(helper, by: plan.providers[0]) }
+            try await sendUntilKnown(world.client) { try await world.engage(helper, by: plan.providers[0]) }
         }
         let probes = DispatchProbes(world: world)
         for _ in 0..<10 {

@@ -11,7 +11,7 @@ package enum MixedSimulation {
     ]
 
     package static func workload(seed: UInt64) -> any ServiceWorkload {
-        let others = MixedScenarios(all: scenarios.map { $0.init(seed: seed) }, outside: SimulatedOutside(seed: seed))
+        let others = MixedScenarios(all: scenarios.map { $0.init(seed: seed) }, outside: SimulatedOutbound(seed: seed))
         return CardMoneyWorkload(seed: seed, others: others)
     }
 }
@@ -22,7 +22,7 @@ struct MixedScenarios: Sendable {
     private static let bound = Duration.seconds(300)
 
     let all: [any Scenario]
-    let outside: SimulatedOutside
+    let outside: SimulatedOutbound
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
         for user in world.payers + [ScenarioWorld.organizer] {

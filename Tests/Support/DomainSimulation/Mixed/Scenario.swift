@@ -33,7 +33,7 @@ struct ScenarioWorld: Sendable {
     let sales: [CardMoneySale]
     /// Two to four ordinary users.
     let payers: [UserID]
-    let outside: SimulatedOutside
+    let outside: SimulatedOutbound
 
     /// For `fail`, `count`, `draw` and `sleep`.
     var cluster: SimulatedCluster<PaymentNode> { client.cluster }

@@ -13,14 +13,14 @@ final class RecurringDonors: PaymentClients {
     let counterName = "recurring gifts"
 
     /// The most gifts that a donor makes.
-    private static let mostGifts = 3
+    private static let maxGifts = 3
     private static let bound = Duration.seconds(300)
     /// How far nodes may differ about the time.
     private static let tolerance = Duration.seconds(1)
 
     private struct Request {
         let draft: RecurringGiftDraft
-        var said: RequestResult?
+        var lastResult: RequestResult?
     }
 
     private let requests = NIOLockedValueBox<[String: Request]>([:])
@@ -30,7 +30,7 @@ final class RecurringDonors: PaymentClients {
         var number = 0
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(100 + cluster.draw(1_200))))
-            if number < Self.mostGifts, cluster.draw(2) == 0 {
+            if number < Self.maxGifts, cluster.draw(2) == 0 {
                 number += 1
                 let key = "\(user)-recurring-\(number)"
                 let draft = Self.draft(of: user, causes, cluster)
@@ -62,7 +62,7 @@ final class RecurringDonors: PaymentClients {
     private func make(_ name: String, _ cluster: SimulatedCluster<PaymentNode>) async -> Bool {
         guard let draft = requests.withLockedValue({ $0[name]?.draft }) else { return true }
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-            await Looked { () -> RequestResult? in
+            await CallOutcome { () -> RequestResult? in
                 // There are none before an upgrade is finalized.
                 guard node.database.level >= 2 else { return nil }
                 let route = "POST /v1/recurring-gifts"
@@ -75,22 +75,24 @@ final class RecurringDonors: PaymentClients {
                 }.conclusion
             }
         }
-        if let text = answer?.impossible { cluster.fail("request \(name) comes to \(text)") }
+        if let text = answer?.unexpected { cluster.fail("request \(name) comes to \(text)") }
         guard let found = answer?.found else { return false }
-        guard let said = found else { return true }
+        guard let lastResult = found else { return true }
         let before = requests.withLockedValue { requests in
-            defer { requests[name]?.said = said }
-            return requests[name]?.said
+            defer { requests[name]?.lastResult = lastResult }
+            return requests[name]?.lastResult
         }
-        if let before, before != said { cluster.fail("request \(name) is answered \(before), and then \(said)") }
+        if let before, before != lastResult {
+            cluster.fail("request \(name) is answered \(before), and then \(lastResult)")
+        }
         return true
     }
 
     /// Changes one of the donor's gifts. What stands in the way does not matter here.
     private func change(_ user: UserID, _ cluster: SimulatedCluster<PaymentNode>) async {
-        let (number, choice, delay) = (cluster.draw(Self.mostGifts), cluster.draw(8), 50 + cluster.draw(4_000))
-        let looked = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
-            await Looked { () -> Bool in
+        let (number, choice, delay) = (cluster.draw(Self.maxGifts), cluster.draw(8), 50 + cluster.draw(4_000))
+        let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
+            await CallOutcome { () -> Bool in
                 let listed = try await node.recurringGifts.list(of: user, PageRequest()).items
                 guard number < listed.count else { return false }
                 let gift = listed[number]
@@ -109,8 +111,8 @@ final class RecurringDonors: PaymentClients {
                 }
             }
         }
-        if let text = looked?.impossible { cluster.fail("a change of a recurring gift comes to \(text)") }
-        if looked?.found == true { cluster.count("changes of recurring gifts") }
+        if let text = callOutcome?.unexpected { cluster.fail("a change of a recurring gift comes to \(text)") }
+        if callOutcome?.found == true { cluster.count("changes of recurring gifts") }
     }
 
     // MARK: The end
@@ -137,7 +139,7 @@ final class RecurringDonors: PaymentClients {
     /// - Returns: whether none is left.
     private func end(_ user: UserID, _ cluster: SimulatedCluster<PaymentNode>) async -> Bool {
         let left = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-            await Looked { () -> Int in
+            await CallOutcome { () -> Int in
                 let listed = try await node.recurringGifts.list(of: user, PageRequest()).items
                 for gift in listed { try await node.recurringGifts.end(gift.record.id, by: user) }
                 return listed.count

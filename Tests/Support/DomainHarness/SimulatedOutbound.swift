@@ -3,7 +3,7 @@ internal import NIOConcurrencyHelpers
 internal import Raft
 
 /// The mail server and the source of secrets that all nodes of a simulated cluster share.
-package final class SimulatedOutside: OutboundTransport, SecretMaker {
+package final class SimulatedOutbound: OutboundTransport, SecretMaker {
     private let generator: NIOLockedValueBox<SeededGenerator>
     private let received = NIOLockedValueBox<[OutgoingMail]>([])
 

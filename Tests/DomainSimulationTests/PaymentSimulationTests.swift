@@ -5,16 +5,16 @@ import Testing
 /// Payments from cards on simulated clusters under faults. `galasim run --workload payments` lives through as many more lives as
 /// one likes.
 @Suite("Payments in simulated clusters")
-struct PaymentLifeTests {
-    private static func life(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
+struct PaymentSimulationTests {
+    private static func simulate(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { PaymentWorkload(seed: $0) }
     }
 
     @Test("The gateway and the accounts agree, whatever dies", arguments: 0..<6)
-    func lives(block: UInt64) {
+    func invariantsHold(block: UInt64) {
         // `galasim` gives this workload the odd seeds.
         for seed in stride(from: block * 6 + 1, to: block * 6 + 7, by: 2) {
-            let run = Self.life(seed, seconds: 6)
+            let run = Self.simulate(seed, seconds: 6)
             if let violation = run.violation {
                 Issue.record(
                     "seed \(seed): \(violation); again: galasim run --workload payments --seconds 6 --seed \(seed)"
@@ -24,8 +24,10 @@ struct PaymentLifeTests {
     }
 
     @Test("The same seed leaves the same trace", arguments: [101, 102] as [UInt64])
-    func repeats(seed: UInt64) {
-        #expect(Self.life(seed, seconds: 2).traceHash == Self.life(seed, seconds: 2, timelineLength: 100).traceHash)
+    func isDeterministic(seed: UInt64) {
+        #expect(
+            Self.simulate(seed, seconds: 2).traceHash == Self.simulate(seed, seconds: 2, timelineLength: 100).traceHash
+        )
     }
 
     @Test("Everything is tried")
@@ -38,7 +40,7 @@ struct PaymentLifeTests {
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }
         // Some of it is rare.
         for seed: UInt64 in 201...400 where !names.allSatisfy(has) {
-            coverage.add(Self.life(seed, seconds: 6).coverage)
+            coverage.add(Self.simulate(seed, seconds: 6).coverage)
         }
         for name in names { #expect(has(name), "\(name): none") }
     }

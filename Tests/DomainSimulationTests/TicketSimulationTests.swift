@@ -5,15 +5,15 @@ import Testing
 /// Ticket sales on simulated clusters under faults. `galasim run --workload tickets` lives through as many more lives as one
 /// likes.
 @Suite("Tickets in simulated clusters")
-struct TicketLifeTests {
-    private static func life(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
+struct TicketSimulationTests {
+    private static func simulate(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { TicketWorkload(seed: $0) }
     }
 
     @Test("No place is sold twice, and no money is there without its ticket, whatever dies", arguments: 0..<6)
-    func lives(block: UInt64) {
+    func invariantsHold(block: UInt64) {
         for seed in block * 3 + 1...block * 3 + 3 {
-            let run = Self.life(seed, seconds: 6)
+            let run = Self.simulate(seed, seconds: 6)
             if let violation = run.violation {
                 Issue.record(
                     "seed \(seed): \(violation); again: galasim run --workload tickets --seconds 6 --seed \(seed)"
@@ -24,12 +24,14 @@ struct TicketLifeTests {
 
     @Test("A read that is under way while old versions are still collected does not count as left behind")
     func longCollection() {
-        #expect(Self.life(594, seconds: 10).violation == nil)
+        #expect(Self.simulate(594, seconds: 10).violation == nil)
     }
 
     @Test("The same seed leaves the same trace", arguments: [101, 102] as [UInt64])
-    func repeats(seed: UInt64) {
-        #expect(Self.life(seed, seconds: 2).traceHash == Self.life(seed, seconds: 2, timelineLength: 100).traceHash)
+    func isDeterministic(seed: UInt64) {
+        #expect(
+            Self.simulate(seed, seconds: 2).traceHash == Self.simulate(seed, seconds: 2, timelineLength: 100).traceHash
+        )
     }
 
     @Test("Everything happens that can happen to a ticket")
@@ -43,7 +45,7 @@ struct TicketLifeTests {
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }
         // Some of it is rare: one life in twenty has an offer.
         for seed: UInt64 in 21...200 where !names.allSatisfy(has) {
-            coverage.add(Self.life(seed, seconds: 10).coverage)
+            coverage.add(Self.simulate(seed, seconds: 10).coverage)
         }
         for name in names { #expect(has(name), "\(name): none") }
     }

@@ -1,32 +1,40 @@
-import KVStore
-import ModelStore
-import NIOConcurrencyHelpers
+internal import KVStore
+internal import ModelStore
+internal import NIOConcurrencyHelpers
 
-/// The store as one life of a node's process sees it. Once the process has died, nothing that it does has an effect.
-final class MortalNode: TransactionBackend {
+/// The store as one node sees it while it works on one request: each call waits for its turn, and the node may die
+/// before any of them, or between a commit and its answer.
+final class CrashingBackend: TransactionBackend {
     private let model: ModelBackend
-    private let state = NIOLockedValueBox(false)
+    private let scheduler: SeededScheduler
+    private let number: Int
+    private let callsLeft: NIOLockedValueBox<Int>
 
-    init(_ model: ModelBackend) { self.model = model }
-
-    var isDead: Bool { state.withLockedValue { $0 } }
-
-    /// The process ends here, as a trap ends it.
-    func die() -> any Error {
-        state.withLockedValue { $0 = true }
-        return TransactionError.stopping
+    /// - Parameter calls: After how many calls the node dies.
+    init(_ model: ModelBackend, _ scheduler: SeededScheduler, _ number: Int, calls: Int) {
+        self.model = model
+        self.scheduler = scheduler
+        self.number = number
+        callsLeft = NIOLockedValueBox(calls)
     }
 
-    private func live() throws(TransactionError) {
-        if isDead { throw .stopping }
+    var isDead: Bool { callsLeft.withLockedValue { $0 <= 0 } }
+
+    private func call() async throws(TransactionError) {
+        await scheduler.pause(number)
+        let lives = callsLeft.withLockedValue { calls -> Bool in
+            calls -= 1
+            return calls >= 0
+        }
+        if !lives { throw .stopping }
     }
 
     var now: MonotonicTime { model.now }
+
     var level: FeatureLevel { model.level }
-    var estimatedNow: Timestamp { model.estimatedNow }
 
     func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try live()
+        try await call()
         return try await model.timestamp(patience: patience)
     }
 
@@ -35,7 +43,7 @@ final class MortalNode: TransactionBackend {
         at timestamp: Timestamp,
         patience: Duration
     ) async throws(TransactionError) -> [StoredEntry?] {
-        try live()
+        try await call()
         return try await model.read(keys, at: timestamp, patience: patience)
     }
 
@@ -45,7 +53,7 @@ final class MortalNode: TransactionBackend {
         limit: ScanLimit,
         patience: Duration
     ) async throws(TransactionError) -> EntryPage {
-        try live()
+        try await call()
         return try await model.scan(range, at: timestamp, limit: limit, patience: patience)
     }
 
@@ -54,8 +62,10 @@ final class MortalNode: TransactionBackend {
         _ attempt: TransactionAttempt,
         patience: Duration
     ) async throws(TransactionError) -> Timestamp {
-        try live()
-        return try await model.commit(draft, attempt, patience: patience)
+        try await call()
+        let timestamp = try await model.commit(draft, attempt, patience: patience)
+        if isDead { throw .stopping }
+        return timestamp
     }
 
     func readLocking(
@@ -63,7 +73,7 @@ final class MortalNode: TransactionBackend {
         _ attempt: inout TransactionAttempt,
         patience: Duration
     ) async throws(TransactionError) -> StoredEntry? {
-        try live()
+        try await call()
         return try await model.readLocking(key, &attempt, patience: patience)
     }
 
@@ -73,12 +83,17 @@ final class MortalNode: TransactionBackend {
         limit: Int,
         wait: Duration
     ) async throws(TransactionError) -> Changes {
-        try live()
+        try await call()
         return try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
     }
 
-    func leads(_ key: [UInt8]) -> Bool { !isDead }
+    func leads(_ key: [UInt8]) -> Bool { model.leads(key) }
+
     func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
+
+    var estimatedNow: Timestamp { model.estimatedNow }
+
     func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
+
     func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
 }

@@ -7,7 +7,7 @@ import Testing
 ///
 /// `GALA_REWRITE_SCRIPTS=1 swift test --filter AnswerTests` writes the answers into the scripts; read the difference
 /// before you commit it.
-@Suite struct AnswerTests {
+@Suite struct ResponseScriptTests {
     private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scripts")
     private static let isRewriting = ProcessInfo.processInfo.environment["GALA_REWRITE_SCRIPTS"] == "1"
 
@@ -19,14 +19,15 @@ import Testing
     @Test(arguments: scripts) func everyAnswerIsAsRecorded(name: String) async throws {
         let file = Self.folder.appending(path: name)
         let expected = String(decoding: try Data(contentsOf: file), as: UTF8.self)
-        let told = try await TestServer().test { client async throws in try await AnswerScript(expected).run(client) }
+        let actual = try await TestServer().test { client async throws in try await ResponseScript(expected).run(client)
+        }
         if Self.isRewriting {
-            try Data(told.utf8).write(to: file)
+            try Data(actual.utf8).write(to: file)
             return
         }
-        for (number, lines) in zip(1..., zip(told.split(separator: "\n"), expected.split(separator: "\n"))) {
+        for (number, lines) in zip(1..., zip(actual.split(separator: "\n"), expected.split(separator: "\n"))) {
             try #require(lines.0 == lines.1, "\(name), line \(number) without the empty ones")
         }
-        #expect(told == expected)
+        #expect(actual == expected)
     }
 }

@@ -5,15 +5,15 @@ import Testing
 /// The services on simulated clusters under faults. `galasim run --workload donations` lives through as many more lives
 /// as one likes.
 @Suite("Donations in simulated clusters")
-struct DonationLifeTests {
-    private static func life(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
+struct DonationSimulationTests {
+    private static func simulate(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { DonationWorkload(seed: $0) }
     }
 
     @Test("What is there is what donors were told, whatever dies", arguments: 0..<6)
-    func lives(block: UInt64) {
+    func invariantsHold(block: UInt64) {
         for seed in block * 3 + 1...block * 3 + 3 {
-            let run = Self.life(seed, seconds: 6)
+            let run = Self.simulate(seed, seconds: 6)
             if let violation = run.violation {
                 Issue.record(
                     "seed \(seed): \(violation); again: galasim run --workload donations --seconds 6 --seed \(seed)"
@@ -24,18 +24,20 @@ struct DonationLifeTests {
 
     @Test("An opening that lasts into the faults has its time after them")
     func slowOpening() {
-        #expect(Self.life(1456, seconds: 10).violation == nil)
+        #expect(Self.simulate(1456, seconds: 10).violation == nil)
     }
 
     @Test("The same seed leaves the same trace", arguments: [101, 102, 103, 104] as [UInt64])
-    func repeats(seed: UInt64) {
-        #expect(Self.life(seed, seconds: 2).traceHash == Self.life(seed, seconds: 2, timelineLength: 100).traceHash)
+    func isDeterministic(seed: UInt64) {
+        #expect(
+            Self.simulate(seed, seconds: 2).traceHash == Self.simulate(seed, seconds: 2, timelineLength: 100).traceHash
+        )
     }
 
     @Test("Donors get their work done, and everything is looked at")
     func coverage() {
         var coverage = SimulationCoverage()
-        for seed: UInt64 in 201...210 { coverage.add(Self.life(seed, seconds: 4).coverage) }
+        for seed: UInt64 in 201...210 { coverage.add(Self.simulate(seed, seconds: 4).coverage) }
         let names = [
             "donations", "top-ups", "refusals", "verifications", "looks at wallets", "ids", "commits delayed",
             "commits refused", "outcomes lost",

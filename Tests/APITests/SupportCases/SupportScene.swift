@@ -11,10 +11,10 @@ import Testing
 @testable import DomainCore
 
 /// A server with the requester Jo and the agents Gil and Hana. The model's clock starts on Sunday, 15 June 2025.
-struct SupportDesk: Sendable {
+struct SupportScene: Sendable {
     let server: TestServer
     let client: TestServer.Client
-    let outside: SimulatedOutside
+    let outside: SimulatedOutbound
     let jo: TestUser
     let gil: TestUser
     let hana: TestUser
@@ -23,14 +23,15 @@ struct SupportDesk: Sendable {
 
     static func run(
         _ setup: TestingSetup = .router,
-        _ script: @Sendable (SupportDesk) async throws -> Void
+        _ script: @Sendable (SupportScene) async throws -> Void
     ) async throws {
-        let outside = SimulatedOutside(seed: 1)
+        let outside = SimulatedOutbound(seed: 1)
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(options, hasMail: true, outside: outside)
+        try await Backfills(server.platform.services.database, capabilities: [SupportCapability.self]).complete()
         try await server.test(setup) { client async throws in
-            let desk = SupportDesk(
+            let scene = SupportScene(
                 server: server,
                 client: client,
                 outside: outside,
@@ -38,7 +39,7 @@ struct SupportDesk: Sendable {
                 gil: try await agent("gil", client),
                 hana: try await agent("hana", client)
             )
-            try await script(desk)
+            try await script(scene)
             #expect(try await Verification(server.platform.services.database).run().breaches.map(\.detail) == [])
         }
     }
@@ -58,15 +59,17 @@ struct SupportDesk: Sendable {
         return try #require(answer.headers[.location], "\(answer.text)")
     }
 
-    func get(_ path: String, as user: TestUser) async throws -> Answer { try await client.send(.get, path, as: user) }
+    func get(_ path: String, as user: TestUser) async throws -> APIResponse {
+        try await client.send(.get, path, as: user)
+    }
 
     @discardableResult
-    func post(_ path: String, as user: TestUser, _ body: String? = nil) async throws -> Answer {
+    func post(_ path: String, as user: TestUser, _ body: String? = nil) async throws -> APIResponse {
         try await client.send(.post, path, as: user, body: body)
     }
 
     @discardableResult
-    func say(_ text: String, in path: String, as user: TestUser, _ members: String = "") async throws -> Answer {
+    func say(_ text: String, in path: String, as user: TestUser, _ members: String = "") async throws -> APIResponse {
         try await post(path + "/messages", as: user, #"{"text": "\#(text)"\#(members)}"#)
     }
 
@@ -75,12 +78,12 @@ struct SupportDesk: Sendable {
     }
 
     @discardableResult
-    func patch(_ path: String, as user: TestUser, _ body: String) async throws -> Answer {
+    func patch(_ path: String, as user: TestUser, _ body: String) async throws -> APIResponse {
         try await client.send(.patch, path, as: user, ifMatch: get(path, as: user).headers[.eTag], body: body)
     }
 
     @discardableResult
-    func merge(_ path: String, into target: String) async throws -> Answer {
+    func merge(_ path: String, into target: String) async throws -> APIResponse {
         try await post(path + "/merge", as: gil, #"{"into": "\#(Self.id(in: target))"}"#)
     }
 

@@ -7,7 +7,7 @@ import Testing
 @testable import APIKit
 
 /// Whoever is told that nobody knows is told where to look.
-@Suite struct OutcomePlaceTests {
+@Suite struct OutcomeLocationTests {
     @Test func aLostAnswerLeadsToWhereItsOutcomeCanBeSeen() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
@@ -94,15 +94,15 @@ import Testing
     @Test(arguments: [513, 5_000])
     func anAddressThatNobodyWasGivenLeadsNowhere(routeBytes: Int) async throws {
         try await MoneyServer().test { client async throws in
-            func look(_ routeBytes: Int) async throws -> Answer {
+            func lookUp(_ routeBytes: Int) async throws -> APIResponse {
                 let route = [UInt8](repeating: UInt8(ascii: "r"), count: routeBytes)
                 let address = Base64.encodeForAddresses([1] + route + [0] + Array("k".utf8))
                 return try await client.send(.get, "/v1/outcomes/" + address)
             }
-            let answer = try await look(routeBytes)
+            let answer = try await lookUp(routeBytes)
             #expect(answer.status == 404 && answer.code == "not-found")
             // What may have been given is looked up.
-            #expect(try await look(100).json["status"].string == "absent")
+            #expect(try await lookUp(100).json["status"].string == "absent")
         }
     }
 

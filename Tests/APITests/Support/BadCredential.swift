@@ -7,7 +7,7 @@ import Testing
 @testable import APIKit
 
 /// Who knocks: with nothing, with what is no token of this server, or as somebody who may not do everything.
-enum Knock: CaseIterable {
+enum BadCredential: CaseIterable {
     case withoutToken, withBasic, withEmptyBearer, withGarbage, withExpired, withoutAlgorithm, withHMACOfPublicKey
     case withForeignKey, withForeignKeyID, withOtherAudience, withOtherIssuer, withOtherType, withFutureIssue
     case withChangedClaims, withUnknownRole, withCriticalExtension, asUser

@@ -7,7 +7,7 @@ import Testing
 @testable import DomainTickets
 
 /// People who wait keep their turn, and refusals name their cause.
-@Suite struct TicketNewsTests {
+@Suite struct TicketAvailabilityTests {
     private let platform = TicketPlatform()
     private let waiter = UserID(11)
 

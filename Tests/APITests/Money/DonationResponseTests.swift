@@ -7,9 +7,9 @@ import Testing
 @testable import APIRoutes
 
 /// What a donor is told is the same, whether it was written in the short way or by its shape.
-@Suite struct GiftAnswerTests {
+@Suite struct DonationResponseTests {
     /// A donation as it lies in the store: only the domain makes them.
-    private struct Given: Record {
+    private struct StoredDonation: Record {
         var legs = 1
         var isAnonymous = false
         var message: String?
@@ -54,15 +54,15 @@ import Testing
         /// Looks that the answer is that of the shape; returns whether it was written in the short way.
         func isPlain() throws -> Bool {
             let made = try Donation(encoded: encoded)
-            let shaped = Array(DonationSchemas.donation.text(RecordResponse(made)).readableBytesView)
-            #expect(DonationSchemas.answer(made).content == shaped)
+            let bySchema = Array(DonationSchemas.donation.text(RecordResponse(made)).readableBytesView)
+            #expect(DonationSchemas.answer(made).content == bySchema)
             #expect(DonationSchemas.answer(made).status == (status == nil ? 201 : 202))
             return DonationSchemas.plainText(made) != nil
         }
     }
 
     @Test func answersAreTheSameHoweverTheyAreWritten() throws {
-        var given = Given()
+        var given = StoredDonation()
         for legs in 1...3 {
             given.legs = legs
             for message in [nil, "Hello", "é", "", "a/b"] {

@@ -7,25 +7,25 @@ import Testing
 @testable import API
 
 /// Two servers get the same bytes, of which one answers simple requests directly: nobody may be able to tell which.
-@Suite(.timeLimit(.minutes(2))) struct SameAnswersTests {
-    private struct Both {
+@Suite(.timeLimit(.minutes(2))) struct FastPathEquivalenceTests {
+    private struct ServerPair {
         let direct: TestServer
-        let long: TestServer
+        let routed: TestServer
         let clients: [TestServer.Client]
 
         /// What both servers say to some bytes; `TOKEN` in these is the caller's.
-        func hear(_ pieces: [[UInt8]]) async throws -> [String] {
-            var heard: [String] = []
+        func receive(_ pieces: [[UInt8]]) async throws -> [String] {
+            var received: [String] = []
             for client in clients {
                 let port = try #require(client.port)
                 let text = try await RawConnection.with(port: port) { connection in
-                    for piece in pieces { try await connection.say(Self.filled(piece, client.token)) }
+                    for piece in pieces { try await connection.send(Self.filled(piece, client.token)) }
                     connection.finish()
-                    return try await connection.hear()
+                    return try await connection.receive()
                 }
-                heard.append(Self.common(text))
+                received.append(Self.common(text))
             }
-            return heard
+            return received
         }
 
         private static func filled(_ bytes: [UInt8], _ token: String) -> [UInt8] {
@@ -43,19 +43,19 @@ import Testing
         }
     }
 
-    private func withBoth(_ script: @Sendable (Both) async throws -> Void) async throws {
+    private func withBoth(_ script: @Sendable (ServerPair) async throws -> Void) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let direct = try await TestServer(options)
         options.usesFastPath = false
-        let long = try await TestServer(options)
+        let routed = try await TestServer(options)
         try await direct.test(.live) { first async throws in
-            try await long.test(.live) { second async throws in
+            try await routed.test(.live) { second async throws in
                 for client in [first, second] { _ = try await client.send(.put, "/v1/kv/a", body: "value") }
-                try await script(Both(direct: direct, long: long, clients: [first, second]))
+                try await script(ServerPair(direct: direct, routed: routed, clients: [first, second]))
             }
         }
-        #expect(long.store.directRequests == 0)
+        #expect(routed.store.directRequests == 0)
     }
 
     private static func request(_ line: String, _ fields: String = "", body: String = "") -> [UInt8] {
@@ -73,8 +73,8 @@ import Testing
                 Self.request("POST /v1/donations", "Idempotency-Key: a\r\n", body: gift),
             ]
             for (number, request) in requests.enumerated() {
-                let heard = try await both.hear([request])
-                #expect(heard[0].hasPrefix("HTTP/1.1 ") && heard[0] == heard[1])
+                let received = try await both.receive([request])
+                #expect(received[0].hasPrefix("HTTP/1.1 ") && received[0] == received[1])
                 #expect(both.direct.store.directRequests == min(number + 1, 6))
             }
             #expect(both.direct.backend.directCommits == 1)
@@ -83,9 +83,9 @@ import Testing
                 .conditionFailed(nil), .snapshotTooOld,
             ]
             for error in errors {
-                for server in [both.direct, both.long] { server.store.fail(with: error) }
-                let heard = try await both.hear([Self.request("PUT /v1/kv/a%20b", body: "1")])
-                #expect(heard[0].hasPrefix("HTTP/1.1 ") && heard[0] == heard[1])
+                for server in [both.direct, both.routed] { server.store.fail(with: error) }
+                let received = try await both.receive([Self.request("PUT /v1/kv/a%20b", body: "1")])
+                #expect(received[0].hasPrefix("HTTP/1.1 ") && received[0] == received[1])
             }
         }
     }
@@ -101,8 +101,8 @@ import Testing
                 if isDamaged { requests.damage(&bytes) }
                 // Of what has been closed meanwhile, the rest is lost.
                 let pieces = isDamaged ? [bytes] : requests.cut(bytes)
-                let heard = try await both.hear(pieces)
-                #expect(heard[0] == heard[1], "\(String(decoding: bytes, as: UTF8.self))")
+                let received = try await both.receive(pieces)
+                #expect(received[0] == received[1], "\(String(decoding: bytes, as: UTF8.self))")
             }
             #expect(both.direct.store.directRequests > 50)
         }

@@ -2,7 +2,7 @@ internal import Domain
 internal import NIOConcurrencyHelpers
 
 /// The gateway of a whole cluster, which remembers whose money it has taken: that must end in a wallet.
-final class WatchedGateway: BuiltInGateway {
+final class RecordingGateway: BuiltInGateway {
     private let sandbox = SandboxGateway()
     private let charges = NIOLockedValueBox<Set<UInt64>>([])
 

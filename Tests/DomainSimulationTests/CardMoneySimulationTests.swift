@@ -5,30 +5,32 @@ import Testing
 
 /// The even seeds of `galasim run --workload payments`.
 @Suite("Card money in simulated clusters")
-struct CardMoneyLifeTests {
+struct CardMoneySimulationTests {
     /// `GALA_TEST_SEEDS=20,22` runs other seeds, without an optimized build.
     private static let seeds =
         getenv("GALA_TEST_SEEDS").map { String(cString: $0).split(separator: ",").compactMap { UInt64($0) } }
         ?? [2, 4, 6, 8, 10, 12, 14, 16]
 
-    private static func life(_ seed: UInt64, seconds: Int = 8, timelineLength: Int? = nil) -> SimulationRun {
+    private static func simulate(_ seed: UInt64, seconds: Int = 8, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { CardMoneyWorkload(seed: $0) }
     }
 
     @Test("The ledger agrees with the gateway, and nobody is repaid twice", arguments: seeds)
-    func lives(seed: UInt64) {
-        guard let violation = Self.life(seed).violation else { return }
+    func invariantsHold(seed: UInt64) {
+        guard let violation = Self.simulate(seed).violation else { return }
         Issue.record("seed \(seed): \(violation); again: galasim run --workload payments --seconds 8 --seed \(seed)")
     }
 
     /// A second dispute is booked before the return of the first.
     @Test(arguments: [98, 154] as [UInt64]) func disputesOfOnePaymentAreBookedOutOfOrder(seed: UInt64) {
-        #expect(Self.life(seed, seconds: 10).violation == nil)
+        #expect(Self.simulate(seed, seconds: 10).violation == nil)
     }
 
     @Test("The same seed leaves the same trace")
-    func repeats() {
-        #expect(Self.life(102, seconds: 2).traceHash == Self.life(102, seconds: 2, timelineLength: 100).traceHash)
+    func isDeterministic() {
+        #expect(
+            Self.simulate(102, seconds: 2).traceHash == Self.simulate(102, seconds: 2, timelineLength: 100).traceHash
+        )
     }
 
     @Test("Everything is tried")
@@ -41,7 +43,9 @@ struct CardMoneyLifeTests {
         ]
         var coverage = SimulationCoverage()
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }
-        for number: UInt64 in 101...200 where !names.allSatisfy(has) { coverage.add(Self.life(2 * number).coverage) }
+        for number: UInt64 in 101...200 where !names.allSatisfy(has) {
+            coverage.add(Self.simulate(2 * number).coverage)
+        }
         for name in names { #expect(has(name), "\(name): none") }
     }
 }

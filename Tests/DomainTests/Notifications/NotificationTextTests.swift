@@ -6,7 +6,7 @@ import Testing
 @testable import DomainNotifications
 
 /// Notices in words, and what users choose.
-@Suite struct NoticeTests {
+@Suite struct NotificationTextTests {
     private static let usd = TestPlatform.usd
     private static let jpy = TestPlatform.jpy
 
@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test func tokensOfLinksAreBelievedAsLongAsTheirKeyIs() throws {
-        let secrets = MadeUpSecrets()
+        let secrets = SeededSecrets()
         let old = LinkTokens([[1]], secrets)
         let token = old.unsubscribe(UserID(7), .events)
         let new = LinkTokens([[2], [1]], secrets)

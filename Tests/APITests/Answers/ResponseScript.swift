@@ -18,7 +18,7 @@ import Testing
 /// Blocks are parted by empty lines; a line that begins with `%` is a comment. Before the colon stands who asks: `nobody`, `admin` or `eve` (accounts
 /// of operators), or anybody else, who signs up on first sight. Ids are `#1`, `#2` … and versions `v1`, `v2` … in the order in
 /// which they are first seen, in requests as in answers; `\u{…}` in a request is that character.
-struct AnswerScript {
+struct ResponseScript {
     private static let headers: [HTTPField.Name] = [
         .contentType, .cacheControl, .eTag, .location, .allow, .wwwAuthenticate, .retryAfter, .idempotentReplayed,
         .rateLimitPolicy,
@@ -96,17 +96,17 @@ private struct Names {
     /// A text of the script with the ids and versions that are meant.
     func known(_ text: String) -> String {
         text.replacing(/#([0-9]+)/) { match in
-            let place = (Int(match.output.1) ?? 0) - 1
-            return ids.indices.contains(place) ? ids[place] : String(match.output.0)
+            let index = (Int(match.output.1) ?? 0) - 1
+            return ids.indices.contains(index) ? ids[index] : String(match.output.0)
         }.replacing(/"v([0-9]+)"/) { match in
-            let place = (Int(match.output.1) ?? 0) - 1
-            return versions.indices.contains(place) ? "\"\(versions[place])\"" : String(match.output.0)
+            let index = (Int(match.output.1) ?? 0) - 1
+            return versions.indices.contains(index) ? "\"\(versions[index])\"" : String(match.output.0)
         }
     }
 
     /// An answer as the script has it.
     mutating func hidden(_ text: String, isTag: Bool = false) -> String {
-        if isTag { return "\"v\(Self.place(of: String(text.dropFirst().dropLast()), in: &versions))\"" }
+        if isTag { return "\"v\(Self.index(of: String(text.dropFirst().dropLast()), in: &versions))\"" }
         var text = text
         text.replace(/(accessToken|refreshToken|deviceToken|requestId|nextCursor|x|kid)":"[^"]*"/) {
             "\($0.output.1)\":\"…\""
@@ -116,16 +116,16 @@ private struct Names {
         text.replace(/"at":"[0-9]+"/, with: "\"at\":\"TIMESTAMP\"")
         text.replace(/([Ee]vent) [0-9]+/) { "\($0.output.1) ID" }
         let found = text.matches(of: /(?:"|\/)([0-9]{4,19})(?="|\/|$)/).map { String($0.output.1) }
-        for id in found { _ = Self.place(of: id, in: &ids) }
+        for id in found { _ = Self.index(of: id, in: &ids) }
         text.replace(/("|\/)([0-9]{4,19})(?="|\/|$)/) { match in
             var ids = ids
-            return "\(match.output.1)#\(Self.place(of: String(match.output.2), in: &ids))"
+            return "\(match.output.1)#\(Self.index(of: String(match.output.2), in: &ids))"
         }
         return text
     }
 
-    private static func place(of name: String, in names: inout [String]) -> Int {
-        if let place = names.firstIndex(of: name) { return place + 1 }
+    private static func index(of name: String, in names: inout [String]) -> Int {
+        if let index = names.firstIndex(of: name) { return index + 1 }
         names.append(name)
         return names.count
     }

@@ -1,40 +1,32 @@
-internal import KVStore
-internal import ModelStore
-internal import NIOConcurrencyHelpers
+import KVStore
+import ModelStore
+import NIOConcurrencyHelpers
 
-/// The store as one node sees it while it works on one request: each call waits for its turn, and the node may die
-/// before any of them, or between a commit and its answer.
-final class MortalBackend: TransactionBackend {
+/// The store as one life of a node's process sees it. Once the process has died, nothing that it does has an effect.
+final class CrashableNode: TransactionBackend {
     private let model: ModelBackend
-    private let turns: Turns
-    private let number: Int
-    private let callsLeft: NIOLockedValueBox<Int>
+    private let state = NIOLockedValueBox(false)
 
-    /// - Parameter calls: After how many calls the node dies.
-    init(_ model: ModelBackend, _ turns: Turns, _ number: Int, calls: Int) {
-        self.model = model
-        self.turns = turns
-        self.number = number
-        callsLeft = NIOLockedValueBox(calls)
+    init(_ model: ModelBackend) { self.model = model }
+
+    var isDead: Bool { state.withLockedValue { $0 } }
+
+    /// The process ends here, as a trap ends it.
+    func die() -> any Error {
+        state.withLockedValue { $0 = true }
+        return TransactionError.stopping
     }
 
-    var isDead: Bool { callsLeft.withLockedValue { $0 <= 0 } }
-
-    private func call() async throws(TransactionError) {
-        await turns.pause(number)
-        let lives = callsLeft.withLockedValue { calls -> Bool in
-            calls -= 1
-            return calls >= 0
-        }
-        if !lives { throw .stopping }
+    private func live() throws(TransactionError) {
+        if isDead { throw .stopping }
     }
 
     var now: MonotonicTime { model.now }
-
     var level: FeatureLevel { model.level }
+    var estimatedNow: Timestamp { model.estimatedNow }
 
     func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try await call()
+        try live()
         return try await model.timestamp(patience: patience)
     }
 
@@ -43,7 +35,7 @@ final class MortalBackend: TransactionBackend {
         at timestamp: Timestamp,
         patience: Duration
     ) async throws(TransactionError) -> [StoredEntry?] {
-        try await call()
+        try live()
         return try await model.read(keys, at: timestamp, patience: patience)
     }
 
@@ -53,7 +45,7 @@ final class MortalBackend: TransactionBackend {
         limit: ScanLimit,
         patience: Duration
     ) async throws(TransactionError) -> EntryPage {
-        try await call()
+        try live()
         return try await model.scan(range, at: timestamp, limit: limit, patience: patience)
     }
 
@@ -62,10 +54,8 @@ final class MortalBackend: TransactionBackend {
         _ attempt: TransactionAttempt,
         patience: Duration
     ) async throws(TransactionError) -> Timestamp {
-        try await call()
-        let timestamp = try await model.commit(draft, attempt, patience: patience)
-        if isDead { throw .stopping }
-        return timestamp
+        try live()
+        return try await model.commit(draft, attempt, patience: patience)
     }
 
     func readLocking(
@@ -73,7 +63,7 @@ final class MortalBackend: TransactionBackend {
         _ attempt: inout TransactionAttempt,
         patience: Duration
     ) async throws(TransactionError) -> StoredEntry? {
-        try await call()
+        try live()
         return try await model.readLocking(key, &attempt, patience: patience)
     }
 
@@ -83,17 +73,12 @@ final class MortalBackend: TransactionBackend {
         limit: Int,
         wait: Duration
     ) async throws(TransactionError) -> Changes {
-        try await call()
+        try live()
         return try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
     }
 
-    func leads(_ key: [UInt8]) -> Bool { model.leads(key) }
-
+    func leads(_ key: [UInt8]) -> Bool { !isDead }
     func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
-
-    var estimatedNow: Timestamp { model.estimatedNow }
-
     func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
-
     func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
 }

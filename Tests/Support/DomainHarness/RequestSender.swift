@@ -2,21 +2,26 @@ package import Domain
 internal import KVStore
 
 /// What a client hears of a request.
-package enum Heard: Hashable, Sendable {
+package enum ObservedOutcome: Hashable, Sendable {
     /// It came to this.
     case concluded(RequestResult)
     /// It had no effect, and never will.
-    case nothing(String)
+    case noEffect(String)
     /// Nobody can tell.
     case unknown
     /// This must not come of any request of a plan.
-    case impossible(String)
+    case unexpected(String)
 }
 
 /// Sends a request to a node.
-package enum Sending {
-    package static func send(_ action: Plan.Action, key: String, user: UserID, _ node: MoneyNode) async -> Heard {
-        await hear {
+package enum RequestSender {
+    package static func send(
+        _ action: Plan.Action,
+        key: String,
+        user: UserID,
+        _ node: MoneyNode
+    ) async -> ObservedOutcome {
+        await observe {
             switch action {
             case .take(let money, let source):
                 let key = RequestKey(caller: user, route: "POST /v1/wallet/top-ups", key: key, fingerprint: [1])
@@ -41,7 +46,7 @@ package enum Sending {
                 return try await node.events.bring(event, to: .closed, by: organizer, once: key) { _ in
                     RecordedResponse(status: 200, content: [])
                 }.conclusion
-            case .look: return nil
+            case .checkWallet: return nil
             }
         }
     }
@@ -49,17 +54,17 @@ package enum Sending {
     /// Has a node do something, and tells what a client hears of it.
     ///
     /// - Parameter request: Nil where nothing was asked for.
-    package static func hear(_ request: () async throws -> RequestResult?) async -> Heard {
+    package static func observe(_ request: () async throws -> RequestResult?) async -> ObservedOutcome {
         do {
-            guard let conclusion = try await request() else { return .nothing("looked") }
+            guard let conclusion = try await request() else { return .noEffect("looked") }
             return .concluded(conclusion)
         } catch TransactionError.unknown {
             return .unknown
         } catch let error as DomainError where error.code == "request-in-flight" {
             return .unknown
         } catch {
-            if let text = impossible(error) { return .impossible(text) }
-            return .nothing("\(error)")
+            if let text = unexpected(error) { return .unexpected(text) }
+            return .noEffect("\(error)")
         }
     }
 
@@ -69,7 +74,7 @@ package enum Sending {
     }
 
     /// What must not come of anything that a plan asks for, in words; nil for what may.
-    package static func impossible(_ error: any Error) -> String? {
+    package static func unexpected(_ error: any Error) -> String? {
         switch error {
         case let error as DomainError where error.kind == .invalid || error.kind == .absent: "\(error)"
         case TransactionError.unreadable, TransactionError.invalid: "\(error)"

@@ -3,7 +3,7 @@ internal import Raft
 
 /// Lets one of several tasks run at a time, from one of its pauses to the next, and has a seed decide which: so that
 /// whatever happens between them happens again with the same seed.
-final class Turns: Sendable {
+final class SeededScheduler: Sendable {
     private struct State {
         var generator: SeededGenerator
         /// Tasks that have not ended.
@@ -33,8 +33,8 @@ final class Turns: Sendable {
             change(&state)
             guard !state.waiting.isEmpty, state.waiting.count == state.live else { return nil }
             state.waiting.sort { $0.number < $1.number }
-            let place = Int(state.generator.next() % UInt64(state.waiting.count))
-            return state.waiting.remove(at: place).continuation
+            let index = Int(state.generator.next() % UInt64(state.waiting.count))
+            return state.waiting.remove(at: index).continuation
         }
         chosen?.resume()
     }

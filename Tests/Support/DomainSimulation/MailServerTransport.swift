@@ -11,7 +11,7 @@ final class MailServer: Sendable {
         /// How often it was taken.
         var taken = 0
         /// True where it came again and did not say so.
-        var isSecretRepeat = false
+        var isUnmarkedRepeat = false
     }
 
     private struct State {
@@ -29,17 +29,17 @@ final class MailServer: Sendable {
     /// From now on it takes everything.
     func recover() { state.withLockedValue { $0.isFaultPhase = false } }
 
-    enum Mood { case willing, busy, silentBefore, silentAfter, forgetful }
+    enum Behavior { case healthy, busy, stallsBeforeData, stallsAfterAccepting, losesData }
 
-    func mood() -> Mood {
+    func behavior() -> Behavior {
         state.withLockedValue { state in
-            guard state.isFaultPhase else { return .willing }
+            guard state.isFaultPhase else { return .healthy }
             switch state.generator.next() % 20 {
             case 0...1: return .busy
-            case 2: return .silentBefore
-            case 3: return .silentAfter
-            case 4: return .forgetful
-            default: return .willing
+            case 2: return .stallsBeforeData
+            case 3: return .stallsAfterAccepting
+            case 4: return .losesData
+            default: return .healthy
             }
         }
     }
@@ -54,7 +54,7 @@ final class MailServer: Sendable {
         state.withLockedValue { state in
             var known = state.mails[id] ?? Mail()
             known.about = value("Gala-About")
-            known.isSecretRepeat = known.isSecretRepeat || known.taken > 0 && value("Gala-Repeat").isEmpty
+            known.isUnmarkedRepeat = known.isUnmarkedRepeat || known.taken > 0 && value("Gala-Repeat").isEmpty
             known.taken += 1
             state.mails[id] = known
         }
@@ -62,28 +62,28 @@ final class MailServer: Sendable {
 }
 
 /// The way from one node to the mail server.
-struct WatchedOutside: OutboundTransport {
+struct MailServerTransport: OutboundTransport {
     let node: SimulatedNode
     let server: MailServer
 
     func send(_ mail: OutgoingMail) async -> CallResult {
-        let mood = server.mood()
+        let behavior = server.behavior()
         do {
             try await node.sleep(.milliseconds(5))
-            switch mood {
+            switch behavior {
             case .busy: return .refusedForNow(reason: "451 busy")
-            case .silentBefore:
+            case .stallsBeforeData:
                 try await node.sleep(.seconds(30))
                 return .refusedForNow(reason: "no greeting")
-            case .silentAfter:
+            case .stallsAfterAccepting:
                 server.take(mail)
                 try await node.sleep(.seconds(30))
                 return .unanswered(reason: "no reply")
-            case .forgetful:
+            case .losesData:
                 // It had all data, and has lost them.
                 try await node.sleep(.seconds(30))
                 return .unanswered(reason: "no reply")
-            case .willing:
+            case .healthy:
                 server.take(mail)
                 try await node.sleep(.milliseconds(5))
                 return .done

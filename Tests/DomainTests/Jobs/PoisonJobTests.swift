@@ -7,9 +7,9 @@ import Testing
 @testable import DomainCore
 
 /// A job that ends the process of whoever does it: it must not end one node after the other.
-@Suite struct DeadlyJobTests {
+@Suite struct PoisonJobTests {
     private static let home = Home(3)
-    private static let deadly: UInt64 = 666
+    private static let poison: UInt64 = 666
 
     private struct Work: Job {
         static let kind = JobKind(210, "work")
@@ -22,33 +22,33 @@ import Testing
     }
 
     /// What has become of the jobs, outside of the store.
-    private final class Ends: Sendable {
+    private final class Completions: Sendable {
         private let subjects = NIOLockedValueBox<[UInt64]>([])
         var all: [UInt64] { subjects.withLockedValue { $0.sorted() } }
         func add(_ subject: UInt64) { subjects.withLockedValue { $0.append(subject) } }
     }
 
     /// Nodes lead the home one after the other. Each lives until it dies of a job.
-    private struct Lives {
+    private struct LeaderSequence {
         let model = ModelBackend()
         /// When a node died.
-        var deaths: [Instant] = []
+        var crashes: [Instant] = []
 
-        mutating func go(for duration: Duration, _ handler: @Sendable (MortalNode) -> JobHandler) async throws {
+        mutating func go(for duration: Duration, _ handler: @Sendable (CrashableNode) -> JobHandler) async throws {
             let end = model.estimatedNow.instant.advanced(by: duration)
             while model.estimatedNow.instant < end {
-                let node = MortalNode(model)
+                let node = CrashableNode(model)
                 let worker = HomeWorker(
-                    DeadlyJobTests.home,
+                    PoisonJobTests.home,
                     TestJobs(model, at: node, more: [handler(node)]).workers,
-                    isTakingOver: !deaths.isEmpty
+                    isTakingOver: !crashes.isEmpty
                 )
                 while !node.isDead, model.estimatedNow.instant < end {
                     do { try await worker.drain() } catch { #expect(node.isDead, "\(error)") }
                     if !node.isDead { model.advance(by: .seconds(1)) }
                 }
                 guard node.isDead else { return }
-                deaths.append(model.estimatedNow.instant)
+                crashes.append(model.estimatedNow.instant)
                 model.advance(by: .milliseconds(500))
             }
         }
@@ -56,7 +56,7 @@ import Testing
         func schedule(_ subjects: [UInt64]) async throws {
             let services = TestJobs(model).services
             _ = try await services.database.transact { txn in
-                for subject in subjects { try txn.schedule(Work(subject), at: DeadlyJobTests.home, due: services.now) }
+                for subject in subjects { try txn.schedule(Work(subject), at: PoisonJobTests.home, due: services.now) }
             }
         }
 
@@ -66,69 +66,69 @@ import Testing
         }
 
         /// From each death to the next.
-        var pauses: [Duration] { zip(deaths, deaths.dropFirst()).map { $1.duration(since: $0) } }
+        var pauses: [Duration] { zip(crashes, crashes.dropFirst()).map { $1.duration(since: $0) } }
     }
 
     @Test func aCommitThatEndsNodesIsGivenUpAtTheThirdDeath() async throws {
-        var lives = Lives()
-        let ends = Ends()
+        var leaders = LeaderSequence()
+        let completions = Completions()
         let others = Array(1...120 as ClosedRange<UInt64>)
-        try await lives.schedule(others + [Self.deadly])
-        let handler: @Sendable (MortalNode) -> JobHandler = { node in
+        try await leaders.schedule(others + [Self.poison])
+        let handler: @Sendable (CrashableNode) -> JobHandler = { node in
             .commit(Work.self) { job, _ in
-                if job.subject == Self.deadly { throw node.die() }
+                if job.subject == Self.poison { throw node.die() }
                 return { txn in try txn.add(1, to: DomainKey(Table(0xF0), in: Bucket(1)).appending(job.subject).bytes) }
             }
         }
-        try await lives.go(for: .seconds(600), handler)
-        #expect(lives.deaths.count == 3)
+        try await leaders.go(for: .seconds(600), handler)
+        #expect(leaders.crashes.count == 3)
         // A supervisor has started the dead node again before the next one dies.
-        #expect(lives.pauses.allSatisfy { $0 >= Takeover.pause })
-        let snapshot = try await TestJobs(lives.model).services.database.snapshot()
+        #expect(leaders.pauses.allSatisfy { $0 >= Takeover.pause })
+        let snapshot = try await TestJobs(leaders.model).services.database.snapshot()
         for subject in others {
             let found = try await snapshot.get(DomainKey(Table(0xF0), in: Bucket(1)).appending(subject).bytes)
             #expect(found?.content == .counter(1), "\(subject)")
         }
         let mended = JobHandler.commit(Work.self) { job, _ in
-            ends.add(job.subject)
+            completions.add(job.subject)
             return { _ in }
         }
-        let dead = try await lives.dead(mended)
-        #expect(dead.map(\.subject) == [Self.deadly])
+        let dead = try await leaders.dead(mended)
+        #expect(dead.map(\.subject) == [Self.poison])
         #expect(dead.first?.lastError?.contains("node has ended") == true)
         // With a program that does not die of it, it can be done.
-        let jobs = TestJobs(lives.model, more: [mended])
+        let jobs = TestJobs(leaders.model, more: [mended])
         try await Jobs(jobs.services, jobs.handlers).replay(try #require(dead.first).id)
         try await jobs.drain()
-        #expect(ends.all == [Self.deadly])
+        #expect(completions.all == [Self.poison])
     }
 
     @Test func aCallThatEndsNodesIsGivenUpAndThoseBesideItAreNot() async throws {
-        var lives = Lives()
-        let ends = Ends()
-        try await lives.schedule([1, 2, 3, Self.deadly, 700, 701])
-        let handler: @Sendable (MortalNode) -> JobHandler = { node in
+        var leaders = LeaderSequence()
+        let completions = Completions()
+        try await leaders.schedule([1, 2, 3, Self.poison, 700, 701])
+        let handler: @Sendable (CrashableNode) -> JobHandler = { node in
             .call(Work.self, limit: 8) { job, _ in
-                if job.subject == Self.deadly { throw node.die() }
+                if job.subject == Self.poison { throw node.die() }
                 return .done
             } conclude: { job, result, _, _ in
-                if result == .done, !node.isDead { ends.add(job.subject) }
+                if result == .done, !node.isDead { completions.add(job.subject) }
                 return .over
             }
         }
-        try await lives.go(for: .seconds(900), handler)
-        #expect(lives.deaths.count == 3)
-        #expect(lives.pauses.allSatisfy { $0 >= .seconds(55) })
-        #expect(Set(ends.all) == [1, 2, 3, 700, 701])
-        let nobody = MortalNode(lives.model)
-        #expect(try await lives.dead(handler(nobody)).map(\.subject) == [Self.deadly])
+        try await leaders.go(for: .seconds(900), handler)
+        #expect(leaders.crashes.count == 3)
+        #expect(leaders.pauses.allSatisfy { $0 >= .seconds(55) })
+        #expect(Set(completions.all) == [1, 2, 3, 700, 701])
+        let nobody = CrashableNode(leaders.model)
+        #expect(try await leaders.dead(handler(nobody)).map(\.subject) == [Self.poison])
     }
 
     @Test func aStoreInTroubleIsNoDeath() async throws {
         let model = ModelBackend()
-        let isTroubled = NIOLockedValueBox(true)
+        let isUnavailable = NIOLockedValueBox(true)
         let work = JobHandler.commit(Work.self) { _, _ in
-            if isTroubled.withLockedValue({ $0 }) { throw TransactionError.noLeader }
+            if isUnavailable.withLockedValue({ $0 }) { throw TransactionError.noLeader }
             return { _ in }
         }
         let jobs = TestJobs(model, more: [work])
@@ -137,7 +137,7 @@ import Testing
         }
         let worker = HomeWorker(Self.home, jobs.workers, isTakingOver: true)
         for second in 0..<400 {
-            if second == 300 { isTroubled.withLockedValue { $0 = false } }
+            if second == 300 { isUnavailable.withLockedValue { $0 = false } }
             try await worker.drain()
             model.advance(by: .seconds(1))
         }
@@ -147,11 +147,11 @@ import Testing
 
     @Test func whoDiesOfSomethingElseCostsNoJob() async throws {
         let model = ModelBackend()
-        let ends = Ends()
+        let completions = Completions()
         let work = JobHandler.call(Work.self, limit: 8) { _, _ in
             .done
         } conclude: { job, _, _, _ in
-            ends.add(job.subject)
+            completions.add(job.subject)
             return .over
         }
         let jobs = TestJobs(model, more: [work])
@@ -162,6 +162,6 @@ import Testing
             try txn.insert(record, at: JobIdentity(of: Work(5)).key(due: jobs.services.now, at: Self.home))
         }
         try await jobs.drain()
-        #expect(ends.all == [5])
+        #expect(completions.all == [5])
     }
 }

@@ -35,7 +35,7 @@ final class MintedIDs: Sendable {
 }
 
 /// A process's ids, noted as they are minted.
-struct WatchedIDs: IdentifierSource {
+struct RecordingIDs: IdentifierSource {
     let source: any IdentifierSource
     let minted: MintedIDs
 
