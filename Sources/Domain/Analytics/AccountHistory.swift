@@ -3,11 +3,6 @@ internal import DomainEvents
 internal import DomainLedger
 internal import KVStore
 
-extension Table {
-    /// event │ fund → ``AccountHistory/Checkpoint``, and after it: block → ``AccountHistory/Block``
-    static let accountCounters = Table(0xCC)
-}
-
 /// The entries of an event's account in one home, counted by the time of their commit.
 ///
 ///     entries, newest first     ●●●●●●○●○○○○○○○○○○○○○○○○ …
@@ -69,20 +64,15 @@ struct AccountHistory {
     }
 
     private mutating func readCounters(_ snapshot: Snapshot) async throws {
-        var after: [UInt8]?
-        repeat {
-            let page = try await snapshot.entries(under: prefix, PageRequest(after: after))
-            for item in page.items {
-                if item.key == prefix.bytes {
-                    checkpoint = try Stored(item.entry, at: item.key)
-                } else {
-                    for row in try Stored<Block>(item.entry, at: item.key).record.rows {
-                        posted[row.period] = row.totals
-                    }
+        for try await item in snapshot.allEntries(under: prefix) {
+            if item.key == prefix.bytes {
+                checkpoint = try Stored(item.entry, at: item.key)
+            } else {
+                for row in try Stored<Block>(item.entry, at: item.key).record.rows {
+                    posted[row.period] = row.totals
                 }
             }
-            after = page.next
-        } while after != nil
+        }
     }
 
     private mutating func readEntries(

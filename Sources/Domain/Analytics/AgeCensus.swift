@@ -23,10 +23,8 @@ actor AgeCensus {
         let (people, rows) = try await Self.people(of: event, in: snapshot)
         var counts: [AgeGroup: Int] = [:]
         for start in stride(from: 0, to: people.count, by: TransactionLimits.operations) {
-            let keys = people[start...].prefix(TransactionLimits.operations).map { DomainKey.user($0) }
-            for (key, entry) in zip(keys, try await snapshot.entries(at: keys)) {
-                let born = try entry.map { try Stored<User>($0, at: key.bytes) }?.record.profile.dateOfBirth
-                counts[AgeGroup(born: born, on: today), default: 0] += 1
+            for user in try await snapshot.users(Array(people[start...].prefix(TransactionLimits.operations))) {
+                counts[AgeGroup(born: user?.profile.dateOfBirth, on: today), default: 0] += 1
             }
         }
         if rows > Self.largeEventRows { recent[event] = (now, counts) }
@@ -37,18 +35,13 @@ actor AgeCensus {
         var people: Set<UserID> = []
         var rows = 0
         for home in try await snapshot.homes(of: event).all {
-            var after: [UInt8]?
-            repeat {
-                let request = PageRequest(limit: PageRequest.limits.upperBound, after: after)
-                let page = try await snapshot.entries(of: .cause(event), in: [home], request)
-                people.formUnion(
-                    page.items.filter { $0.entry.kind == .donation }.compactMap { $0.donor(for: .organizer) }
-                )
-                rows += page.items.count
-                after = page.next
-            } while after != nil
+            let postings = ListCursor { try await snapshot.entries(of: .cause(event), in: [home], $0) }
+            try await postings.forEachPage { page in
+                people.formUnion(page.filter { $0.entry.kind == .donation }.compactMap { $0.donor(for: .organizer) })
+                rows += page.count
+            }
         }
-        try await snapshot.forEachPageOfTickets(of: event) { tickets in
+        try await snapshot.allTickets(of: event).forEachPage { tickets in
             let held = tickets.map(\.record).filter { $0.status != .refunded && $0.status != .cancelled }
             people.formUnion(held.map(\.holder))
             rows += tickets.count

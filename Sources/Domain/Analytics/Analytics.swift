@@ -35,7 +35,7 @@ package struct Analytics: Sendable {
     package func dashboard(of organization: OrganizationID, for user: UserID) async throws -> OrganizationDashboard {
         let snapshot = try await services.database.snapshot()
         guard try await organizers.mayOrganize(user, for: organization, in: snapshot) else {
-            let exists = try await snapshot.get(DomainKey.organization(organization).bytes) != nil
+            let exists = try await snapshot.organization(organization) != nil
             throw exists ? DomainError.forbidden : .notFound
         }
         let events = try await snapshot.events(of: organization).reversed().map(\.record)
@@ -95,7 +95,7 @@ package struct Analytics: Sendable {
             let date = zone.date(at: period.start)
             change(&days[date, default: EventActivity.Day(date: date, raised: zero, sales: zero)])
         }
-        for home in try await accounts(of: event, snapshot) {
+        for home in try await Self.accounts(of: event, snapshot) {
             let history = try await AccountHistory(of: event, giftsIn: home, snapshot)
             for (period, totals) in [history.posted, history.pending].joined() {
                 update(period) { day in
@@ -121,12 +121,12 @@ package struct Analytics: Sendable {
     }
 
     /// Returns the homes of an event's gifts, and nil for its sales.
-    func accounts(of event: Event, _ snapshot: Snapshot) async throws -> [Home?] {
+    static func accounts(of event: Event, _ snapshot: Snapshot) async throws -> [Home?] {
         try await snapshot.homes(of: event.id).all + [nil]
     }
 
     private func organized(_ id: EventID, by user: UserID, _ snapshot: Snapshot) async throws -> Event {
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record else {
+        guard let event = try await snapshot.event(id) else {
             throw DomainError.notFound
         }
         guard try await organizers.mayOrganize(user, event, in: snapshot) else {

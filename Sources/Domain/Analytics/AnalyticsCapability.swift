@@ -38,11 +38,10 @@ extension AnalyticsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         // Derived from the profile whenever it is needed, so there is nothing to erase.
         .export("analytics") { context in
-            let born = try await context.snapshot.record(User.self, at: .user(context.user))?.record.profile.dateOfBirth
+            let born = try await context.snapshot.user(context.user)?.profile.dateOfBirth
             let group = AgeGroup(born: born, on: NamedTimeZone.utc.date(at: context.snapshot.timestamp.instant))
             let row: ExportValue = ["ageGroup": .text(group.rawValue)]
             return (born == nil ? [] : [row], nil)
-        },
-        .tables([.accountCounters, .counterBackfill], "sums without names"),
+        }
     ]
 }

@@ -76,15 +76,10 @@ extension Snapshot {
         _ slack: Duration
     ) async throws -> [(donation: Donation, made: Instant)] {
         var found: [(Donation, Instant)] = []
-        var cursor: [UInt8]?
-        repeat {
-            let request = PageRequest(limit: PageRequest.limits.upperBound, after: cursor)
-            let page: Page<Stored<Donation>> = try await records(under: DonationKeys.history(of: user), request)
-            for stored in page.items {
-                let made = stored.record.made ?? stored.version.instant
-                if made.advanced(by: slack) < time.lowerBound { return found }
-                if time.contains(made), stored.record.status == .succeeded { found.append((stored.record, made)) }
-            }
+        for try await stored in ListCursor({ try await donations(of: user, $0) }) {
+            let made = stored.record.made ?? stored.version.instant
+            if made.advanced(by: slack) < time.lowerBound { return found }
+            if time.contains(made), stored.record.status == .succeeded { found.append((stored.record, made)) }
             guard found.count <= DocumentContents.yearLimit else {
                 throw DomainError(
                     .conflict,
@@ -92,8 +87,7 @@ extension Snapshot {
                     "The limit is \(DocumentContents.yearLimit) donations. GET /v1/users/me/donations lists all."
                 )
             }
-            cursor = page.next
-        } while cursor != nil
+        }
         return found
     }
 }

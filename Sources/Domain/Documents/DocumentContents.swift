@@ -71,11 +71,10 @@ public struct DocumentContents: Sendable {
         let snapshot = try await services.database.snapshot()
         var disputed: Int64 = 0
         if let payment = donation.payment {
-            let key = PaymentKeys.payment(payment, of: donation.donor)
-            disputed = try await snapshot.record(Payment.self, at: key)?.record.disputed ?? 0
+            disputed = try await snapshot.payment(payment, of: donation.donor)?.record.disputed ?? 0
         }
         let issued = try await snapshot.receipts(of: [donation])[0]
-        let events = try await snapshot.all(Event.self, at: donation.legs.map { EventKeys.event($0.event) })
+        let events = try await snapshot.requiredEvents(donation.legs.map(\.event))
         var issuer: OrganizationIdentity?
         if let id = events.first?.namedOrganization, events.allSatisfy({ $0.namedOrganization == id }),
             let current = try await snapshot.identity(of: id)
@@ -118,7 +117,7 @@ public struct DocumentContents: Sendable {
         if isPrivileged { return stored }
         guard stored.record.status == .succeeded else { throw DomainError.notFound }
         let organizations = Organizations(services)
-        for event in try await snapshot.all(Event.self, at: stored.record.legs.map { EventKeys.event($0.event) })
+        for event in try await snapshot.requiredEvents(stored.record.legs.map(\.event))
         where try await organizations.mayOrganize(user, event, in: snapshot) {
             return stored
         }
@@ -156,16 +155,14 @@ public struct DocumentContents: Sendable {
         guard let code = ticketView.code else { throw DomainError.notFound }
         let ticket = ticketView.ticket
         let snapshot = try await services.database.snapshot()
-        let ticketKey = TicketKeys.ticket(id, of: ticket.event)
-        guard let stored = try await snapshot.record(Ticket.self, at: ticketKey),
-            let type = try await snapshot.record(TicketType.self, at: TicketKeys.type(ticket.type, of: ticket.event))
+        guard let stored = try await snapshot.storedTicket(id, of: ticket.event),
+            let type = try await snapshot.ticketType(ticket.type, of: ticket.event)
         else { throw TransactionError.unreadable("ticket \(id) has no type") }
-        let events = try await snapshot.all(Event.self, at: [EventKeys.event(ticket.event)])
+        let events = try await snapshot.requiredEvents([ticket.event])
         let names = try await snapshot.organizationNames(of: events)
         var (holder, language) = try await snapshot.reader(user)
         if user.isGuest {
-            let key = TicketKeys.reservation(ticket.reservation, of: user)
-            holder = try await snapshot.record(Reservation.self, at: key)?.record.guest?.name
+            holder = try await snapshot.reservation(ticket.reservation, of: user)?.guest?.name
         }
         return Admission(
             ticket: ticket,
@@ -173,7 +170,7 @@ public struct DocumentContents: Sendable {
             changed: stored.version.instant,
             event: events[0],
             organization: events[0].organization.flatMap { names[$0] },
-            type: type.record.details.name,
+            type: type.details.name,
             holder: ticket.attendee?.name ?? holder,
             language: language,
             issuer: try await snapshot.identity(of: events[0].organizationID)?.lines ?? []
@@ -188,29 +185,15 @@ extension DocumentContents.Receipt.Share {
 }
 
 extension Snapshot {
-    /// Reads records that must exist because other records refer to them.
-    func all<R: Record>(_ type: R.Type, at keys: [DomainKey]) async throws -> [R] {
-        var found: [R] = []
-        for start in stride(from: 0, to: keys.count, by: 500) {
-            let part = keys[start..<min(start + 500, keys.count)]
-            for (key, entry) in zip(part, try await get(part.map(\.bytes))) {
-                guard let entry else { throw TransactionError.unreadable("a \(R.self) that is referenced is missing") }
-                found.append(try Stored<R>(entry, at: key.bytes).record)
-            }
-        }
-        return found
-    }
 
     func organizationNames(of events: [Event]) async throws -> [OrganizationID: String] {
         let ids = Set(events.compactMap(\.namedOrganization)).sorted { $0.rawValue < $1.rawValue }
-        let found = try await all(Organization.self, at: ids.map { .organization($0) })
+        let found = try await organizations(ids).compactMap(\.self)
         return Dictionary(uniqueKeysWithValues: found.map { ($0.id, $0.name) })
     }
 
     /// Returns the name and language of a document's recipient.
     package func reader(_ user: UserID) async throws -> (name: String?, language: Language) {
-        let preferences = try await record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))
-        let found = try await record(User.self, at: .user(user))
-        return (found?.record.profile.name, preferences?.record.language ?? .english)
+        (try await self.user(user)?.profile.name, try await noticePreferences(of: user)?.language ?? .english)
     }
 }

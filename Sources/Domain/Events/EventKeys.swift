@@ -1,25 +1,6 @@
 package import DomainCore
 
-extension Table {
-    /// event → event.
-    package static let events = Table(0x2A)
-    /// event │ currency → marker that exists while the event accepts donations in this currency.
-    static let openCauses = Table(0x2B)
-    /// newest event first → listing.
-    static let eventList = Table(0x2C)
-    /// event → counter: the number of donations received.
-    package static let giftCounts = Table(0x2D)
-    /// event → the homes that hold its open-cause markers, balances, donation counts and entries.
-    package static let causeHomes = Table(0x37)
-}
-
-/// The key layout of events.
-///
-///     event        0x10 │ bucket of the event │ 0x2A │ event               Event
-///     open cause   0x10 │ bucket of the event │ 0x2B │ event │ currency    one byte
-///     listing      0x10 │ bucket of "events"  │ 0x2C │ ~event              EventListing
-///     gift count   0x10 │ bucket of the event │ 0x2D │ event               counter
-///     homes        0x10 │ bucket of the event │ 0x37 │ event               CauseHomes
+/// The keys of events.
 ///
 /// Like the funds, open-cause markers and donation counts exist in several homes, with one bucket in each. See
 /// ``CauseHomes``.
@@ -53,11 +34,19 @@ package enum EventKeys {
         return id
     }
 
-    /// The list of all events. Events are created rarely, so one bucket does not become a hot spot and one scan reads
-    /// it.
-    package static let list = DomainKey(.eventList, in: Bucket(of: "events"))
+    /// Holds the site's lists. Events are created rarely, so one bucket does not become a hot spot.
+    static let listBucket = Bucket(of: "events")
 
-    package static func listing(_ id: EventID) -> DomainKey { list.appendingNewestFirst(id) }
+    static let list = DomainKey(.eventList, in: listBucket)
+
+    static let words = DomainKey(.eventWords, in: Bucket(of: "event words"))
+
+    /// Has the same cursors as ``list``.
+    static func events(of organization: OrganizationID) -> DomainKey {
+        Table.eventsOfOrganizations.rows(ownedBy: organization)
+    }
+
+    static func listing(_ id: EventID) -> DomainKey { list.appendingNewestFirst(id) }
 
     /// The value of an open-cause marker.
     package static let open: [UInt8] = [1]

@@ -1,8 +1,7 @@
 internal import DomainCore
 internal import DomainLedger
 
-/// Checks that each event is listed, and that exactly the open events that are not hidden have open-cause markers, one
-/// in each of their homes.
+/// Checks that exactly the open events that are not hidden have open-cause markers, one in each of their homes.
 struct EventRule: VerificationRule {
     /// The events of the current bucket. The list of an event's homes follows the event in the same bucket.
     private var events: [EventID: Event] = [:]
@@ -14,7 +13,6 @@ struct EventRule: VerificationRule {
         switch item.table {
         case .events:
             let event: Event = try item.record()
-            try item.require(EventKeys.event(event.id))
             report.counts.events += 1
             if bucket != item.bucket { events = [:] }
             bucket = item.bucket
@@ -27,9 +25,6 @@ struct EventRule: VerificationRule {
                 (event: Event) in event.acceptsDonations && event.currency == currency
             }
             return [open] + Self.isHome(home, of: id)
-        case .eventList:
-            let id = EventID(try reader.newestFirst())
-            return [Expectation("listing", EventKeys.event(id), "event \(id), which is listed,") { (_: Event) in true }]
         case .organizerApprovals:
             try item.require(OrganizerApproval.key(try item.record(OrganizerApproval.self).organization))
             return []
@@ -64,18 +59,14 @@ struct EventRule: VerificationRule {
 
     private static func of(_ event: Event) -> [Expectation] {
         let open = EventKeys.openCause(event.id, event.currency)
-        let listing = Expectation("listing", EventKeys.listing(event.id), "the listing of event \(event.id)") {
-            (_: EventListing) in true
-        }
         guard event.acceptsDonations else {
             let label = "the open-cause marker of event \(event.id), which is \(event.status.name),"
-            return [listing, Expectation("open-cause", nothingAt: open, label)]
+            return [Expectation("open-cause", nothingAt: open, label)]
         }
         return [
-            listing,
             Expectation("open-cause", open) {
                 $0 == nil ? "the open-cause marker of event \(event.id) is missing" : nil
-            },
+            }
         ]
     }
 }

@@ -39,11 +39,6 @@ extension EventsCapability: PersonalDataProvider {
             ["since": .init(approval.since)]
         },
         .delete(under: approval(of:)),
-        .tables([.events, .eventPictures], "public; a personal event is closed and loses its texts and its picture"),
-        .tables([.eventSlugs], "public URLs of events"),
-        .tables([.openCauses, .eventList, .giftCounts, .causeHomes], "ids and counts"),
-        .tables([.eventsOfOrganizations, .openEvents, .eventIndexProgress], "ids of public events"),
-        .tables([.eventWords], "words of public events; those of a description are removed with it"),
     ]
 
     @Sendable private static func approval(of user: UserID) -> DomainKey { OrganizerApproval.key(.personal(user)) }
@@ -70,11 +65,10 @@ extension Events {
     fileprivate func replace(_ stored: Stored<Event>, with event: Event) async throws {
         _ = try await services.database.transact { txn in
             txn.check(EventKeys.event(event.id).bytes, .hasVersion(stored.version))
-            txn.put(event, at: EventKeys.event(event.id))
+            try await txn.save(event, replacing: stored.record)
             for size in EventPicture.Size.allCases where stored.record.picture != nil {
                 txn.delete(EventPicture.key(size, of: event.id))
             }
-            try await EventIndex.update(from: stored.record, to: event, in: txn)
         }
     }
 }
@@ -90,10 +84,8 @@ extension Snapshot {
         createdBy user: UserID,
         after cursor: [UInt8]?
     ) async throws -> (events: [Stored<Event>], next: [UInt8]?) {
-        let page = PageRequest(limit: PageRequest.usualLimit, after: cursor)
-        let listed: Page<Stored<EventListing>> = try await records(under: EventKeys.list, page)
-        let events: [Stored<Event>] = try await records(at: listed.items.map { EventKeys.event($0.record.id) })
-        return (events.filter { $0.record.owner == user }, listed.next)
+        let page = try await allEvents(PageRequest(after: cursor))
+        return (page.items.filter { $0.record.owner == user }, page.next)
     }
 
     fileprivate func personalEvents(

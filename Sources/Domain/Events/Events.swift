@@ -116,10 +116,10 @@ public struct Events: Sendable {
         let search = TextSearch(filter.words ?? "")
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         var index: WordSearch?
-        if !search.isEmpty, organizations == nil, try await EventIndex.isComplete(in: snapshot) {
-            index = try await WordSearch(search, scopes: [EventWords.table], in: snapshot)
+        if !search.isEmpty, organizations == nil, try await snapshot.isReadable(Event.byWord) {
+            index = try await WordSearch(search, scopes: [EventKeys.words], in: snapshot)
         }
-        let matches = { (event: Event) in search.isEmpty || EventWords(event.details).matches(search) }
+        let matches = { (event: Event) in search.isEmpty || event.details.searchTerms.matches(search) }
         return try await select(page, filter, snapshot, where: matches) { part throws(TransactionError) in
             if let index { return try await snapshot.events(index.candidates(part).map { EventID(~$0) }) }
             guard let organizations else { return try await snapshot.allEvents(part) }
@@ -150,15 +150,6 @@ public struct Events: Sendable {
                 return found
             }
         )
-    }
-
-    /// Adds some events of earlier releases to the indexes. It is safe to repeat and to run on several nodes.
-    ///
-    /// - Returns: Whether the indexes are complete.
-    /// - Throws: ``DomainError`` `upgrade-not-finished`, or ``TransactionError``.
-    package func backfillIndex() async throws -> Bool {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        return try await EventIndex.backfill(services.database)
     }
 
     // MARK: Updates
@@ -192,9 +183,7 @@ public struct Events: Sendable {
                 try await EventSlug.derive(for: &event, in: txn)
             }
             try await EventSlug.claim(for: &event, in: txn)
-            try txn.insert(event, at: EventKeys.event(id))
-            try txn.insert(EventListing(id), at: EventKeys.listing(id))
-            try await EventIndex.update(from: nil, to: event, in: txn)
+            try await txn.insert(event)
             try open(event, in: txn)
             try await log(.eventCreated, of: event, by: draft.owner, in: txn)
             return answer(event)
@@ -227,14 +216,11 @@ public struct Events: Sendable {
             try errors.finish()
             try requireLevel(isNeeded: event.details.hasPresentation && !stored.record.details.hasPresentation)
             try await EventSlug.claim(for: &event, in: txn)
-            try await EventIndex.update(from: stored.record, to: event, in: txn)
             event.made = event.made ?? stored.version.instant
-            txn.put(event, at: EventKeys.event(id))
+            try await txn.save(event, replacing: stored.record)
             try await notifyObservers(of: event, previousStatus: stored.record.status, in: txn)
             let (old, new) = (stored.record.details, event.details)
-            if services.database.level >= .realMoney,
-                (old.starts, old.ends, old.location) != (new.starts, new.ends, new.location)
-            {
+            if (old.starts, old.ends, old.location) != (new.starts, new.ends, new.location) {
                 for observer in observers { try await observer.eventMoved(event, at: services.now, in: txn) }
             }
             try await notifyWebhooks(.eventUpdated, event, in: txn)
@@ -296,9 +282,8 @@ public struct Events: Sendable {
                 throw DomainError.illegalTransition(from: event.status.name, possible: event.status.next.map(\.name))
             }
             event.status = status
-            try await EventIndex.update(from: stored.record, to: event, in: txn)
             event.made = event.made ?? stored.version.instant
-            txn.put(event, at: EventKeys.event(id))
+            try await txn.save(event, replacing: stored.record)
             for home in try await txn.homes(of: id).all {
                 txn.delete(EventKeys.openCause(id, event.currency, in: home))
             }

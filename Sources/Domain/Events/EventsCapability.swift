@@ -13,7 +13,7 @@ package enum EventsCapability: NotificationProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [EventRule(), EventIndexRule(), PresentationRule()]
+        [EventRule(), PresentationRule()]
     }
 
     package static let requestSubjects = [
@@ -35,7 +35,7 @@ package protocol EventObserver: Capability {
         in txn: Transaction
     ) async throws(TransactionError)
 
-    /// Called at feature level 3, after ``eventChanged(_:previousStatus:at:in:)``, if the date or the place is new.
+    /// Called after ``eventChanged(_:previousStatus:at:in:)``, if the date or the place is new.
     static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
 
     /// Returns the business error for a commit that failed because of the observer's writes, and otherwise nil.

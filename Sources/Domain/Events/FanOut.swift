@@ -33,10 +33,10 @@ package struct FanOut<Part: FanOutPart>: Job {
     package static func handler() -> JobHandler {
         JobHandler.commit(Self.self) { job, run in
             let list = Part.list(of: job.event)
-            let found: Page<Stored<Part.Entry>> = try await run.snapshot.records(
-                under: list,
-                PageRequest(limit: 100, after: job.after.map { list.place(of: Part.key(of: $0, in: list).bytes) })
-            )
+            let start = job.after.map { list.place(of: Part.key(of: $0, in: list).bytes) }
+            let found = try await ListCursor(pageSize: 100, after: start) {
+                try await run.snapshot.records(Part.Entry.self, under: list, $0)
+            }.collect(limit: 100)
             let parts = found.items.map { Part($0.record, at: job.event) }
             return { txn in
                 for part in parts { try txn.schedule(part, at: part.home, due: run.now) }

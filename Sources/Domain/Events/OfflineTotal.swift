@@ -11,11 +11,6 @@ package struct OfflineTotal: Hashable, Sendable {
     package let count: Int64
 }
 
-extension Table {
-    /// event │ 0 → counter: the sum of offline gifts; event │ 1 → counter: their number
-    package static let offlineTotals = Table(0xEC)
-}
-
 extension EventKeys {
     package static func offlineAmount(_ id: EventID) -> DomainKey { offlineTotal(id).appending(byte: 0) }
 

@@ -1,11 +1,6 @@
 package import DomainCore
 internal import KVStore
 
-extension Table {
-    /// organization │ 0 → ``OrganizerNews/Subscription``; organization │ frequency → the next digest
-    package static let organizerNews = Table(0x59)
-}
-
 /// Gifts and ticket orders that an organization's team has not been notified of.
 ///
 ///     receipt jobs in all homes ──▶ one job per batch, in the organization's home ──▶ digest ──▶ notifications

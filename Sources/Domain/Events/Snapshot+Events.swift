@@ -4,25 +4,16 @@ package import KVStore
 extension Snapshot {
     /// Returns all events of an organization, hidden ones included, oldest first.
     package func events(of organization: OrganizationID) async throws(TransactionError) -> [Stored<Event>] {
-        var found: [Stored<Event>] = []
-        var after: [UInt8]?
-        repeat {
-            let page = try await events(
-                of: [organization],
-                PageRequest(limit: PageRequest.limits.upperBound, after: after)
-            )
-            found += page.items
-            after = page.next
-        } while after != nil
-        return found.reversed()
+        try await ListCursor { page throws(TransactionError) in try await events(of: [organization], page) }.collect()
+            .reversed()
     }
 
     /// Returns the ids of all events of an organization, oldest first.
     package func eventIDs(of organization: OrganizationID) async throws(TransactionError) -> [EventID] {
-        guard try await EventIndex.isComplete(in: self) else {
+        guard try await isReadable(Event.byOrganization) else {
             return try await events(of: organization).map(\.record.id)
         }
-        return try await allRecords(EventListing.self, under: EventIndex.events(of: organization)).reversed()
+        return try await allRecords(EventListing.self, under: EventKeys.events(of: organization)).reversed()
             .map(\.record.id)
     }
 
@@ -33,8 +24,8 @@ extension Snapshot {
         _ page: PageRequest
     ) async throws(TransactionError) -> Page<Stored<Event>> {
         if organizations.isEmpty { return Page(items: [], places: [], next: nil) }
-        if try await EventIndex.isComplete(in: self) {
-            return try await events(listedIn: entries(under: organizations.sorted().map(EventIndex.events), page))
+        if try await isReadable(Event.byOrganization) {
+            return try await events(listedIn: entries(under: organizations.sorted().map(EventKeys.events), page))
         }
         let all = try await allEvents(page)
         let kept = all.items.indices.filter { organizations.contains(all.items[$0].record.organizationID) }

@@ -35,14 +35,15 @@ package struct AddedGifts: Sendable {
     package func set(_ amount: Int64?, for id: ReservationID, by user: UserID) async throws {
         let key = TicketKeys.reservation(id, of: user)
         _ = try await services.database.transact { txn in
-            guard var reservation = try await txn.record(Reservation.self, at: key)?.record else {
+            guard let old = try await txn.record(Reservation.self, at: key)?.record else {
                 throw DomainError.notFound
             }
+            var reservation = old
             guard reservation.addedGift != amount else { return }
-            let isOpen = try await txn.get(EventKeys.openCause(reservation.event, reservation.currency).bytes) != nil
+            let isOpen = try await txn.isOpenCause(reservation.event, in: reservation.currency)
             try check(amount, reservation, isOpen: isOpen, at: try await txn.now())
             reservation.addedGift = amount
-            txn.put(reservation, at: key)
+            try await txn.save(reservation, replacing: old)
         }
     }
 
@@ -95,7 +96,7 @@ package struct AddedGifts: Sendable {
         }
         var card: KeptCard?
         if let id = job.payment {
-            card = try await run.snapshot.record(Payment.self, at: PaymentKeys.payment(id, of: job.holder))?.record
+            card = try await run.snapshot.payment(id, of: job.holder)?.record
                 .keptCard
         }
         // A payment that came too late has bought no places.
@@ -109,14 +110,14 @@ package struct AddedGifts: Sendable {
         )
         gift.guest = reservation.guest
         if let id = reservation.addedDonation {
-            let status = try await run.snapshot.record(Donation.self, at: DonationKeys.donation(id, of: job.holder))?
+            let status = try await run.snapshot.donation(id, of: job.holder)?
                 .record.status
             guard status == .processing else {
                 return try await finish(job, card, failed: status == .declined ? gift : nil, run)
             }
             return { txn in try txn.schedule(job.next, at: run.home, due: run.now.advanced(by: Self.pollInterval)) }
         }
-        let isOpen = try await run.snapshot.get(EventKeys.openCause(reservation.event, gift.currency).bytes) != nil
+        let isOpen = try await run.snapshot.isOpenCause(reservation.event, in: gift.currency)
         let isErased = try await run.snapshot.isErased(job.holder)
         if isOpen, !isErased,
             let writes = try await job.payment == nil ? fromWallet(gift, job, run) : from(card, gift, job, run)
@@ -128,7 +129,7 @@ package struct AddedGifts: Sendable {
 
     /// Returns nil if the balance is too low. If it drops before the commit, the commit is refused and the job retried.
     private func fromWallet(_ gift: Gift, _ job: AddedGiftStep, _ run: JobRun) async throws -> JobChanges? {
-        let balance = try await run.snapshot.count(at: LedgerKeys.balance(of: .wallet(gift.donor), gift.currency))
+        let balance = try await run.snapshot.balance(of: .wallet(gift.donor), gift.currency)
         guard balance >= gift.total.amount else { return nil }
         let ids = try await services.ids.mint(at: [Home(of: gift.donor), Home(of: gift.allocations[0].event)])
         let donation = Donation(ids, gift)
@@ -157,9 +158,10 @@ package struct AddedGifts: Sendable {
     }
 
     private func link(_ donation: Donation, _ job: AddedGiftStep, in txn: Transaction) async throws {
-        guard var reservation = try await txn.record(Reservation.self, at: job.key)?.record else { return }
+        guard let old = try await txn.record(Reservation.self, at: job.key)?.record else { return }
+        var reservation = old
         reservation.addedDonation = donation.id
-        txn.put(reservation, at: job.key)
+        try await txn.save(reservation, replacing: old)
     }
 
     /// Has the card deleted, and tells the buyer if their gift was not made.
@@ -171,7 +173,7 @@ package struct AddedGifts: Sendable {
     ) async throws -> JobChanges {
         let notify: JobChanges?
         if let failed {
-            let event = try await run.snapshot.record(Event.self, at: EventKeys.event(failed.allocations[0].event))
+            let event = try await run.snapshot.storedEvent(failed.allocations[0].event)
             let message = Notifier.Message(
                 user: job.holder,
                 notice: Notices.addedGiftFailed,
@@ -191,9 +193,10 @@ package struct AddedGifts: Sendable {
             }
             guard let notify else { return }
             try await notify(txn)
-            guard var reservation = try await txn.record(Reservation.self, at: job.key)?.record else { return }
+            guard let old = try await txn.record(Reservation.self, at: job.key)?.record else { return }
+            var reservation = old
             (reservation.addedGift, reservation.addedDonation) = (nil, nil)
-            txn.put(reservation, at: job.key)
+            try await txn.save(reservation, replacing: old)
         }
     }
 }

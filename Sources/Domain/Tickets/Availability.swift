@@ -43,7 +43,7 @@ extension TicketTypes {
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     public func availability(of event: EventID) async throws -> Availability {
         let snapshot = try await context.services.database.snapshot()
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(event))?.record else {
+        guard let event = try await snapshot.event(event) else {
             throw DomainError.notFound
         }
         guard let offer = try await Offers.read(event.id, snapshot) else {
@@ -61,13 +61,7 @@ struct PlaceCounts {
     private var counts: [UInt64: [UInt8: Int64]] = [:]
 
     init(of event: EventID, _ view: some RecordView) async throws(TransactionError) {
-        var range = TicketKeys.places(of: event).range
-        while true {
-            let page = try await view.scan(range, limit: 3 * (TicketType.limit + 1))
-            for item in page.entries { try take(item) }
-            guard let next = page.next else { return }
-            range = KeyRange(next, range.upper)
-        }
+        for item in try await view.allEntries(under: TicketKeys.places(of: event)).collect() { try take(item) }
     }
 
     private mutating func take(_ item: EntryPage.Entry) throws(TransactionError) {

@@ -38,7 +38,7 @@ public struct Doors: Sendable {
         guard let id = scan.event, let short = ShortTicketCode(scan.code) else { return nil }
         // Others must not learn whether a guess is right.
         let snapshot = try await services.database.snapshot()
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record,
+        guard let event = try await snapshot.event(id),
             try await context.isStaff(user, event, in: snapshot)
         else { return nil }
         return try await context.fullCode(of: short, at: id)
@@ -88,18 +88,14 @@ public struct Doors: Sendable {
                 var ticket = stored.record
                 ticket.status = .used
                 ticket.use = Ticket.Use(gate: scan.gate, at: now)
-                txn.put(ticket, at: key)
+                try await txn.save(ticket, replacing: stored.record)
                 try TicketCounts.addUse(of: ticket, in: txn)
                 // The job of an admission that was undone may be waiting under the same key.
                 let (job, due) = (TicketCheckedIn(checkIn), services.now)
                 txn.cancel(job, at: Home(of: code.event), due: due)
                 try txn.schedule(job, at: Home(of: code.event), due: due)
             }
-            try txn.insert(checkIn, at: TicketKeys.scan(scan.nonce, of: code.ticket, at: code.event))
-            for isFlagged in checkIn.isFlagged ? [false, true] : [false] {
-                let list = TicketKeys.checkIns(at: code.event, isFlagged: isFlagged)
-                try txn.insert(CheckInIndexEntry(checkIn), at: list.appendingNewestFirst(checkIn.id))
-            }
+            try await txn.insert(checkIn)
         }
         return checkIn
     }
@@ -157,13 +153,8 @@ public struct Doors: Sendable {
     ) async throws -> Page<CheckIn> {
         let snapshot = try await services.database.snapshot()
         try await context.requireStaff(user, event, in: snapshot)
-        let listed: Page<Stored<CheckInIndexEntry>> = try await snapshot.records(
-            under: TicketKeys.checkIns(at: event, isFlagged: isFlagged),
-            page
-        )
-        let keys = listed.items.map { TicketKeys.scan($0.record.nonce, of: $0.record.ticket, at: event) }
-        let found: [Stored<CheckIn>] = try await snapshot.records(at: keys)
-        return Page(items: found.map(\.record), places: listed.places, next: listed.next)
+        let list = TicketKeys.checkIns(at: event, isFlagged: isFlagged)
+        return try await snapshot.page(isFlagged ? CheckIn.flagged : CheckIn.ofEvent, under: list, page).map(\.record)
     }
 }
 
@@ -175,7 +166,7 @@ extension TicketContext {
     }
 
     func requireStaff(_ user: UserID, _ event: EventID, in view: some RecordView) async throws {
-        guard let event = try await view.record(Event.self, at: EventKeys.event(event))?.record,
+        guard let event = try await view.event(event),
             try await isStaff(user, event, in: view)
         else { throw DomainError.notFound }
     }

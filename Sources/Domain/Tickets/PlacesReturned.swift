@@ -163,17 +163,14 @@ private struct OfferRound {
     }
 
     private func entry(_ queued: QueuedEntry) async throws(TransactionError) -> WaitlistEntry {
-        let key = TicketKeys.waitlist(of: queued.user).appendingNewestFirst(queued.entry)
-        guard let entry = try await txn.record(WaitlistEntry.self, at: key)?.record else {
+        guard let entry = try await txn.record(WaitlistEntry.self, at: queued.entryKey)?.record else {
             throw .unreadable("entry \(queued.entry) waits, and is missing")
         }
         return entry
     }
 
     private func end(_ queued: QueuedEntry) async throws(TransactionError) {
-        var entry = try await entry(queued)
-        entry.hasEnded = true
-        txn.end(entry)
+        try await txn.dequeue(entry(queued))
     }
 
     private mutating func offer(_ id: ReservationID, to queued: QueuedEntry) async throws(TransactionError) {
@@ -195,10 +192,8 @@ private struct OfferRound {
         )
         pools.take(queued)
         try txn.add(queued.quantity, to: owned)
-        try reservations.write(reservation, in: txn)
+        try await reservations.write(reservation, in: txn)
         try txn.schedule(PlacesOffered(reservation), at: Home(of: queued.user), due: now)
-        var entry = try await entry(queued)
-        entry.reservation = id
-        txn.end(entry)
+        try await txn.dequeue(entry(queued), offering: id)
     }
 }

@@ -92,8 +92,8 @@ struct RefundPlan: Sendable {
         guard after.status == .refunded || isExternal || after.refunds.count <= Reservation.refundsLimit else {
             throw DomainError.notRefundable("The reservation has too many partial refunds.")
         }
-        txn.put(after, at: key)
-        try end(to: try await txn.ticketSales(of: after.event), because: id, at: now, in: txn)
+        try await txn.save(after, replacing: reservation.record)
+        try await end(to: try await txn.ticketSales(of: after.event), because: id, at: now, in: txn)
         try txn.schedule(TicketsRefunded(after, refund), at: Home(of: after.holder), due: now)
         return refund
     }
@@ -103,7 +103,7 @@ struct RefundPlan: Sendable {
         because cause: RefundID,
         at now: Instant,
         in txn: Transaction
-    ) throws(TransactionError) {
+    ) async throws(TransactionError) {
         let (event, holder) = (reservation.record.event, reservation.record.holder)
         var owned: [TicketTypeID: Int64] = [:]
         var free: [TicketTypeID: Int64] = [:]
@@ -112,7 +112,7 @@ struct RefundPlan: Sendable {
             let key = TicketKeys.ticket(ticket.id, of: ticket.event)
             txn.check(key.bytes, .hasVersion(stored.version))
             ticket.status = isByBank || sales.status == .cancelled ? .cancelled : .refunded
-            txn.put(ticket, at: key)
+            try await txn.save(ticket, replacing: stored.record)
             owned[ticket.type, default: 0] += 1
             if !ticket.takesPlace { free[ticket.type, default: 0] += 1 }
             if !ticket.takesPlace { try TicketCounts.add(-1, for: ticket, in: txn) }

@@ -25,7 +25,8 @@ public struct ReservationPurpose: PaymentPurpose {
         let entry = try await services.mintEntry()
         let now = services.now
         return { txn in
-            var reservation = try await Self.reservation(of: payment, in: txn).record
+            let old = try await Self.reservation(of: payment, in: txn).record
+            var reservation = old
             try reservation.scheduleAddedGift(paidBy: payment, at: now, in: txn)
             guard reservation.payment == payment.id, let sale = reservation.sale else { return .tooLate }
             let key = TicketKeys.reservation(reservation.id, of: reservation.holder)
@@ -34,22 +35,20 @@ public struct ReservationPurpose: PaymentPurpose {
                 // The hold expired after the snapshot. The next attempt checks whether its places are still free.
                 throw TransactionError.refused(.checkFailed, key: key.bytes)
             }
-            if isSoldStill, reservation.status == .processing {
-                txn.cancel(HoldExpiry(reservation), at: Home(of: reservation.holder), due: reservation.holdEnds)
-            } else if isSoldStill, reservation.status == .expired, let claims {
+            if isSoldStill, reservation.status == .expired, let claims {
                 for claim in claims { try claim.take(in: txn) }
-            } else {
+            } else if !isSoldStill || reservation.status != .processing {
                 try await Ledger.resolve(sale, to: .voided, in: txn)
                 reservation.sale = nil
-                txn.put(reservation, at: key)
+                try await txn.save(reservation, replacing: old)
                 if reservation.status == .processing { try await reservation.endHold(.cancel, at: now, in: txn) }
                 return .tooLate
             }
             let made = reservation.makeTickets(tickets, services)
             try reservation.take(.pay)
-            txn.put(reservation, at: key)
+            try await txn.save(reservation, replacing: old)
             try await Ledger.resolve(sale, to: .posted(entry), in: txn)
-            try reservation.sell(made, services, in: txn)
+            try await reservation.sell(made, services, in: txn)
             return .kept
         }
     }
@@ -58,7 +57,8 @@ public struct ReservationPurpose: PaymentPurpose {
     public func declined(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
         let now = services.now
         return { txn in
-            var reservation = try await Self.reservation(of: payment, in: txn).record
+            let old = try await Self.reservation(of: payment, in: txn).record
+            var reservation = old
             guard reservation.payment == payment.id, let sale = reservation.sale else { return }
             try await Ledger.resolve(sale, to: .voided, in: txn)
             reservation.sale = nil
@@ -66,12 +66,9 @@ public struct ReservationPurpose: PaymentPurpose {
                 guard now < reservation.expires else {
                     return try await reservation.endHold(.expire, at: now, in: txn)
                 }
-                let home = Home(of: reservation.holder)
-                txn.cancel(HoldExpiry(reservation), at: home, due: reservation.holdEnds)
                 try reservation.take(.decline)
-                try txn.schedule(HoldExpiry(reservation), at: home, due: reservation.holdEnds)
             }
-            txn.put(reservation, at: TicketKeys.reservation(reservation.id, of: reservation.holder))
+            try await txn.save(reservation, replacing: old)
         }
     }
 
@@ -121,7 +118,7 @@ public struct ReservationPurpose: PaymentPurpose {
             }
         }
         return { txn in
-            for ticket in tickets { ticket.change(by: news, in: txn) }
+            for ticket in tickets { try await ticket.change(by: news, in: txn) }
             if news == .won { try await reservation.resumeCancellation(at: now, in: txn) }
         }
     }
@@ -148,7 +145,7 @@ extension Reservation {
 }
 
 extension Stored where Value == Ticket {
-    fileprivate func change(by news: DisputeUpdate, in txn: Transaction) {
+    fileprivate func change(by news: DisputeUpdate, in txn: Transaction) async throws(TransactionError) {
         var ticket = record
         switch (news, ticket.status) {
         case (.begun, .valid), (.begun, .used): ticket.status = .suspended
@@ -157,6 +154,6 @@ extension Stored where Value == Ticket {
         }
         let key = TicketKeys.ticket(ticket.id, of: ticket.event)
         txn.check(key.bytes, .hasVersion(version))
-        txn.put(ticket, at: key)
+        try await txn.save(ticket, replacing: record)
     }
 }

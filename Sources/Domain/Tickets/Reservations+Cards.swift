@@ -73,7 +73,7 @@ extension Reservations {
             guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
             try held.requireAnswers(for: offer.sales)
             offer.check(in: txn)
-            try hold(held, paidBy: payment, as: sale, in: txn)
+            try await hold(held, paidBy: payment, as: sale, in: txn)
         } explaining: { reason, refused in
             if refused == TicketKeys.sales(of: found.event).bytes {
                 offer = try await self.offer(of: found, insteadOf: offer.version)
@@ -100,7 +100,7 @@ extension Reservations {
     }
 
     private func itemName(of reservation: Reservation) async throws(TransactionError) -> String {
-        let event = try await services.database.snapshot().record(Event.self, at: EventKeys.event(reservation.event))
+        let event = try await services.database.snapshot().storedEvent(reservation.event)
         let tickets = reservation.places == 1 ? "1 ticket" : "\(reservation.places) tickets"
         let name = event.map { "\(tickets) for \($0.record.details.name)" } ?? tickets
         guard let gift = reservation.addedGift else { return name }
@@ -122,16 +122,18 @@ extension Reservations {
     }
 
     /// Extends the hold on the places and holds the transfer while the payment is processing.
-    private func hold(_ held: Reservation, paidBy payment: Payment, as sale: TransferID, in txn: Transaction) throws {
-        let home = Home(of: held.holder)
-        txn.cancel(HoldExpiry(held), at: home, due: held.holdEnds)
+    private func hold(
+        _ held: Reservation,
+        paidBy payment: Payment,
+        as sale: TransferID,
+        in txn: Transaction
+    ) async throws {
         var reservation = held
         try reservation.take(.beginPayment)
         reservation.payment = payment.id
         reservation.sale = sale
         reservation.paymentEnds = held.expires.advanced(by: .seconds(context.settings.paymentSeconds))
-        txn.put(reservation, at: TicketKeys.reservation(held.id, of: held.holder))
-        try txn.schedule(HoldExpiry(reservation), at: home, due: reservation.holdEnds)
+        try await txn.save(reservation, replacing: held)
         var transfer = Transfer(
             id: sale,
             from: .platform(.gatewayClearing, Home(namedBy: sale)),

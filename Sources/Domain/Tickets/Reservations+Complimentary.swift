@@ -27,13 +27,13 @@ extension Reservations {
         let homes = Array(repeating: Home(of: draft.event), count: places)
         let tickets = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
         return try await Requests(services).run(key, .init(.reservation, id)) { txn in
-            guard let event = try await txn.record(Event.self, at: EventKeys.event(draft.event))?.record else {
+            guard let event = try await txn.event(draft.event) else {
                 throw DomainError.invalid("/eventId", "unknown-event", "must be an event that exists")
             }
             guard try await context.organizers.mayOrganize(key.caller, event, in: txn) else {
                 throw DomainError.forbidden
             }
-            if let receiver, try await txn.record(User.self, at: .user(receiver)) == nil {
+            if let receiver, try await !txn.userExists(receiver) {
                 throw DomainError.invalid("/userId", "unknown-user", "must be a user that exists")
             }
             guard event.status != .cancelled else { throw DomainError.salesClosed(event.status) }
@@ -51,8 +51,8 @@ extension Reservations {
             reservation.isComplimentary = true
             let made = reservation.makeTickets(tickets, services)
             try reservation.take(.pay)
-            try write(reservation, in: txn)
-            try reservation.sell(made, services, in: txn)
+            try await write(reservation, in: txn)
+            try await reservation.sell(made, services, in: txn)
             let sales = try await txn.ticketSales(of: event.id)
             let shown = made.map { context.shown($0, to: key.caller, sales) }
             return answer(VisibleReservation(reservation: reservation, status: .paid, tickets: shown))

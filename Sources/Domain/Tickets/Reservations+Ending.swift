@@ -42,10 +42,9 @@ extension Reservation {
     /// Ends a hold and returns its places to sale or to the waitlist. The reservation must have been read in `txn`.
     func endHold(_ step: Step, at now: Instant, in txn: Transaction) async throws {
         precondition(isHeld, "the reservation must be held")
-        txn.cancel(HoldExpiry(self), at: Home(of: holder), due: holdEnds)
         var ended = self
         try ended.take(step)
-        txn.put(ended, at: TicketKeys.reservation(id, of: holder))
+        try await txn.save(ended, replacing: self)
         try txn.releasePlaces(placesByType, of: try await txn.ticketSales(of: event), because: id, at: now)
         for item in items { try txn.add(-item.quantity, to: TicketKeys.places(of: holder, item.type).bytes) }
         guard let promoCode else { return }

@@ -11,8 +11,6 @@ package import KVStore
 extension Reservations {
     /// Long enough for a mail that a receiving server has deferred once.
     private static let confirmationHold: Int64 = 1_800
-    /// The number of a guest user's latest reservations that count towards a limit.
-    private static let countedReservations = 200
 
     /// Returns the default duration of a hold, in seconds.
     func holdSeconds(of items: [Reservation.Item], for guest: GuestMark?) -> Int64 {
@@ -24,15 +22,13 @@ extension Reservations {
     func requireGuestLimit(_ reservation: Reservation, _ guest: GuestMark?, _ offer: Offer) async throws {
         guard let guest else { return }
         let snapshot = try await services.database.snapshot()
-        let latest: Page<Stored<Reservation>> = try await snapshot.records(
-            under: TicketKeys.reservations(of: reservation.holder),
-            PageRequest(limit: Self.countedReservations)
-        )
-        let counted = latest.items.map(\.record).filter { other in
+        var counted: [Reservation] = []
+        for try await stored in snapshot.all(Reservation.self, under: Reservation.keys(of: reservation.holder)) {
+            let other = stored.record
             guard other.id != reservation.id, other.event == reservation.event, let mark = other.guest,
                 [.held, .processing, .paid].contains(other.status(at: snapshot.timestamp.instant))
-            else { return false }
-            return mark.visit == guest.visit || mark.isConfirmed && guest.isConfirmed
+            else { continue }
+            if mark.visit == guest.visit || mark.isConfirmed && guest.isConfirmed { counted.append(other) }
         }
         for item in reservation.items {
             let places = counted.reduce(item.quantity) { $0 + ($1.ownedPlaces[item.type] ?? 0) }
@@ -105,7 +101,7 @@ package struct FreePlacesHeld: Job {
         JobHandler.commit(FreePlacesHeld.self) { job, run in
             let key = TicketKeys.reservation(job.reservation, of: job.holder)
             guard let held = try await run.snapshot.record(Reservation.self, at: key)?.record, held.status == .held,
-                let event = try await run.snapshot.record(Event.self, at: EventKeys.event(held.event))?.record
+                let event = try await run.snapshot.event(held.event)
             else { return { _ in } }
             // Without the typed name, so that a stranger cannot put words into the mail.
             let message = Notifier.Message(

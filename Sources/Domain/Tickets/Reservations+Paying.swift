@@ -54,7 +54,7 @@ extension Reservations {
                 }
                 (stored, now) = (again, try await txn.now())
             }
-            let (reservation, tickets) = try sell(stored.record, ids, offer, at: now, in: txn)
+            let (reservation, tickets) = try await sell(stored.record, ids, offer, at: now, in: txn)
             let shown = tickets.map { context.shown($0, to: user, offer.sales) }
             return .concluded(
                 .answered(
@@ -67,7 +67,7 @@ extension Reservations {
                 return nil
             }
             guard reason == .boundReached else { return nil }
-            let isWallet = refused == LedgerKeys.balance(of: .wallet(user), found.record.currency).bytes
+            let isWallet = LedgerAccount.wallet(user).hasBalance(at: refused)
             return isWallet
                 ? DomainError(.conflict, "insufficient-funds", "The wallet balance is too low.")
                 : DomainError(.conflict, "balance-limit", "The amount exceeds the event's balance limit.")
@@ -111,12 +111,11 @@ extension Reservations {
         _ offer: Offer,
         at now: Instant,
         in txn: Transaction
-    ) throws -> (Reservation, [Ticket]) {
+    ) async throws -> (Reservation, [Ticket]) {
         try held.requireHold(at: now)
         guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
         try held.requireAnswers(for: offer.sales)
         offer.check(in: txn)
-        txn.cancel(HoldExpiry(held), at: Home(of: held.holder), due: held.holdEnds)
         var reservation = held
         reservation.payment = nil
         reservation.guest?.isConfirmed = true
@@ -134,8 +133,8 @@ extension Reservations {
         }
         let tickets = reservation.makeTickets(ids.dropFirst().map { TicketID($0) }, services)
         try reservation.take(.pay)
-        txn.put(reservation, at: TicketKeys.reservation(held.id, of: held.holder))
-        try reservation.sell(tickets, services, in: txn)
+        try await txn.save(reservation, replacing: held)
+        try await reservation.sell(tickets, services, in: txn)
         try reservation.scheduleAddedGift(paidBy: nil, at: services.now, in: txn)
         return (reservation, tickets)
     }

@@ -19,8 +19,7 @@ extension Reservations {
                 found = try await find(found.id, for: user, in: snapshot).record
             }
         } else if let id = found.payment {
-            let key = PaymentKeys.payment(id, of: found.holder)
-            payment = try await snapshot.record(Payment.self, at: key)?.record.withoutSecrets
+            payment = try await snapshot.payment(id, of: found.holder)?.record.withoutSecrets
         }
         return VisibleReservation(
             reservation: found,
@@ -48,13 +47,8 @@ extension Reservations {
     {
         let snapshot = try await services.database.snapshot()
         _ = try await context.event(event, organizedBy: user, or: .notFound, in: snapshot)
-        let listed: Page<Stored<ReservationHolder>> = try await snapshot.records(
-            under: TicketKeys.reservations(of: event),
-            page
-        )
-        let keys = listed.items.map { TicketKeys.reservation($0.record.reservation, of: $0.record.user) }
-        let found: [Stored<Reservation>] = try await snapshot.records(at: keys)
-        return Page(items: found.map { $0.listed(snapshot) }, places: listed.places, next: listed.next)
+        return try await snapshot.page(Reservation.ofEvent, under: TicketKeys.reservations(of: event), page)
+            .map { $0.listed(snapshot) }
     }
 }
 

@@ -187,7 +187,7 @@ extension Reservations {
         }
         let held = reservation.record
         guard let offer = try await Offers.read(held.event, snapshot),
-            let event = try await snapshot.record(Event.self, at: EventKeys.event(held.event))?.record
+            let event = try await snapshot.event(held.event)
         else { throw TransactionError.unreadable("event \(held.event) has sold tickets, and sells none") }
         let isOrganizer = try await context.organizers.mayOrganize(user, event, in: snapshot)
         let all: [Stored<Ticket>] = try await snapshot.records(

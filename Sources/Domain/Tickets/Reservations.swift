@@ -48,7 +48,7 @@ public struct Reservations: Sendable {
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.reservation, id)) { txn in
             let plan = try plan.get()
-            try write(plan, in: txn)
+            try await write(plan, in: txn)
             return .concluded(.answered(answer(plan.shown(context))))
         } explaining: { _, refusedKey in
             let refusal = Self.refusal(at: refusedKey)
@@ -161,7 +161,7 @@ public struct Reservations: Sendable {
 
     private func missingOfferError(_ event: EventID) async throws -> DomainError {
         let snapshot = try await services.database.snapshot()
-        guard try await snapshot.get(EventKeys.event(event).bytes) != nil else {
+        guard try await snapshot.event(event) != nil else {
             return .invalid("/eventId", "unknown-event", "must be an event that exists")
         }
         return .invalid("/items/0/ticketTypeId", "unknown-ticket-type", "must be a ticket type of the event")
@@ -195,25 +195,19 @@ public struct Reservations: Sendable {
         return items
     }
 
-    private func write(_ plan: Plan, in txn: Transaction) throws(TransactionError) {
+    private func write(_ plan: Plan, in txn: Transaction) async throws(TransactionError) {
         let reservation = plan.reservation
         plan.offer.check(in: txn)
         for claim in reservation.claims(plan.offer, plan.promoCode) { try claim.take(in: txn) }
-        try write(reservation, in: txn)
-        if reservation.status == .paid { try reservation.sell(plan.tickets, services, in: txn) }
+        try await write(reservation, in: txn)
+        if reservation.status == .paid { try await reservation.sell(plan.tickets, services, in: txn) }
     }
 
-    /// Writes a new reservation, its index entries and the expiry timer of its hold.
-    func write(_ reservation: Reservation, in txn: Transaction) throws(TransactionError) {
-        let (event, user) = (reservation.event, reservation.holder)
-        let holder = ReservationHolder(reservation)
-        try txn.insert(reservation, at: TicketKeys.reservation(reservation.id, of: user))
-        try txn.insert(holder, at: TicketKeys.holder(of: reservation.id))
-        try txn.insert(holder, at: TicketKeys.reservations(of: event).appendingNewestFirst(reservation.id))
-        guard reservation.status == .held else { return }
-        try txn.schedule(HoldExpiry(reservation), at: Home(of: user), due: reservation.expires)
-        guard reservation.needsConfirmation else { return }
-        try txn.schedule(FreePlacesHeld(reservation), at: Home(of: user), due: services.now)
+    /// Writes a new reservation, and asks a guest to confirm free places.
+    func write(_ reservation: Reservation, in txn: Transaction) async throws(TransactionError) {
+        try await txn.insert(reservation)
+        guard reservation.status == .held, reservation.needsConfirmation else { return }
+        try txn.schedule(FreePlacesHeld(reservation), at: Home(of: reservation.holder), due: services.now)
     }
 
     /// Returns the error for a refused hold, based on the counter that reached its bound.
@@ -260,7 +254,7 @@ extension Reservation {
     }
 
     /// Converts held places to sold ones and writes their tickets.
-    func sell(_ tickets: [Ticket], _ services: Services, in txn: Transaction) throws(TransactionError) {
+    func sell(_ tickets: [Ticket], _ services: Services, in txn: Transaction) async throws(TransactionError) {
         let now = services.now
         precondition(status == .paid && self.tickets == tickets.map(\.id), "must be paid and own the tickets")
         for item in items {
@@ -270,12 +264,9 @@ extension Reservation {
             // The estimate of the time may lag.
             if services.database.level >= .realMoney { ticket.countedAt = max(now, made) }
             try TicketCounts.add(1, for: ticket, in: txn)
-            let indexEntry = TicketIndexEntry(ticket)
-            try txn.insert(ticket, at: TicketKeys.ticket(ticket.id, of: event))
-            try txn.insert(indexEntry, at: TicketKeys.event(of: ticket.id))
-            try txn.insert(indexEntry, at: TicketKeys.ticket(ticket.id, of: holder))
-            if ticket.hasShortCode { try txn.insert(indexEntry, at: ShortTicketCode.key(ticket.id, of: event)) }
+            try await txn.insert(ticket)
         }
+        try await txn.scheduleListing(ofSold: self, at: now)
         try txn.schedule(TicketsBought(self), at: Home(of: holder), due: now)
     }
 }

@@ -67,7 +67,7 @@ extension TicketContext {
     /// Returns the payment of a reservation whose tickets have ended, if a part of it is charged back.
     private func chargedBackPayment(of reservation: Reservation, _ snapshot: Snapshot) async throws -> Payment? {
         guard let id = reservation.payment, reservation.status == .refunded else { return nil }
-        let payment = try await snapshot.record(Payment.self, at: PaymentKeys.payment(id, of: reservation.holder))
+        let payment = try await snapshot.payment(id, of: reservation.holder)
         return payment.flatMap { $0.record.disputed > 0 ? $0.record : nil }
     }
 

@@ -238,7 +238,7 @@ struct TicketCheckedIn: Job {
 extension Snapshot {
     /// Returns a user's name, or the id for an operator, which has no user record.
     fileprivate func username(of user: UserID) async throws(TransactionError) -> String {
-        try await record(User.self, at: .user(user))?.record.username.description ?? user.description
+        try await self.user(user)?.username.description ?? user.description
     }
 
     /// Returns one line per item of a reservation, such as `2 × Runner`.

@@ -5,7 +5,7 @@ internal import KVStore
 
 /// Lists and transfers users' tickets.
 public struct TicketHolders: Sendable {
-    private let context: TicketContext
+    let context: TicketContext
     private let requests: Requests
 
     private var services: Services { context.services }
@@ -63,7 +63,7 @@ public struct TicketHolders: Sendable {
         return try await requests.run(key, .init(.ticketChange, id)) { txn in
             let stored = try await txn.ticket(id)
             guard stored.record.holder == user else { throw DomainError.notFound }
-            guard let receiver = try await txn.record(UsernameEntry.self, at: .username(username))?.record.user else {
+            guard let receiver = try await txn.userID(named: username) else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             let ticket = try await transfer(stored.record, to: receiver, in: txn)
@@ -93,10 +93,11 @@ public struct TicketHolders: Sendable {
             let stored = try await txn.ticket(id)
             guard stored.record.holder == user else { throw DomainError.notFound }
             let receiver = try await txn.guestUser(for: address, context.secrets).id
-            var ticket = try await transfer(stored.record, to: receiver, in: txn)
+            let transferred = try await transfer(stored.record, to: receiver, in: txn)
+            var ticket = transferred
             let response = answer(VisibleTicket(ticket: ticket, code: nil))
             (ticket.attendee, ticket.isPassedByMail) = (name.map { TicketAttendee(name: $0) }, true)
-            txn.put(ticket, at: TicketKeys.ticket(id, of: ticket.event))
+            try await txn.save(ticket, replacing: transferred)
             try TicketNews(.received, of: ticket, for: receiver, giver: user).schedule(at: services.now, in: txn)
             try TicketNews(.passedOn, of: ticket, for: user, giver: user).schedule(at: services.now, in: txn)
             return response
@@ -129,9 +130,8 @@ public struct TicketHolders: Sendable {
         ticket.holder = receiver
         ticket.revision += 1
         (ticket.attendee, ticket.isPassedByMail) = (nil, false)
-        txn.put(ticket, at: TicketKeys.ticket(ticket.id, of: ticket.event))
-        txn.delete(TicketKeys.ticket(ticket.id, of: old.holder))
-        txn.put(TicketIndexEntry(ticket), at: TicketKeys.ticket(ticket.id, of: receiver))
+        try await txn.save(ticket, replacing: old)
+        try await txn.scheduleListing(ofChanged: ticket, at: services.now)
         return ticket
     }
 }

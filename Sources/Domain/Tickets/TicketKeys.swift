@@ -1,44 +1,5 @@
 package import DomainCore
 
-extension Table {
-    /// event → ``TicketSales``
-    static let ticketSales = Table(0x60)
-    /// event │ type → ``TicketType``
-    static let ticketTypes = Table(0x61)
-    /// event │ type, or 0 for the event │ ``PlaceCount`` → counter
-    static let ticketPlaces = Table(0x62)
-    /// user │ newest reservation first → ``Reservation``
-    static let reservations = Table(0x63)
-    /// reservation → ``ReservationHolder``, in the id's bucket
-    static let reservationHolders = Table(0x64)
-    /// event │ newest reservation first → ``ReservationHolder``
-    static let reservationsOfEvents = Table(0x65)
-    /// user │ type → counter: the places that the user holds or has bought
-    static let placesOfUsers = Table(0x66)
-    /// event │ ticket → ``Ticket``
-    static let tickets = Table(0x67)
-    /// ticket → ``TicketIndexEntry``, in the id's bucket
-    static let ticketEvents = Table(0x68)
-    /// user │ newest ticket first → ``TicketIndexEntry``
-    static let ticketsOfUsers = Table(0x69)
-    /// event │ ticket │ nonce → ``CheckIn``
-    static let scans = Table(0x6A)
-    /// event │ newest scan first → ``CheckInIndexEntry``
-    static let checkIns = Table(0x6B)
-    /// event │ newest scan first → ``CheckInIndexEntry`` of a scan that needs review
-    static let flaggedCheckIns = Table(0x6C)
-    /// event │ code, folded → ``PromoCode``
-    static let promoCodes = Table(0x6D)
-    /// event │ code, folded │ ``PromoCount`` → counter
-    static let promoUses = Table(0x6E)
-    /// user │ newest entry first → ``WaitlistEntry``
-    static let waitlist = Table(0x6F)
-    /// event │ oldest entry first → ``QueuedEntry``, while it is waiting
-    static let waitlistQueue = Table(0x70)
-    /// user │ type → ``QueuedEntry``, while it is waiting; prevents duplicate entries
-    static let waiting = Table(0x71)
-}
-
 /// The counters of places kept for each ticket type and event.
 ///
 ///     size − blocked − returned − free − sold = held
@@ -74,7 +35,7 @@ package enum TicketKeys {
         DomainKey(.ticketTypes, in: Bucket(of: event)).appending(event)
     }
 
-    package static func type(_ id: TicketTypeID, of event: EventID) -> DomainKey { types(of: event).appending(id) }
+    static func type(_ id: TicketTypeID, of event: EventID) -> DomainKey { types(of: event).appending(id) }
 
     static func places(of event: EventID) -> DomainKey {
         DomainKey(.ticketPlaces, in: Bucket(of: event)).appending(event)
@@ -89,7 +50,7 @@ package enum TicketKeys {
         DomainKey(.reservations, in: Bucket(of: user)).appending(user)
     }
 
-    package static func reservation(_ id: ReservationID, of user: UserID) -> DomainKey {
+    static func reservation(_ id: ReservationID, of user: UserID) -> DomainKey {
         reservations(of: user).appendingNewestFirst(id)
     }
 
@@ -109,7 +70,7 @@ package enum TicketKeys {
         DomainKey(.tickets, in: Bucket(of: event)).appending(event)
     }
 
-    package static func ticket(_ id: TicketID, of event: EventID) -> DomainKey { tickets(of: event).appending(id) }
+    static func ticket(_ id: TicketID, of event: EventID) -> DomainKey { tickets(of: event).appending(id) }
 
     static func event(of ticket: TicketID) -> DomainKey {
         DomainKey(.ticketEvents, in: ticket.bucket).appending(ticket)
@@ -161,6 +122,8 @@ struct ReservationHolder: Record, Hashable {
     let user: UserID
     var unknownFields = UnknownFields()
 
+    var reservationKey: DomainKey { TicketKeys.reservation(reservation, of: user) }
+
     init(_ reservation: Reservation) {
         self.reservation = reservation.id
         user = reservation.holder
@@ -183,9 +146,13 @@ struct TicketIndexEntry: Record, Hashable {
     let event: EventID
     var unknownFields = UnknownFields()
 
-    init(_ ticket: Ticket) {
-        self.ticket = ticket.id
-        event = ticket.event
+    var ticketKey: DomainKey { TicketKeys.ticket(ticket, of: event) }
+
+    init(_ ticket: Ticket) { self.init(ticket.id, of: ticket.event) }
+
+    init(_ ticket: TicketID, of event: EventID) {
+        self.ticket = ticket
+        self.event = event
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {

@@ -139,7 +139,7 @@ extension Notice {
         in snapshot: Snapshot
     ) async throws(TransactionError) -> [NoticeArgument] {
         guard refund.amount > 0 else { return [.variant(noMoney)] }
-        let money = try await snapshot.record(Refund.self, at: RefundKeys.refund(refund.id, of: reservation.holder))
+        let money = try await snapshot.refund(refund.id, of: reservation.holder)
         return money?.record.target == .wallet ? [.variant(toWallet)] : []
     }
 }

@@ -11,20 +11,13 @@ enum TicketRecord {
     /// A ticket type's counter, or the event's if the type is nil.
     case places(EventID, TicketTypeID?, PlaceCount, Int64)
     case reservation(Reservation)
-    case holder(ReservationHolder)
-    case listing(ReservationHolder, of: EventID)
     case placesOfUser(UserID, TicketTypeID, Int64)
     case ticket(Ticket)
-    case ticketByID(TicketIndexEntry)
-    case ticketByUser(TicketIndexEntry, UserID)
     case checkIn(CheckIn)
-    case checkInIndexEntry(CheckInIndexEntry, at: EventID)
     case promoCode(PromoCode)
     /// The value of a promo code's usage counter.
     case promoUse(PromoUse, Int64)
     case waitlistEntry(WaitlistEntry)
-    case queued(QueuedEntry, at: EventID)
-    case waiting(QueuedEntry, UserID)
 
     /// Identifies a usage counter of a promo code by its case-folded text.
     struct PromoUse: Hashable {
@@ -53,33 +46,12 @@ enum TicketRecord {
                 throw RecordError("unknown counter kind")
             }
             self = .places(event, type == 0 ? nil : TicketTypeID(type), count, try item.counter())
-        case .reservations:
-            let reservation: Reservation = try item.record()
-            try item.require(TicketKeys.reservation(reservation.id, of: reservation.holder))
-            self = .reservation(reservation)
-        case .reservationHolders:
-            let holder: ReservationHolder = try item.record()
-            try item.require(TicketKeys.holder(of: holder.reservation))
-            self = .holder(holder)
-        case .reservationsOfEvents: self = .listing(try item.record(), of: EventID(try reader.number()))
+        case .reservations: self = .reservation(try item.record())
         case .placesOfUsers:
             let (user, type) = (UserID(try reader.number()), TicketTypeID(try reader.number()))
             self = .placesOfUser(user, type, try item.counter())
-        case .tickets:
-            let ticket: Ticket = try item.record()
-            try item.require(TicketKeys.ticket(ticket.id, of: ticket.event))
-            self = .ticket(ticket)
-        case .ticketEvents: self = .ticketByID(try item.record())
-        case .shortTicketCodes:
-            let indexEntry: TicketIndexEntry = try item.record()
-            try item.require(ShortTicketCode.key(indexEntry.ticket, of: indexEntry.event))
-            self = .ticketByID(indexEntry)
-        case .ticketsOfUsers: self = .ticketByUser(try item.record(), UserID(try reader.number()))
-        case .scans:
-            let checkIn: CheckIn = try item.record()
-            try item.require(TicketKeys.scan(checkIn.nonce, of: checkIn.ticket, at: checkIn.event))
-            self = .checkIn(checkIn)
-        case .checkIns, .flaggedCheckIns: self = .checkInIndexEntry(try item.record(), at: EventID(try reader.number()))
+        case .tickets: self = .ticket(try item.record())
+        case .scans: self = .checkIn(try item.record())
         case .promoCodes:
             let code: PromoCode = try item.record()
             try item.require(code.key)
@@ -91,22 +63,15 @@ enum TicketRecord {
                 count: try reader.byte()
             )
             self = .promoUse(use, try item.counter())
-        case .waitlist:
-            let entry: WaitlistEntry = try item.record()
-            try item.require(TicketKeys.waitlist(of: entry.user).appendingNewestFirst(entry.id))
-            self = .waitlistEntry(entry)
-        case .waitlistQueue: self = .queued(try item.record(), at: EventID(try reader.number()))
-        case .waiting: self = .waiting(try item.record(), UserID(try reader.number()))
+        case .waitlist: self = .waitlistEntry(try item.record())
         default: return nil
         }
     }
 
     // MARK: Cross-record expectations
 
-    /// The invariants that link this record to others:
-    ///
-    /// - Every held or sold place belongs to a reservation that is indexed by holder and by event.
-    /// - Every ticket belongs to a paid reservation, and every paid reservation has its tickets and its transfer.
+    /// The invariants that link this record to others. In particular, every ticket belongs to a paid reservation, and
+    /// every paid reservation has its tickets and its transfer.
     var expectations: [Expectation] {
         switch self {
         case .sales(let sales):
@@ -127,18 +92,7 @@ enum TicketRecord {
                 }
             ]
         case .reservation(let reservation): return Self.expectations(of: reservation)
-        case .holder(let holder): return [Self.reservation(holder)]
-        case .listing(let holder, _): return [Self.reservation(holder)]
-        case .ticket(let ticket): return Self.expectations(of: ticket) + Self.shortCode(of: ticket)
-        case .ticketByID(let indexEntry), .ticketByUser(let indexEntry, _):
-            var user: UserID?
-            if case .ticketByUser(_, let holder) = self { user = holder }
-            let key = TicketKeys.ticket(indexEntry.ticket, of: indexEntry.event)
-            return [
-                Expectation("ticket", key, "ticket \(indexEntry.ticket), which is listed,") { (ticket: Ticket) in
-                    user == nil || ticket.holder == user
-                }
-            ]
+        case .ticket(let ticket): return Self.expectations(of: ticket)
         case .checkIn(let checkIn):
             let key = TicketKeys.ticket(checkIn.ticket, of: checkIn.event)
             return [
@@ -147,9 +101,6 @@ enum TicketRecord {
                         || ticket.use == Ticket.Use(gate: checkIn.gate, at: checkIn.at)
                 }
             ]
-        case .checkInIndexEntry(let indexEntry, let event):
-            let key = TicketKeys.scan(indexEntry.nonce, of: indexEntry.ticket, at: event)
-            return [Expectation("check-in", key, "a scan that is listed") { (_: CheckIn) in true }]
         case .promoCode(let code):
             return [
                 Expectation("promo-code", TicketKeys.sales(of: code.event), "the sale of promo code \(code.code)") {
@@ -157,51 +108,24 @@ enum TicketRecord {
                 }
             ]
         case .waitlistEntry(let entry): return Self.expectations(of: entry)
-        case .queued(let queued, let event):
-            let sales = Expectation("waitlist", TicketKeys.sales(of: event), "the sale for which \(queued.user) waits")
-            {
-                (sales: TicketSales) in sales.hasWaitlist
-            }
-            return [sales, Self.entry(queued)]
-        case .waiting(let queued, _): return [Self.entry(queued)]
         case .places, .placesOfUser, .promoUse: return []
         }
     }
 
-    private static func entry(_ queued: QueuedEntry) -> Expectation {
-        let key = TicketKeys.waitlist(of: queued.user).appendingNewestFirst(queued.entry)
-        return Expectation("waitlist", key, "entry \(queued.entry), which is in a queue,") { (entry: WaitlistEntry) in
-            entry.reservation == nil && !entry.hasEnded && QueuedEntry(entry) == queued
-        }
-    }
-
-    /// An entry is in its event's queue while it is waiting. After an offer, its reservation exists.
+    /// The event of a waiting entry has a waitlist. After an offer, its reservation exists.
     private static func expectations(of entry: WaitlistEntry) -> [Expectation] {
-        let queueKey = TicketKeys.queue(of: entry.event).appending(entry.id)
         guard let reservation = entry.reservation else {
-            let label = "the queue row of entry \(entry.id)"
-            if entry.hasEnded { return [Expectation("waitlist", nothingAt: queueKey, label)] }
-            return [Expectation("waitlist", queueKey, label) { (_: QueuedEntry) in true }]
+            if entry.hasEnded { return [] }
+            let (key, label) = (TicketKeys.sales(of: entry.event), "the sale for which \(entry.user) waits")
+            return [Expectation("waitlist", key, label) { (sales: TicketSales) in sales.hasWaitlist }]
         }
         let key = TicketKeys.reservation(reservation, of: entry.user)
         return [Expectation("waitlist", key, "the offer for entry \(entry.id)") { (_: Reservation) in true }]
     }
 
-    private static func reservation(_ holder: ReservationHolder) -> Expectation {
-        let key = TicketKeys.reservation(holder.reservation, of: holder.user)
-        return Expectation("reservation", key, "reservation \(holder.reservation), which is listed,") {
-            (_: Reservation) in true
-        }
-    }
-
     private static func expectations(of reservation: Reservation) -> [Expectation] {
-        let (id, holder) = (reservation.id, ReservationHolder(reservation))
-        let listing = TicketKeys.reservations(of: reservation.event).appendingNewestFirst(id)
-        var expected = [TicketKeys.holder(of: id), listing].map { key in
-            Expectation("reservation", key, "a listing of reservation \(id)") { (found: ReservationHolder) in
-                found.user == holder.user && found.reservation == id
-            }
-        }
+        let id = reservation.id
+        var expected: [Expectation] = []
         for ticket in reservation.tickets {
             let key = TicketKeys.ticket(ticket, of: reservation.event)
             expected.append(
@@ -243,12 +167,6 @@ enum TicketRecord {
         return expected
     }
 
-    private static func shortCode(of ticket: Ticket) -> [Expectation] {
-        guard ticket.hasShortCode else { return [] }
-        let key = ShortTicketCode.key(ticket.id, of: ticket.event)
-        return [Expectation("ticket", key, "the short code of ticket \(ticket.id)") { (_: TicketIndexEntry) in true }]
-    }
-
     private static func expectations(of ticket: Ticket) -> [Expectation] {
         let reservation = TicketKeys.reservation(ticket.reservation, of: ticket.buyer)
         return [
@@ -256,14 +174,7 @@ enum TicketRecord {
                 let wasGivenBack = found.refunds.contains { $0.tickets.contains(ticket.id) }
                 return found.isSold && found.tickets.contains(ticket.id)
                     && wasGivenBack == (ticket.status == .refunded || ticket.status == .cancelled)
-            },
-            Expectation("ticket", TicketKeys.event(of: ticket.id), "the event by id of ticket \(ticket.id)") {
-                (indexEntry: TicketIndexEntry) in indexEntry.event == ticket.event
-            },
-            Expectation("ticket", TicketKeys.ticket(ticket.id, of: ticket.holder), "ticket \(ticket.id) of its holder")
-            {
-                (indexEntry: TicketIndexEntry) in indexEntry.event == ticket.event
-            },
+            }
         ]
     }
 

@@ -9,7 +9,7 @@ extension Transaction {
     /// stored only once the cluster is upgraded.
     func endOfSales(of event: Event) async throws(TransactionError) -> Instant? {
         guard event.details.ends == nil, event.details.starts != nil else { return event.details.ends }
-        return try await indexesEvents() ? event.details.overAt : nil
+        return try await maintains(Event.indexBackfill) ? event.details.overAt : nil
     }
 }
 
@@ -19,7 +19,7 @@ extension Database {
         _ = try await transact { txn in
             let key = TicketKeys.sales(of: id)
             guard var sales = try await txn.record(TicketSales.self, at: key)?.record, sales.ends == nil,
-                let event = try await txn.record(Event.self, at: EventKeys.event(id))?.record,
+                let event = try await txn.event(id),
                 let ends = try await txn.endOfSales(of: event)
             else { return }
             sales.ends = ends

@@ -91,18 +91,14 @@ extension TicketsCapability: SalesReserveProvider {
         let types = all.filter { $0.terms(since: 0).isRefundable(at: now) }
         guard !types.isEmpty else { return 0 }
         var prices: [ReservationID: (buyer: UserID, sum: Int64)] = [:]
-        var after: [UInt8]?
-        repeat {
-            let request = PageRequest(limit: PageRequest.limits.upperBound, after: after)
-            let page: Page<Stored<Ticket>> = try await snapshot.records(under: TicketKeys.tickets(of: event), request)
-            for ticket in page.items.map(\.record) where ticket.status == .valid {
+        try await snapshot.allTickets(of: event).forEachPage { page in
+            for ticket in page.map(\.record) where ticket.status == .valid {
                 guard ticket.price.amount > 0, let type = types.first(where: { $0.id == ticket.type }),
                     type.terms(of: ticket).isRefundable(at: now)
                 else { continue }
                 prices[ticket.reservation, default: (ticket.buyer, 0)].sum += ticket.price.amount
             }
-            after = page.next
-        } while after != nil
+        }
         // Money refunded without tickets lowers what a buyer can claim.
         let claims = prices.sorted { $0.key < $1.key }
         let keys = claims.map { TicketKeys.reservation($0.key, of: $0.value.buyer) }

@@ -22,8 +22,13 @@ public struct TicketTypes: Sendable {
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     public func list(of event: EventID, _ page: PageRequest) async throws -> Page<Stored<TicketType>> {
         let snapshot = try await services.database.snapshot()
-        guard try await snapshot.get(EventKeys.event(event).bytes) != nil else { throw DomainError.notFound }
+        guard try await snapshot.event(event) != nil else { throw DomainError.notFound }
         return try await snapshot.records(under: TicketKeys.types(of: event), page)
+    }
+
+    /// Returns all ticket types of an event, oldest first.
+    package func all(of event: EventID) async throws -> [Stored<TicketType>] {
+        try await ListCursor { try await list(of: event, $0) }.collect()
     }
 
     /// Returns a ticket type.

@@ -16,7 +16,7 @@ extension TicketsCapability: PersonalDataProvider {
         },
         // Leaving and releasing take their own commits, and offer the places to others.
         .each("waitlist", under: TicketKeys.waitlist(of:)) { (stored: Stored<WaitlistEntry>, context) in
-            guard !stored.record.hasEnded, stored.record.reservation == nil else { return }
+            guard stored.record.isWaiting else { return }
             try await context.registry[Tickets.self].waitlist.leave(stored.record.id, by: context.user)
         },
         .each("reservations", under: TicketKeys.reservations(of:)) { (stored: Stored<Reservation>, context) in
@@ -35,7 +35,7 @@ extension TicketsCapability: PersonalDataProvider {
             reservation.attendees = []
             for index in reservation.refunds.indices { reservation.refunds[index].reason = nil }
             guard reservation != old else { return }
-            context.replace(key, version: version, with: reservation)
+            context.replace(Stored(old, version: version), with: reservation)
         },
         .each("ticket-attendees", under: TicketKeys.tickets(of:)) { (listed: Stored<TicketIndexEntry>, context) in
             let key = TicketKeys.ticket(listed.record.ticket, of: listed.record.event)
@@ -43,19 +43,19 @@ extension TicketsCapability: PersonalDataProvider {
             else { return }
             var ticket = stored.record
             ticket.attendee = nil
-            context.replace(key, version: stored.version, with: ticket)
+            context.replace(stored, with: ticket)
         },
         .step("ticket-transfers", eraseNameInTransfers),
-        .tables(
-            [
-                .reservations, .reservationHolders, .reservationsOfEvents, .placesOfUsers, .tickets, .ticketEvents,
-                .ticketsOfUsers, .scans, .checkIns, .flaggedCheckIns, .waitlist, .waitlistQueue, .waiting,
-                .shortTicketCodes,
-            ],
-            "ids, amounts and times; the names and answers on tickets are erased"
-        ),
-        .tables([.ticketSales, .ticketTypes, .ticketPlaces, .promoCodes, .promoUses], "an event's offers"),
-        .tables([.ticketCounts], "counts"),
+        // After the names have left the account, the reservations and the tickets.
+        .step("ticket-listings") { context in
+            let database = context.registry[Tickets.self].reservations.services.database
+            guard try await database.transact({ try await $0.maintains(TicketListing.backfill) }).value else {
+                return nil
+            }
+            let page = try await context.snapshot.tickets(naming: context.user, after: context.cursor)
+            try await ListingWriter(database).refresh(page.tickets)
+            return page.next
+        },
     ]
 
     // MARK: Export
@@ -86,11 +86,12 @@ extension TicketsCapability: PersonalDataProvider {
     }
 
     @Sendable private static func exportTickets(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
-        let listed: Page<Stored<TicketIndexEntry>> =
-            try await context.snapshot.records(under: TicketKeys.tickets(of: context.user), context.page)
-        let keys = listed.items.map { TicketKeys.ticket($0.record.ticket, of: $0.record.event) }
-        let tickets: [Stored<Ticket>] = try await context.snapshot.records(at: keys)
-        let rows = tickets.map(\.record).map { ticket -> ExportValue in
+        let listed = try await context.snapshot.page(
+            Ticket.ofHolder,
+            under: TicketKeys.tickets(of: context.user),
+            context.page
+        )
+        let rows = listed.items.map(\.record).map { ticket -> ExportValue in
             [
                 "id": .init(ticket.id), "eventId": .init(ticket.event), "ticketTypeId": .init(ticket.type),
                 "status": .text(ticket.status.name), "price": .init(ticket.price), "usedAt": .init(ticket.use?.at),
@@ -140,7 +141,7 @@ extension TicketsCapability: PersonalDataProvider {
             case .text(let text) = notification.facts.first(where: { $0.isParty && $0.value != .text(username) })?.value,
             let name = Username(text)
         else { return nil }
-        return try await snapshot.record(UsernameEntry.self, at: .username(name))?.record.user
+        return try await snapshot.userID(named: name)
     }
 }
 
@@ -158,10 +159,10 @@ extension TicketTransferred {
             }
         }
         // The erasure had no notification that leads to the other party, whose job ran shortly before.
-        let page = PageRequest(limit: PageRequest.limits.upperBound)
-        let latest: Page<Stored<Notification>> = try await snapshot.records(under: Notification.keys(of: other), page)
-        let erased = latest.items.map(\.record).filter { $0.isAboutTransfer && $0.subject.id == ticket.rawValue }
-            .first?.erasing { $0.name == (isForReceiver ? "receiver" : "giver") }
+        let latest = try await snapshot.notifications(of: other).collect(limit: 1) {
+            $0.record.isAboutTransfer && $0.record.subject.id == ticket.rawValue
+        }
+        let erased = latest.items.first?.record.erasing { $0.name == (isForReceiver ? "receiver" : "giver") }
         return { txn in
             if let erased, try await txn.get(erased.key.bytes) != nil { txn.put(erased, at: erased.key) }
         }

@@ -60,7 +60,7 @@ public struct Tickets: Sendable {
             HoldExpiry.handler(), TicketsBought.handler(notifier), TicketTransferred.handler(notifier),
             TicketCheckedIn.handler(), SaleCancelled.handler(), ReservationCancelled.handler(context),
             TicketsRefunded.handler(notifier), PlacesReturned.handler(reservations), PlacesOffered.handler(notifier),
-            TicketNews.handler(notifier), EventMoved.handler(),
+            TicketNews.handler(notifier), EventMoved.handler(), ListPendingTickets.handler(), RelistTickets.handler(),
         ]
     }
 }

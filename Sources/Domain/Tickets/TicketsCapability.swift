@@ -1,4 +1,4 @@
-internal import DomainAccounts
+package import DomainAccounts
 package import DomainCore
 internal import DomainDonations
 package import DomainEvents
@@ -32,7 +32,15 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
         ReservationPurpose(registry.services)
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [TicketSums(), TicketCountRule()] }
+    package static func verificationRules() -> [any VerificationRule] {
+        [TicketSums(), TicketCountRule(), TicketListingRule()]
+    }
+
+    package static let backfillScans = [
+        BackfillScan(TicketListing.backfill, over: Ticket.table) { rows, _, database in
+            try await ListingWriter(database).refresh(rows.map { TicketIndexEntry(try ScannedEntry($0).record()) })
+        }
+    ]
 
     package static let requestSubjects = [
         RequestSubjectRule(.reservation, named: "reservation", record: ReservationHolder.self) { id, _ in
@@ -73,11 +81,19 @@ extension TicketsCapability: EventObserver {
 
     package static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
     {
-        try await EventMoved.announce(event.id, at: now, in: txn)
+        guard try await txn.get(TicketKeys.sales(of: event.id).bytes) != nil else { return }
+        if txn.level >= .realMoney { try await EventMoved.announce(event.id, at: now, in: txn) }
+        try await RelistTickets(of: event.id).schedule(at: Home(of: event.id), due: now, in: txn)
     }
 
     package static func businessError(for error: TransactionError) -> DomainError? {
         error.isCapacityBelowSold ? .capacityBelowSold : nil
+    }
+}
+
+extension TicketsCapability: ProfileObserver {
+    package static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws {
+        try await RelistTickets(naming: new.id).schedule(at: Home(of: new.id), due: txn.now(), in: txn)
     }
 }
 

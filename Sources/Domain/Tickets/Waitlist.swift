@@ -42,7 +42,7 @@ public struct Waitlist: Sendable {
         let id = WaitlistEntryID(try await services.ids.mint(at: [Home(of: user)])[0])
         let marker = TicketKeys.waiting(user, for: type)
         return try await requests.run(key, .init(.waitlistEntry, id)) { txn in
-            guard try await txn.get(EventKeys.event(event).bytes) != nil else { throw DomainError.notFound }
+            guard try await txn.event(event) != nil else { throw DomainError.notFound }
             let salesKey = TicketKeys.sales(of: event)
             guard var sales = try await txn.record(TicketSales.self, at: salesKey)?.record,
                 let found = try await txn.record(TicketType.self, at: TicketKeys.type(type, of: event))?.record
@@ -57,10 +57,7 @@ public struct Waitlist: Sendable {
                 throw DomainError(.conflict, "available", "Enough places are available. Reserve them instead.")
             }
             let entry = WaitlistEntry(id: id, user, found, quantity: quantity, made: now)
-            let queued = QueuedEntry(entry)
-            try txn.insert(entry, at: TicketKeys.waitlist(of: user).appendingNewestFirst(id))
-            try txn.insert(queued, at: TicketKeys.queue(of: event).appending(id))
-            try txn.insert(queued, at: marker)
+            try await txn.insert(entry)
             if !sales.hasWaitlist {
                 sales.hasWaitlist = true
                 txn.put(sales, at: salesKey)
@@ -93,13 +90,12 @@ public struct Waitlist: Sendable {
     public func leave(_ id: WaitlistEntryID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
             let key = TicketKeys.waitlist(of: user).appendingNewestFirst(id)
-            guard var entry = try await txn.record(WaitlistEntry.self, at: key)?.record else {
+            guard let entry = try await txn.record(WaitlistEntry.self, at: key)?.record else {
                 throw DomainError.notFound
             }
             if entry.hasEnded { return }
             guard let offered = entry.reservation else {
-                entry.hasEnded = true
-                txn.end(entry)
+                try await txn.dequeue(entry)
                 // The queue may now be empty, in which case the job closes the waitlist.
                 let job = PlacesReturned(entry.event, cause: id.rawValue)
                 return try txn.schedule(job, at: Home(of: entry.event), due: services.now)
@@ -136,19 +132,16 @@ public struct Waitlist: Sendable {
     public func queue(of event: EventID, for user: UserID, _ page: PageRequest) async throws -> Page<Shown> {
         let snapshot = try await services.database.snapshot()
         _ = try await context.event(event, organizedBy: user, or: .notFound, in: snapshot)
-        let queued: Page<Stored<QueuedEntry>> = try await snapshot.records(under: TicketKeys.queue(of: event), page)
-        let keys = queued.items.map { TicketKeys.waitlist(of: $0.record.user).appendingNewestFirst($0.record.entry) }
-        let found: [Stored<WaitlistEntry>] = try await snapshot.records(at: keys)
-        let items = found.map { Shown(entry: $0.record, status: .waiting) }
-        return Page(items: items, places: queued.places, next: queued.next)
+        return try await snapshot.page(WaitlistEntry.queue, under: TicketKeys.queue(of: event), page)
+            .map { Shown(entry: $0.record, status: .waiting) }
     }
 }
 
 extension Transaction {
-    /// Stores an entry and removes it from its event's queue.
-    func end(_ entry: WaitlistEntry) {
-        put(entry, at: TicketKeys.waitlist(of: entry.user).appendingNewestFirst(entry.id))
-        delete(TicketKeys.queue(of: entry.event).appending(entry.id))
-        delete(TicketKeys.waiting(entry.user, for: entry.type))
+    /// Removes a waiting entry from its event's queue, with or without an offer.
+    func dequeue(_ waiting: WaitlistEntry, offering reservation: ReservationID? = nil) async throws(TransactionError) {
+        var entry = waiting
+        (entry.reservation, entry.hasEnded) = (reservation, reservation == nil)
+        try await save(entry, replacing: waiting)
     }
 }

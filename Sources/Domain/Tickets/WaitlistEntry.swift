@@ -42,6 +42,8 @@ public struct WaitlistEntry: Record, Hashable {
         self.made = made
     }
 
+    var isWaiting: Bool { reservation == nil && !hasEnded }
+
     /// - Parameter reservation: The status of the offered reservation, or nil if there has been no offer.
     func status(_ reservation: Reservation.Status?) -> Status {
         switch reservation {
@@ -82,6 +84,8 @@ struct QueuedEntry: Record, Hashable {
     let type: TicketTypeID
     let quantity: Int64
     var unknownFields = UnknownFields()
+
+    var entryKey: DomainKey { TicketKeys.waitlist(of: user).appendingNewestFirst(entry) }
 
     init(_ entry: WaitlistEntry) {
         self.entry = entry.id

@@ -13,7 +13,9 @@ import Testing
     @Test(arguments: [false, true]) func everythingEndsADayAfterTheStart(isFromEarlierRelease: Bool) async throws {
         try await Site.test { site in
             let platform = site.server.platform
-            func finishUpgrade() async throws { while try await !platform.analytics.backfill() {} }
+            func finishUpgrade() async throws {
+                try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
+            }
             if !isFromEarlierRelease { try await finishUpgrade() }
             // Five minutes are left, so that the access tokens outlast the event.
             let starts = platform.services.now.advanced(by: .seconds(300) - EventDetails.assumedLength)

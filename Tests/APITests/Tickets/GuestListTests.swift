@@ -229,7 +229,7 @@ import Testing
         }
     }
 
-    @Test func peopleWhoWaitOrHoldPlacesHearOfACancellation() async throws {
+    @Test func aCancellationNotifiesWaitlistedUsersAndHolders() async throws {
         try await Self.run { evening in
             let (world, uri) = (evening.world, "/v1/events/\(evening.event)")
             let type = try await world.create(uri + "/ticket-types", #"{"name": "Box", "price": 100, "quantity": 1}"#)

@@ -119,7 +119,8 @@ import Testing
         model.advance(by: day)
         _ = try await platform.scan(old.codes[0], nonce: "a")
         try await refund(1)
-        #expect(try await !analytics.backfill())
+        let backfills = Backfills(services.database, capabilities: [EventsCapability.self, AnalyticsCapability.self])
+        try await backfills.complete()
         try await check([[0, 0, 3, 400], [0, 0, 0, -100]], sold: 3, used: 1)
         #expect(!model.contents.contains { (0xC8...0xCF).contains((try? KeyReader($0.key))?.table.rawValue ?? 0) })
 
@@ -128,7 +129,7 @@ import Testing
         _ = try await platform.scan(new.codes[0], nonce: "b")
         try await check([[0, 0, 3, 400], [0, 0, 2, 100]], sold: 5, used: 2)
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for _ in 0..<3 { group.addTask { while try await !analytics.backfill() {} } }
+            for _ in 0..<3 { group.addTask { try await backfills.complete() } }
             try await group.waitForAll()
         }
         try await check([[0, 0, 3, 400], [0, 0, 2, 100]], sold: 5, used: 2)

@@ -40,7 +40,9 @@ import Testing
         }
     }
 
-    private func completeIndex() async throws { while try await !platform.events.backfillIndex() {} }
+    private func completeIndex() async throws {
+        try await Backfills(platform.services.database, capabilities: [EventsCapability.self]).complete()
+    }
 
     private func found(_ words: String, limit: Int = 50) async throws -> [EventID] {
         var filter = Events.Filter()
@@ -56,7 +58,7 @@ import Testing
         return ids
     }
 
-    @Test func foldingRemovesWhatKeyboardsChange() {
+    @Test func foldingNormalizesCaseAccentsAndWidth() {
         #expect("CHILDREN’S Cafe\u{301} – Straße".searchable == "children's cafe - strasse")
         #expect("Ｇａｌａ\u{A0}２５ ٢٥ ﬁn so\u{AD}ft 𝐁𝐨𝐥𝐝".searchable == "gala 25 25 fin soft bold")
         #expect("ΟΔΟΣ".searchable == "οδός".searchable && "İSTANBUL".searchable == "ıstanbul".searchable)
@@ -78,7 +80,7 @@ import Testing
             let text = String(String.UnicodeScalarView(scalars))
             let search = TextSearch(text)
             #expect(text.searchWords.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { $0 >= 0x30 } }, "\(scalars)")
-            #expect(search.words.isEmpty || EventWords(EventDetails(name: text)).matches(search), "\(scalars)")
+            #expect(search.words.isEmpty || EventDetails(name: text).searchTerms.matches(search), "\(scalars)")
         }
     }
 
@@ -130,8 +132,8 @@ import Testing
     @Test func verificationFindsAMissingWord() async throws {
         let event = try await platform.events.event(make("Well")).record
         try await completeIndex()
-        platform.model.damage(try #require(EventWords(event.details).keys(of: event.id).first).bytes, nil)
-        #expect(try await platform.breaches().map { $0.prefix(11) } == ["event-words"])
+        platform.model.damage(try #require(Event.byWord.entries(event).first).key.bytes, nil)
+        #expect(try await platform.breaches().map { $0.prefix(27) } == ["index: event-words: missing"])
     }
 
     @Test(arguments: [false, true]) func theStartPageKeepsOldEventsAmongNewOnes(isIndexed: Bool) async throws {

@@ -142,7 +142,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func cancellingRefundsWhatALostDisputeLeaves(isLostFirst: Bool) async throws {
+    func cancellingRefundsTheRestAfterALostDispute(isLostFirst: Bool) async throws {
         let sale = try await sale()
         let dispute = try await platform.chargeBack(50)
         if !isLostFirst { try await platform.bring(sale.event, to: .cancelled) }

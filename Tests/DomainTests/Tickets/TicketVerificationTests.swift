@@ -7,7 +7,7 @@ import Testing
 @testable import DomainLedger
 @testable import DomainTickets
 
-/// `galactl verify` finds what must not be of places and tickets.
+/// `galactl verify` finds violations of the invariants of places and tickets.
 @Suite struct TicketVerificationTests {
     private let platform = TicketPlatform()
     private let buyer = TicketPlatform.buyer
@@ -35,7 +35,7 @@ import Testing
         Set(try await Verification(platform.services.database).run().breaches.map(\.rule))
     }
 
-    @Test func aPlaceThatIsSoldTwiceIsFound() async throws {
+    @Test func anOversoldPlaceIsFound() async throws {
         let scene = try await scene()
         platform.model.damage(TicketKeys.places(.free, of: scene.event).bytes, .counter(8))
         #expect(try await rules() == ["places"])
@@ -44,16 +44,16 @@ import Testing
     @Test func aTicketWithoutAPaidReservationIsFound() async throws {
         let scene = try await scene()
         platform.model.damage(TicketKeys.reservation(scene.reservation.id, of: buyer).bytes, nil)
-        #expect(try await rules().isSuperset(of: ["ticket", "ticket-sale", "reservation", "places-of-user"]))
+        #expect(try await rules().isSuperset(of: ["ticket", "ticket-sale", "index", "places-of-user"]))
     }
 
     @Test func aPaidReservationWithoutItsTicketIsFound() async throws {
         let scene = try await scene()
         platform.model.damage(TicketKeys.ticket(scene.ticket, of: scene.event).bytes, nil)
-        #expect(try await rules() == ["places", "ticket", "ticket-counts"])
+        #expect(try await rules() == ["index", "places", "ticket", "ticket-counts"])
     }
 
-    @Test func moneyThatIsMissingForTicketsIsFound() async throws {
+    @Test func aMissingSaleTransferIsFound() async throws {
         let scene = try await scene()
         let sale = try #require(scene.reservation.sale)
         platform.model.damage(LedgerKeys.transfer(sale).bytes, nil)

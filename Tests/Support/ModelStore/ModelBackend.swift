@@ -95,6 +95,7 @@ public final class ModelBackend: TransactionBackend {
                 throw .invalid(FieldError("keys", "must be from 1 to \(TransactionLimits.operations)"))
             }
             state.reads += 1
+            state.rowsRead += keys.count
             return keys.map { state.entry($0, at: timestamp) }
         }
     }
@@ -109,7 +110,9 @@ public final class ModelBackend: TransactionBackend {
         try await call { state throws(TransactionError) in
             try state.begin()
             try state.checkReadable(timestamp)
-            return state.page(of: range, at: timestamp, limit: limit)
+            let page = state.page(of: range, at: timestamp, limit: limit)
+            state.rowsRead += state.keys(in: KeyRange(range.lower, page.next ?? range.upper)).count
+            return page
         }
     }
 
@@ -141,6 +144,9 @@ public final class ModelBackend: TransactionBackend {
 
     /// The number of read requests served, without scans.
     public var reads: Int { locked { $0.reads } }
+
+    /// The number of keys that snapshots have read or scanned, including deleted ones.
+    package var rowsRead: Int { locked { $0.rowsRead } }
 
     /// How many commits came without a task.
     public var directCommits: Int { locked { $0.directCommits } }

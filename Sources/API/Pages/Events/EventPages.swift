@@ -59,7 +59,7 @@ struct EventPages: PageGroup {
     private func holdings(of user: UserID?, at event: Event, _ now: Instant) async throws -> [EventView.Holding] {
         guard let user else { return [] }
         var found: [EventView.Holding] = []
-        let reservations = try await PageRequest.all { try await platform.tickets.reservations.list(of: user, $0) }
+        let reservations = try await ListCursor { try await platform.tickets.reservations.list(of: user, $0) }.collect()
         for shown in reservations where shown.reservation.event == event.id {
             let reservation = shown.reservation
             let count = CountText.capital(CountText.number(reservation.places))
@@ -72,7 +72,7 @@ struct EventPages: PageGroup {
             default: break
             }
         }
-        let waiting = try await PageRequest.all { try await platform.tickets.waitlist.list(of: user, $0) }
+        let waiting = try await ListCursor { try await platform.tickets.waitlist.list(of: user, $0) }.collect()
         for shown in waiting where shown.entry.event == event.id && shown.status == .waiting {
             let count = CountText.number(shown.entry.quantity)
             let text = tr(shown.entry.quantity, "You wait for \(count) place", "You wait for \(count) places")
@@ -100,7 +100,7 @@ struct EventPages: PageGroup {
 
     @Sendable private func reserve(_ call: PageCall) async throws -> PageReply {
         let event: EventID = try call.id("event")
-        let types = try await platform.tickets.types.list(of: event, PageRequest(limit: TicketType.limit)).items
+        let types = try await platform.tickets.types.all(of: event)
         let choice = try call.read { form in PlaceChoice.read(&form, types.map(\.record)) }
         let key = try call.key(for: .createReservation, choosing: choice.json(event))
         let draft = ReservationDraft(event: event, items: choice.items, promoCode: choice.code)

@@ -32,15 +32,14 @@ struct Dashboard: Sendable {
         return (
             DashboardView.Figures(event, totals, places, funds.sales, inside: inside),
             DashboardView.Sales(places),
-            try await latest(),
+            try await latest(sales: places.capacity.sold > 0 ? latestSales() : []),
             totals.at
         )
     }
 
-    private func latest() async throws -> DashboardView.Latest {
+    private func latest(sales: [VisibleReservation]) async throws -> DashboardView.Latest {
         let clock = EventTimeFormatter(event, platform.services.now)
         let gifts = try await platform.causes.history(of: event.id, for: user, PageRequest(limit: Self.latestCount))
-        let sales = try await latestSales()
         let donors = gifts.page.items.compactMap { $0.donor(for: gifts.viewer) }
         let names = try await lookup.names(donors + sales.compactMap(\.reservation.buyer))
         let giftReturns = try await platform.causes.returns(of: gifts.page.items, to: event.id)
@@ -73,22 +72,12 @@ struct Dashboard: Sendable {
         return DashboardView.Latest(rows: latest)
     }
 
-    /// Returns the latest paid reservations. Many reservations are abandoned, so this reads increasingly large pages,
-    /// up to a limit.
+    /// Returns the latest paid reservations. Many reservations are abandoned.
     private func latestSales() async throws -> [VisibleReservation] {
-        var sales: [VisibleReservation] = []
-        var after: [UInt8]?
-        for limit in [Self.latestCount, 50, 200] {
-            let page = try await platform.tickets.reservations.list(
-                of: event.id,
-                for: user,
-                PageRequest(limit: limit, after: after)
-            )
-            sales += page.items.filter { $0.status == .paid }
-            after = page.next
-            if after == nil || sales.count >= Self.latestCount { break }
+        let reservations = ListCursor(pageSize: 50) {
+            try await platform.tickets.reservations.list(of: event.id, for: user, $0)
         }
-        return Array(sales.prefix(Self.latestCount))
+        return try await reservations.collect(limit: Self.latestCount) { $0.status == .paid }.items
     }
 
     /// Returns the full view for the initial page load.

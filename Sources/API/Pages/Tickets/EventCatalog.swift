@@ -11,8 +11,8 @@ struct EventCatalog: Sendable {
         try await withThrowingTaskGroup(of: (Event, [TicketType]).self) { group in
             for id in ids {
                 group.addTask {
-                    let types = try await platform.tickets.types.list(of: id, PageRequest(limit: TicketType.limit))
-                    return (try await platform.events.event(id).record, types.items.map(\.record))
+                    let types = try await platform.tickets.types.all(of: id)
+                    return (try await platform.events.event(id).record, types.map(\.record))
                 }
             }
             for try await (event, types) in group {

@@ -56,28 +56,11 @@ struct TicketPages: PageGroup {
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let page = try await call.page(
-            limit: Self.pageSize,
-            of: { try await platform.tickets.holders.list(of: call.user(), $0) },
-            sorted: { try await comingFirst($0) }
-        )
+        let page = try await platform.tickets.holders.listByDate(of: call.user(), call.page(limit: Self.pageSize))
         let catalog = try await EventCatalog(page.items.map(\.ticket.event), platform)
         let list = try await TicketListView(page.items, othersTitle: tr("Earlier"), catalog, platform)
         let view = View(list: list, hasNone: list.passes.isEmpty && call.query["cursor"] == nil, more: call.next(page))
         return .page("tickets", view, title: tr("Your tickets"))
-    }
-
-    /// Returns the tickets that admit, soonest first, and then the others, latest first.
-    private func comingFirst(_ tickets: [VisibleTicket]) async throws -> [VisibleTicket] {
-        let (events, now) = (try await platform.events.events(tickets.map(\.ticket.event)), platform.services.now)
-        func order(_ ticket: Ticket) -> (Instant, EventID, TicketID) {
-            (events[ticket.event]?.record.details.starts ?? .latest, ticket.event, ticket.id)
-        }
-        func admits(_ shown: VisibleTicket) -> Bool {
-            events[shown.ticket.event].map { shown.admits(to: $0.record, at: now) } ?? false
-        }
-        let sorted = tickets.sorted { order($0.ticket) < order($1.ticket) }
-        return sorted.filter(admits) + sorted.filter { !admits($0) }.reversed()
     }
 
     // MARK: One ticket

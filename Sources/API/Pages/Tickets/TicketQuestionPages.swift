@@ -38,7 +38,7 @@ struct TicketQuestionPages: OrganizerPageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let types = try await platform.tickets.types.list(of: event.id, PageRequest(limit: TicketType.limit)).items
+        let types = try await platform.tickets.types.all(of: event.id)
         var form = call.form
         if !form.isTicked("id0") {
             Self.fill(&form, with: try await platform.tickets.attendees.questions(of: event.id))

@@ -39,7 +39,7 @@ struct WaitlistPages: PageGroup {
         let (id, user): (EventID, UserID) = (try call.id("event"), try call.user())
         let event = try await platform.events.event(id, visibleTo: call.actor()).record
         let type = try await type(of: id, call)
-        let own = try await PageRequest.all { try await platform.tickets.waitlist.list(of: user, $0) }
+        let own = try await ListCursor { try await platform.tickets.waitlist.list(of: user, $0) }.collect()
         if let shown = own.first(where: { $0.entry.type == type.id && [.waiting, .offered].contains($0.status) }) {
             if let reservation = shown.entry.reservation { return .redirect("/reservations/\(reservation)") }
             let count = CountText.number(shown.entry.quantity)
@@ -105,7 +105,7 @@ struct WaitlistPages: PageGroup {
             try await call.repeating { try await waitlist.leave(id, by: user) }
         } catch let error as DomainError where error.matches(ReservationRoutes.inProgress) {
             // The reservation's page shows the status of the payment.
-            let own = try await PageRequest.all { try await waitlist.list(of: user, $0) }
+            let own = try await ListCursor { try await waitlist.list(of: user, $0) }.collect()
             guard let offer = own.first(where: { $0.entry.id == id })?.entry.reservation else { throw error }
             return .redirect("/reservations/\(offer)")
         }

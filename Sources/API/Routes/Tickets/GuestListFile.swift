@@ -29,12 +29,10 @@ package struct GuestListFile: Sendable {
         ]
         let body = ResponseBody { writer in
             try await writer.write(ByteBuffer(bytes: csv.header))
-            var after: [UInt8]?
-            repeat {
-                let page = try await guests.entries(of: event, for: user, PageRequest(limit: 500, after: after))
+            var pages = ListCursor(pageSize: 500) { try await guests.entries(of: event, for: user, $0) }
+            while let page = try await pages.nextPage() {
                 if !page.items.isEmpty { try await writer.write(ByteBuffer(bytes: csv.rows(page.items))) }
-                after = page.next
-            } while after != nil
+            }
             try await writer.finish(nil)
             withExtendedLifetime(reservation) {}
         }

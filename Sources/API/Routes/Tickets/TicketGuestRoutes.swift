@@ -96,7 +96,6 @@ package struct TicketGuestRoutes: RouteGroup {
             Route(
                 .get("/v1/events/{event}/guests"),
                 "Lists an event's tickets with their names, oldest first. For staff of the event.",
-                details: "One request searches at most 10,000 tickets, so a page may be short although more follow.",
                 for: .users(foreign: 404),
                 query: [Self.search],
                 reply: .page(TicketGuestSchemas.guest)

@@ -54,8 +54,7 @@ extension Events {
             guard event.isHiddenByAdmin != isHidden else { return (event, stored.version) }
             event.isHiddenByAdmin = isHidden
             event.made = event.made ?? stored.version.instant
-            txn.put(event, at: EventKeys.event(id))
-            try await EventIndex.update(from: stored.record, to: event, in: txn)
+            try await txn.save(event, replacing: stored.record)
             for home in try await txn.homes(of: id).all {
                 let marker = EventKeys.openCause(id, event.currency, in: home)
                 if event.acceptsDonations { txn.put(EventKeys.open, at: marker.bytes) } else { txn.delete(marker) }
@@ -80,10 +79,10 @@ extension Events {
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
     package func approve(_ organization: OrganizationID, _ actor: Actor) async throws {
         // An operator account has a personal organization, but no record.
-        if organization != .personal(actor.user) {
-            let keys = [DomainKey.organization(organization), .user(UserID(organization.rawValue))]
-            let found = try await services.database.snapshot().entries(at: keys)
-            guard found.contains(where: { $0 != nil }) else { throw DomainError.notFound }
+        if organization != .personal(actor.user),
+            try await services.database.snapshot().displayName(of: organization) == nil
+        {
+            throw DomainError.notFound
         }
         try await approve(existing: organization, actor)
     }

@@ -52,14 +52,11 @@ extension Events {
 
     private func organizerNames(of events: [Event]) async throws -> [String?] {
         if events.isEmpty { return [] }
-        let keys = events.map { event in event.namedOrganization.map(DomainKey.organization) ?? .user(event.owner) }
-        let found = try await services.database.snapshot().entries(at: keys)
-        return try events.indices.map { index in
-            guard let entry = found[index] else { return nil }
-            guard events[index].namedOrganization == nil else {
-                return try Stored<Organization>(entry, at: keys[index].bytes).record.name
-            }
-            return try Stored<User>(entry, at: keys[index].bytes).record.username.description
+        let snapshot = try await services.database.snapshot()
+        var organizations = try await snapshot.organizations(events.compactMap(\.namedOrganization))[...]
+        var owners = try await snapshot.users(events.filter(\.isPersonal).map(\.owner))[...]
+        return events.map {
+            $0.isPersonal ? owners.removeFirst()?.username.description : organizations.removeFirst()?.name
         }
     }
 }

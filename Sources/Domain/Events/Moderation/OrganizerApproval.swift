@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension Table {
-    /// organization → ``OrganizerApproval``; all in one bucket, so that one read serves a list of events
-    package static let organizerApprovals = Table(0x4E)
-}
-
 /// An admin's decision that an organization's events may appear on the start page. A user is approved through their
 /// personal organization.
 package struct OrganizerApproval: Record, Hashable {
@@ -14,7 +9,8 @@ package struct OrganizerApproval: Record, Hashable {
     package let since: Instant
     package var unknownFields = UnknownFields()
 
-    static let all = DomainKey(.organizerApprovals, in: Bucket(of: "events"))
+    /// One bucket, so that one read serves a list of events.
+    static let all = DomainKey(.organizerApprovals, in: EventKeys.listBucket)
 
     package static func key(_ organization: OrganizationID) -> DomainKey { all.appending(organization) }
 

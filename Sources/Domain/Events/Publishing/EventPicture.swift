@@ -1,10 +1,5 @@
 package import DomainCore
 
-extension Table {
-    /// event │ size → ``PictureContent``.
-    static let eventPictures = Table(0x7C)
-}
-
 /// Describes an event's picture. Its JPEG files are written in the same commit as the event.
 package struct EventPicture: Record, Hashable {
     package enum Size: String, Sendable, CaseIterable {

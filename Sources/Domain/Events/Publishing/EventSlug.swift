@@ -1,11 +1,6 @@
 internal import DomainCore
 internal import KVStore
 
-extension Table {
-    /// slug → the event that it names.
-    static let eventSlugs = Table(0x7B)
-}
-
 /// The readable part of an event's short URL, such as `clean-water`.
 ///
 /// A slug is never released, because posters and QR codes outlive a change of the URL. An event's former slugs keep
@@ -48,13 +43,12 @@ package enum EventSlug {
         }
     }
 
-    /// Claims the event's slug, if it is new.
+    /// Claims the event's slug, if it is new. The event must then be saved in the same transaction.
     static func claim(for event: inout Event, in txn: Transaction) async throws {
         guard let slug = event.details.slug, !event.slugs.contains(slug) else { return }
         let isTaken = try await txn.get(key(slug).bytes) != nil
         if let error = refusal(isTaken: isTaken, claimed: event.slugs.count) { throw error }
         event.slugs.append(slug)
-        txn.put(EventListing(event.id), at: key(slug))
     }
 
     private static func refusal(isTaken: Bool, claimed: Int) -> DomainError? {

@@ -26,8 +26,7 @@ extension Events {
             event.isDraft = false
             try await EventSlug.derive(for: &event, in: txn)
             try await EventSlug.claim(for: &event, in: txn)
-            try await EventIndex.update(from: stored.record, to: event, in: txn)
-            txn.put(event, at: EventKeys.event(id))
+            try await txn.save(event, replacing: stored.record)
             if event.acceptsDonations {
                 for home in try await txn.homes(of: id).all {
                     txn.put(EventKeys.open, at: EventKeys.openCause(id, event.currency, in: home).bytes)
@@ -82,7 +81,7 @@ extension Events {
             if new != nil, let error = pictureRefusal(event) { throw error }
             event.picture = new?.picture
             event.made = event.made ?? stored.version.instant
-            txn.put(event, at: EventKeys.event(id))
+            try await txn.save(event, replacing: stored.record)
             for size in EventPicture.Size.allCases {
                 let key = EventPicture.key(size, of: id)
                 guard let new else {

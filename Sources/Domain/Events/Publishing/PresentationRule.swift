@@ -1,6 +1,6 @@
 internal import DomainCore
 
-/// Checks that events and their slugs and picture files refer to each other.
+/// Checks that an event has claimed its slug, and that events and their picture files refer to each other.
 struct PresentationRule: VerificationRule {
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         switch item.table {
@@ -9,14 +9,7 @@ struct PresentationRule: VerificationRule {
             if let slug = event.details.slug, !event.slugs.contains(slug) {
                 report.breach("event-slug", "event \(event.id) has not claimed its slug")
             }
-            return Self.slugs(of: event) + Self.files(of: event)
-        case .eventSlugs:
-            let id = try item.record(EventListing.self).id
-            return [
-                Expectation("event-slug", EventKeys.event(id), "event \(id), which a slug names,") { (event: Event) in
-                    event.slugs.contains { (try? item.require(EventSlug.key($0))) != nil }
-                }
-            ]
+            return Self.files(of: event)
         case .eventPictures:
             var key = item.key
             let (id, digest) = (EventID(try key.number()), try item.record(PictureContent.self).digest)
@@ -26,14 +19,6 @@ struct PresentationRule: VerificationRule {
                 }
             ]
         default: return []
-        }
-    }
-
-    private static func slugs(of event: Event) -> [Expectation] {
-        event.slugs.map { slug in
-            Expectation("event-slug", EventSlug.key(slug), "the slug \(slug) of event \(event.id)") {
-                (entry: EventListing) in entry.id == event.id
-            }
         }
     }
 

@@ -2,11 +2,6 @@ package import DomainCore
 package import DomainEvents
 package import KVStore
 
-extension Table {
-    /// event │ 1 (sold), 2 (used), or 3 and a quarter hour → counter of the tickets that have ``Ticket/countedAt``
-    static let ticketCounts = Table(0xCB)
-}
-
 /// How many of an event's tickets were sold when, and how many were used.
 ///
 /// The commit that sells, uses or ends a ticket also changes the counters, if the ticket has ``Ticket/countedAt``.
@@ -50,7 +45,7 @@ package struct TicketCounts: Hashable, Sendable {
         isComplete = counted[0] == places.capacity.sold
         var used = counted[1]
         if counted[0] != places.capacity.sold {
-            try await snapshot.forEachPageOfTickets(of: event.id) { tickets in
+            try await snapshot.allTickets(of: event.id).forEachPage { tickets in
                 used += Int64(tickets.count { $0.record.countedAt == nil && $0.record.use != nil })
             }
         }
@@ -62,18 +57,12 @@ package struct TicketCounts: Hashable, Sendable {
     /// - Parameter snapshot: The snapshot that these counts were read from.
     package func history(in snapshot: Snapshot) async throws -> [QuarterHour: Int64] {
         var history: [QuarterHour: Int64] = [:]
-        let prefix = Self.key(.soldInPeriod, event)
-        var after: [UInt8]?
-        repeat {
-            let page = try await snapshot.entries(under: prefix, PageRequest(limit: 1_000, after: after))
-            for (item, suffix) in zip(page.items, page.places) {
-                guard case .counter(let count) = item.entry.content else { throw RecordError("expected a counter") }
-                history[QuarterHour(number: suffix.reduce(0) { $0 << 8 | UInt64($1) })] = count
-            }
-            after = page.next
-        } while after != nil
+        for try await item in snapshot.allEntries(under: Self.key(.soldInPeriod, event)) {
+            let row = try ScannedEntry(item)
+            history[QuarterHour(number: try row.number(at: 9))] = try row.counter()
+        }
         if isComplete { return history }
-        try await snapshot.forEachPageOfTickets(of: event) { tickets in
+        try await snapshot.allTickets(of: event).forEachPage { tickets in
             for (_, soldAt) in try await Self.uncounted(tickets, snapshot) {
                 history[QuarterHour(of: soldAt), default: 0] += 1
             }
@@ -104,32 +93,27 @@ package struct TicketCounts: Hashable, Sendable {
         if ticket.countedAt != nil { try txn.add(delta, to: key(.used, ticket.event).bytes) }
     }
 
-    /// Counts one page of an event's tickets of earlier releases. Needs feature level 3.
-    ///
-    /// - Returns: The cursor of the next page, or nil after the last.
-    /// - Throws: ``TransactionError`` `refused` if a ticket has changed meanwhile. Repeat the step then.
+    /// Counts those tickets that are from earlier releases. It is safe to repeat, and needs feature level 3.
     package static func backfill(
-        _ event: EventID,
-        after cursor: [UInt8]?,
+        _ tickets: [Stored<Ticket>],
+        from snapshot: Snapshot,
         in database: Database
-    ) async throws -> [UInt8]? {
-        let snapshot = try await database.snapshot()
-        let page: Page<Stored<Ticket>> =
-            try await snapshot.records(under: TicketKeys.tickets(of: event), PageRequest(after: cursor))
-        let tickets = try await uncounted(page.items, snapshot)
-        if tickets.isEmpty { return page.next }
-        _ = try await database.transact { txn in
-            for (stored, soldAt) in tickets {
-                var ticket = stored.record
-                let key = TicketKeys.ticket(ticket.id, of: event)
-                ticket.countedAt = soldAt
-                txn.check(key.bytes, .hasVersion(stored.version))
-                txn.put(ticket, at: key)
-                try add(1, for: ticket, in: txn)
-                if ticket.use != nil { try addUse(of: ticket, in: txn) }
+    ) async throws {
+        let (tickets, batchSize) = (try await uncounted(tickets, snapshot), 25)
+        for start in stride(from: 0, to: tickets.count, by: batchSize) {
+            _ = try await database.transact { txn in
+                for (seen, soldAt) in tickets[start...].prefix(batchSize) {
+                    guard let old = try await txn.storedTicket(seen.record.id, of: seen.record.event)?.record,
+                        old.countedAt == nil, old.takesPlace
+                    else { continue }
+                    var ticket = old
+                    ticket.countedAt = soldAt
+                    try await txn.save(ticket, replacing: old)
+                    try add(1, for: ticket, in: txn)
+                    if ticket.use != nil { try addUse(of: ticket, in: txn) }
+                }
             }
         }
-        return page.next
     }
 
     /// Returns the tickets that take a place and are not counted, with their times of sale.
@@ -143,18 +127,5 @@ package struct TicketCounts: Hashable, Sendable {
             at: tickets.map { TicketKeys.event(of: $0.record.id) }
         )
         return zip(tickets, entries).map { ($0, $1.version.instant) }
-    }
-}
-
-extension Snapshot {
-    /// Reads all tickets of an event, oldest first.
-    package func forEachPageOfTickets(of event: EventID, _ body: ([Stored<Ticket>]) async throws -> Void) async throws {
-        var after: [UInt8]?
-        repeat {
-            let page: Page<Stored<Ticket>> =
-                try await records(under: TicketKeys.tickets(of: event), PageRequest(limit: 1_000, after: after))
-            try await body(page.items)
-            after = page.next
-        } while after != nil
     }
 }

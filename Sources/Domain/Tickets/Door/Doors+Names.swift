@@ -30,18 +30,20 @@ extension Doors {
         let database = context.services.database
         guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         _ = try await database.transact { txn in
-            var ticket = try await txn.ticket(id).record
+            let old = try await txn.ticket(id).record
+            var ticket = old
             try await context.requireStaff(user, ticket.event, in: txn)
             // A refunded ticket that was used keeps its place, so its admission stays.
             guard ticket.status == .used, let use = ticket.use, usedAt ?? use.at == use.at else { return }
             let scans: [Stored<CheckIn>] = try await txn.allRecords(under: TicketKeys.scans(of: id, at: ticket.event))
-            for var scan in scans.map(\.record) where scan.result == .valid && scan.undoneAt == nil {
-                (scan.undoneAt, scan.undoneBy) = (try await txn.now(), user)
-                txn.put(scan, at: TicketKeys.scan(scan.nonce, of: id, at: ticket.event))
+            for scan in scans.map(\.record) where scan.result == .valid && scan.undoneAt == nil {
+                var undone = scan
+                (undone.undoneAt, undone.undoneBy) = (try await txn.now(), user)
+                try await txn.save(undone, replacing: scan)
             }
             try TicketCounts.addUse(-1, of: ticket, in: txn)
             (ticket.status, ticket.use) = (.valid, nil)
-            txn.put(ticket, at: TicketKeys.ticket(id, of: ticket.event))
+            try await txn.save(ticket, replacing: old)
         }
     }
 }

@@ -1,11 +1,6 @@
 internal import DomainCore
 internal import KVStore
 
-extension Table {
-    /// event │ ``ShortTicketCode/locator`` │ ticket → ``TicketIndexEntry``
-    static let shortTicketCodes = Table(0xB5)
-}
-
 /// A ticket's code for typing: eight digits of Crockford's base 32, such as `7K3M-Q9XA`.
 ///
 ///     locator: 20 bits of a hash of the ticket's id │ proof: the first 20 bits of the signature in its full code
@@ -70,13 +65,11 @@ extension TicketContext {
     /// Returns the full code that a short one stands for, also if the ticket has been passed on since.
     func fullCode(of short: ShortTicketCode, at event: EventID) async throws -> (TicketCode, [UInt8])? {
         let snapshot = try await services.database.snapshot()
-        let listed: Page<Stored<TicketIndexEntry>> =
-            try await snapshot.records(under: ShortTicketCode.keys(short.locator, of: event), PageRequest(limit: 100))
-        guard !listed.items.isEmpty,
+        let list = ShortTicketCode.keys(short.locator, of: event)
+        let tickets = try await snapshot.all(Ticket.byShortCode, under: list).collect()
+        guard !tickets.isEmpty,
             let sales = try await snapshot.record(TicketSales.self, at: TicketKeys.sales(of: event))?.record
         else { return nil }
-        let tickets: [Stored<Ticket>] =
-            try await snapshot.records(at: listed.items.map { TicketKeys.ticket($0.record.ticket, of: event) })
         for age in 0..<UInt16(8) {
             for var ticket in tickets.map(\.record) where ticket.revision > age {
                 ticket.revision -= age

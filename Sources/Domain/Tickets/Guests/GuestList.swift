@@ -16,18 +16,11 @@ package struct GuestListEntry: Hashable, Sendable {
 }
 
 /// The tickets of an event with their names, oldest first.
-///
-/// An organizer can give a ticket to any user without asking. A holder's account is therefore shown only if they bought
-/// the ticket, and their address also if the ticket was passed on to that address.
 package struct GuestList: Sendable {
-    /// The most tickets that one request searches.
-    private static let searchLimit = 10_000
 
     let context: TicketContext
 
     /// Returns the entries that match a search, for organizers and door staff.
-    ///
-    /// A page ends early, with a cursor, once ``searchLimit`` tickets have been searched.
     ///
     /// - Parameter search: Words of a name, a ticket type or, for organizers, an address; or a ticket's number.
     /// - Throws: ``DomainError`` `not-found`, also if the user is not staff; or ``TransactionError``.
@@ -45,23 +38,23 @@ package struct GuestList: Sendable {
             return Page(items: try await reader.entries([found.record]), places: [place], next: nil)
         }
         let words = TextSearch(search)
-        let batch = words.isEmpty ? page.limit : 500
-        var (items, places, after): ([GuestListEntry], [[UInt8]], [UInt8]?) = ([], [], page.after)
-        for _ in 0..<(words.isEmpty ? 1 : Self.searchLimit / batch) {
-            let found: Page<Stored<Ticket>> = try await reader.snapshot.records(
-                under: TicketKeys.tickets(of: id),
-                PageRequest(limit: batch, after: after)
-            )
-            for (entry, place) in zip(try await reader.entries(found.items.map(\.record)), found.places)
-            where words.isEmpty || words.matches([entry.name, entry.buyerName, entry.email, entry.typeName]) {
-                if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
-                items.append(entry)
-                places.append(place)
-            }
-            after = found.next
-            if after == nil { break }
+        if words.matchesNothing { return Page(items: [], places: [], next: nil) }
+        if words.isEmpty { return try await reader.entries(reader.snapshot.tickets(of: id, page)) }
+        let index = try await TicketSearch(
+            words,
+            at: id,
+            types: reader.offer?.types ?? [],
+            fields: reader.isOrganizer ? [.names, .address] : [.names],
+            in: reader.snapshot
+        )
+        let pageSize = index == nil ? 500 : max(page.limit, PageRequest.usualLimit)
+        let candidates = ListCursor(pageSize: pageSize, after: page.after) { request in
+            guard let index else { return try await reader.entries(reader.snapshot.tickets(of: id, request)) }
+            return try await reader.entries(index.candidates(request))
         }
-        return Page(items: items, places: places, next: after)
+        return try await candidates.collect(limit: page.limit) {
+            words.matches($0.name, $0.buyerName, $0.email, $0.typeName)
+        }
     }
 
     /// Returns the entry of one ticket, or nil if the event has no such ticket.
@@ -84,7 +77,7 @@ package struct GuestList: Sendable {
 
     private func reader(of id: EventID, for user: UserID) async throws -> Reader {
         let snapshot = try await context.services.database.snapshot()
-        guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record,
+        guard let event = try await snapshot.event(id),
             try await context.isStaff(user, event, in: snapshot)
         else { throw DomainError.notFound }
         return Reader(
@@ -100,36 +93,23 @@ package struct GuestList: Sendable {
         let isOrganizer: Bool
 
         func entries(_ tickets: [Ticket]) async throws -> [GuestListEntry] {
-            if tickets.isEmpty { return [] }
-            var seen: Set<ReservationID> = []
-            let keys = tickets.filter { seen.insert($0.reservation).inserted }
-                .map { TicketKeys.reservation($0.reservation, of: $0.buyer) }
-            var stored: [Stored<Reservation>] = []
-            for case (let key, let entry?) in zip(keys, try await snapshot.entries(at: keys)) {
-                stored.append(try Stored(entry, at: key.bytes))
-            }
-            let reservations = Dictionary(uniqueKeysWithValues: stored.map { ($0.record.id, $0.record) })
-            let ids = Set(tickets.flatMap { [$0.buyer, $0.holder] }).sorted()
-            var profiles: [UserID: Profile] = [:]
-            for (id, entry) in zip(ids, try await snapshot.entries(at: ids.map { .user($0) })) {
-                profiles[id] = try entry.map { try Stored<User>($0, at: DomainKey.user(id).bytes).record.profile }
-            }
-            return tickets.map { entry($0, reservations[$0.reservation], profiles) }
+            zip(tickets, try await snapshot.names(on: tickets)).map(entry)
         }
 
-        private func entry(_ ticket: Ticket, _ sale: Reservation?, _ profiles: [UserID: Profile]) -> GuestListEntry {
-            let isBought = sale?.isComplimentary == false
-            let buyerName = ticket.buyer.isGuest ? sale?.guest?.name : isBought ? profiles[ticket.buyer]?.name : nil
-            let isWithBuyer = isBought && ticket.holder == ticket.buyer
+        func entries(_ page: Page<Stored<Ticket>>) async throws -> Page<GuestListEntry> {
+            Page(items: try await entries(page.items.map(\.record)), places: page.places, next: page.next)
+        }
+
+        private func entry(_ ticket: Ticket, _ names: TicketNames) -> GuestListEntry {
             var entry = GuestListEntry(
                 ticket: ticket,
                 typeName: offer?.type(ticket.type)?.details.name ?? "",
-                name: ticket.attendee?.name ?? (isWithBuyer ? buyerName : nil),
-                buyerName: buyerName
+                name: names.attendee,
+                buyerName: names.buyer
             )
             if offer?.sales.status == .cancelled, ticket.status != .refunded { entry.ticket.status = .cancelled }
             if !isOrganizer { entry.ticket.attendee?.answers = [] }
-            if isOrganizer, isWithBuyer || ticket.isPassedByMail { entry.email = profiles[ticket.holder]?.email }
+            if isOrganizer { entry.email = names.address }
             return entry
         }
     }

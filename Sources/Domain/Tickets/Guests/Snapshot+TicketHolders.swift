@@ -24,18 +24,22 @@ extension Snapshot {
     private func holdsOlderTicket(than ticket: Ticket) async throws -> Bool {
         let list = TicketKeys.tickets(of: ticket.holder)
         let place = list.place(of: TicketKeys.ticket(ticket.id, of: ticket.holder).bytes)
-        let older: Page<Stored<TicketIndexEntry>> = try await records(
-            under: list,
-            PageRequest(limit: 500, after: place)
-        )
-        return try await tickets(older.items.map(\.record), of: ticket.event).contains(where: \.isLive)
+        var older = ListCursor(pageSize: PageRequest.usualLimit, after: place) {
+            try await records(TicketIndexEntry.self, under: list, $0)
+        }
+        while let page = try await older.nextPage() {
+            if try await tickets(page.items.map(\.record), of: ticket.event).contains(where: \.isLive) { return true }
+        }
+        return false
     }
 
-    /// Returns the tickets for an event among a user's 1,000 newest, oldest first.
+    /// Returns a user's tickets for an event, oldest first.
     func tickets(of user: UserID, for event: EventID) async throws -> [Ticket] {
-        let listed: Page<Stored<TicketIndexEntry>> =
-            try await records(under: TicketKeys.tickets(of: user), PageRequest(limit: 1_000))
-        return try await tickets(listed.items.map(\.record).reversed(), of: event)
+        var found: [Ticket] = []
+        try await all(TicketIndexEntry.self, under: TicketKeys.tickets(of: user)).forEachPage { listed in
+            found += try await tickets(listed.map(\.record), of: event)
+        }
+        return found.reversed()
     }
 
     private func tickets(_ entries: [TicketIndexEntry], of event: EventID) async throws -> [Ticket] {

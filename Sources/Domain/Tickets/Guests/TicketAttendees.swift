@@ -48,12 +48,12 @@ package struct TicketAttendees: Sendable {
     package func setAttendees(_ attendees: [TicketAttendee], of id: ReservationID, by user: UserID) async throws {
         try requireLevel()
         _ = try await services.database.transact { txn in
-            let key = TicketKeys.reservation(id, of: user)
-            guard var held = try await txn.record(Reservation.self, at: key)?.record else { throw DomainError.notFound }
+            guard let old = try await txn.reservation(id, of: user) else { throw DomainError.notFound }
+            var held = old
             try held.requireHold(at: try await txn.now())
             let questions = try await txn.ticketSales(of: held.event).questions ?? TicketQuestions()
             held.attendees = try questions.checked(attendees, types: held.typesOfPlaces) { "/attendees/\($0)" }
-            txn.put(held, at: key)
+            try await txn.save(held, replacing: old)
         }
     }
 
@@ -63,8 +63,9 @@ package struct TicketAttendees: Sendable {
     package func setAttendee(_ attendee: TicketAttendee, of id: TicketID, by user: UserID) async throws {
         try requireLevel()
         _ = try await services.database.transact { txn in
-            var ticket = try await txn.ticket(id).record
-            guard let event = try await txn.record(Event.self, at: EventKeys.event(ticket.event))?.record,
+            let old = try await txn.ticket(id).record
+            var ticket = old
+            guard let event = try await txn.event(ticket.event),
                 let type = try await txn.record(TicketType.self, at: TicketKeys.type(ticket.type, of: event.id))?.record
             else { throw TransactionError.unreadable("ticket \(id) has no type") }
             let isOrganizer = try await context.organizers.mayOrganize(user, event, in: txn)
@@ -74,7 +75,8 @@ package struct TicketAttendees: Sendable {
             // The holder's erasure would not find the ticket again.
             txn.requireNotErased(ticket.holder)
             ticket.attendee = checked.isEmpty ? nil : checked
-            txn.put(ticket, at: TicketKeys.ticket(id, of: ticket.event))
+            try await txn.save(ticket, replacing: old)
+            try await txn.scheduleListing(ofChanged: ticket, at: services.now)
         }
     }
 

@@ -32,7 +32,7 @@ package enum TicketMail {
         var content = MailContent()
         let (words, site) = (TicketMailWords.in(mail.language), mail.settings.siteURL)
         guard let user = mail.user, let id = try await event(in: mail),
-            let stored = try await mail.snapshot.record(Event.self, at: EventKeys.event(id))
+            let stored = try await mail.snapshot.storedEvent(id)
         else { return content }
         content.organization = stored.record.organizationID
         if mail.isOne(of: [Notices.ticketReceived]) {
@@ -80,7 +80,7 @@ package enum TicketMail {
     private static func giver(in mail: MailContext) async throws -> String? {
         guard let giver = mail.text("giverId").flatMap({ UserID($0) }) else { return nil }
         guard giver.isGuest else {
-            return try await mail.snapshot.record(User.self, at: .user(giver))?.record.profile.name
+            return try await mail.snapshot.user(giver)?.profile.name
         }
         let ticket = try await mail.snapshot.ticket(TicketID(mail.subject.id)).record
         let key = TicketKeys.reservation(ticket.reservation, of: giver)

@@ -14,7 +14,10 @@ struct AnalyticsScenario: Scenario {
             1_500,
             { _ in
                 guard let event = client.pick(world.sales)?.event else { return }
-                try await client.attempt("a step of the backfill") { try await $0.analytics.backfill() }
+                try await client.attempt("a step of the backfill") { node in
+                    var backfills = Self.backfills(node)
+                    return try await Self.step(&backfills)
+                }
                 try await client.attempt("storing counters") { try await $0.analytics.storeCounters(of: event) }
             }
         )
@@ -33,11 +36,24 @@ struct AnalyticsScenario: Scenario {
     }
 
     func audit(_ node: PaymentNode, _ world: ScenarioWorld) async throws -> String? {
-        guard try await node.analytics.backfill() else { return "the backfill does not finish" }
+        var backfills = Self.backfills(node)
+        while try await !Self.step(&backfills) {}
         for sale in world.sales {
             if let violation = try await Self.violation(of: sale.event, node) { return violation }
         }
         return nil
+    }
+
+    private static func backfills(_ node: PaymentNode) -> Backfills {
+        Backfills(
+            node.database,
+            capabilities: [EventsCapability.self, TicketsCapability.self, AnalyticsCapability.self]
+        )
+    }
+
+    /// Throws the store's own error, by which the client tells an outage from a defect.
+    private static func step(_ backfills: inout Backfills) async throws -> Bool {
+        do { return try await backfills.step() } catch let error as BackfillError { throw error.cause }
     }
 
     private static func violation(of event: EventID, _ node: PaymentNode) async throws -> String? {
@@ -85,7 +101,7 @@ extension Totals {
         let spent = try await snapshot.counters(uses.map { EventFunds.spent($0, from: .sales, of: event) })
         let balance = try await snapshot.balance(of: .eventSales(event), PaymentNode.currency)
         var tickets: [Ticket] = []
-        try await snapshot.forEachPageOfTickets(of: event) { tickets += $0.map(\.record) }
+        try await snapshot.allTickets(of: event).forEachPage { tickets += $0.map(\.record) }
         self.init(
             gifts: totals.count,
             raised: totals.raised.amount,

@@ -2,11 +2,6 @@ internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
-extension Table {
-    /// organization or 0 │ list │ order → listing.
-    static let openEvents = Table(0xC9)
-}
-
 /// A list of the events that are open and not hidden. Each exists for the whole site and for every organization, so that
 /// a site that lists only approved organizers does not read the events of others.
 enum OpenEvents {
@@ -19,7 +14,7 @@ enum OpenEvents {
 
     /// - Parameter organization: Nil for the whole site.
     func prefix(of organization: OrganizationID?) -> DomainKey {
-        let lists = DomainKey(.openEvents, in: EventIndex.bucket).appending(organization?.rawValue ?? 0)
+        let lists = DomainKey(.openEvents, in: EventKeys.listBucket).appending(organization?.rawValue ?? 0)
         return switch self {
         case .causes(let currency): lists.appending(byte: 1).appending(currency?.code ?? "")
         case .byStart: lists.appending(byte: 2)
@@ -41,7 +36,7 @@ enum OpenEvents {
     }
 }
 
-/// The lists of the start page. Until the index is complete, they filter the newest few thousand events.
+/// The lists of the start page. Until the index is complete, they filter all events.
 extension Events {
     /// With more approved organizations than this, the site's list is filtered instead of merging theirs.
     private static let maxMergedLists = 100
@@ -89,16 +84,16 @@ extension Events {
         from time: Instant? = nil,
         limit: Int,
         _ filter: Filter,
-        where isIncluded: (Event) -> Bool
+        where isIncluded: @escaping (Event) -> Bool
     ) async throws(TransactionError) -> [Event] {
         let snapshot = try await services.database.snapshot()
         var filter = filter
         filter.status = .open
-        guard try await EventIndex.isComplete(in: snapshot) else {
-            let page = PageRequest(limit: time == nil ? limit : PageRequest.limits.upperBound)
-            return try await select(page, filter, snapshot, where: isIncluded) { part throws(TransactionError) in
-                try await snapshot.allEvents(part)
-            }.items.map(\.record)
+        guard try await snapshot.isReadable(Event.openLists) else {
+            let all = ListCursor(pageSize: PageRequest.usualLimit) { page throws(TransactionError) in
+                try await select(page, filter, snapshot, where: isIncluded, from: snapshot.allEvents)
+            }
+            return try await all.collect(limit: time == nil ? limit : .max).items.map(\.record)
         }
         var prefixes = [list.prefix(of: nil)]
         if filter.listings == [.listed] {
@@ -109,12 +104,12 @@ extension Events {
             if approved.next == nil { prefixes = approved.items.map { list.prefix(of: $0.record.organization) } }
         }
         guard let first = prefixes.first else { return [] }
-        let page = PageRequest(
-            limit: limit,
-            after: time.map { first.place(of: first.appending($0.milliseconds).bytes) }
-        )
-        return try await select(page, filter, snapshot, where: isIncluded) { part throws(TransactionError) in
-            try await snapshot.events(listedIn: snapshot.entries(under: prefixes, part))
-        }.items.map(\.record)
+        let start = time.map { first.place(of: first.appending($0.milliseconds).bytes) }
+        let listed = ListCursor(pageSize: limit, after: start) { page throws(TransactionError) in
+            try await select(page, filter, snapshot, where: isIncluded) { part throws(TransactionError) in
+                try await snapshot.events(listedIn: snapshot.entries(under: prefixes, part))
+            }
+        }
+        return try await listed.collect(limit: limit).items.map(\.record)
     }
 }

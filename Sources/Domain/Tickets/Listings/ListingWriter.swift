@@ -1,0 +1,89 @@
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Rebuilds listings from a snapshot.
+///
+/// It locks none of the records that it copies, because every change of them is followed by another rebuild. Each
+/// rebuild checks the listing's version and writes it, even unchanged, so an older snapshot never overwrites a newer one.
+struct ListingWriter {
+    /// Leaves room for the jobs that share a transaction. One listing has at most about 500 operations.
+    private static let maxOperations = 700
+    private static let ticketsPerRead = 500
+
+    private let database: Database
+
+    init(_ database: Database) { self.database = database }
+
+    /// The listings of one transaction.
+    struct Batch: Sendable {
+        fileprivate var changes: [(old: Stored<TicketListing>?, new: TicketListing)] = []
+        fileprivate var operations = 0
+
+        func write(in txn: Transaction) async throws(TransactionError) {
+            for (old, new) in changes {
+                txn.check(TicketListing.table.key(new).bytes, old.map { .hasVersion($0.version) } ?? .isAbsent)
+                try await txn.save(new, replacing: old?.record)
+            }
+        }
+    }
+
+    /// On return, the listings reflect every commit before the call.
+    func refresh(_ tickets: [TicketIndexEntry]) async throws {
+        if !tickets.isEmpty { try await commit(Self.plan(tickets, database.snapshot())) }
+    }
+
+    func commit(_ batches: [Batch]) async throws {
+        for batch in batches {
+            do {
+                _ = try await database.transact { try await batch.write(in: $0) }
+            } catch TransactionError.refused(.checkFailed, _) {
+                // Another rebuild came first, possibly from an older snapshot.
+                try await refresh(batch.changes.map { TicketIndexEntry($0.new.date.ticket, of: $0.new.date.event) })
+            }
+        }
+    }
+
+    static func plan(_ tickets: [TicketIndexEntry], _ snapshot: Snapshot) async throws -> [Batch] {
+        let tickets = Set(tickets).sorted { $0.ticket < $1.ticket }
+        var batches: [Batch] = []
+        for start in stride(from: 0, to: tickets.count, by: ticketsPerRead) {
+            for (old, new) in try await read(tickets[start...].prefix(ticketsPerRead), snapshot) {
+                let count = operations(from: old?.record, to: new)
+                if batches.last.map({ $0.operations + count > maxOperations }) ?? true { batches.append(Batch()) }
+                batches[batches.count - 1].changes.append((old, new))
+                batches[batches.count - 1].operations += count
+            }
+        }
+        return batches
+    }
+
+    private static func read(
+        _ references: ArraySlice<TicketIndexEntry>,
+        _ snapshot: Snapshot
+    ) async throws -> [(old: Stored<TicketListing>?, new: TicketListing)] {
+        let tickets: [Ticket] = try await snapshot.records(at: references.map(\.ticketKey)).map(\.record)
+        let keys = references.map { TicketListing.key($0.ticket, of: $0.event) }
+        let old = try await snapshot.entries(at: keys)
+        let (names, events) = try await (snapshot.names(on: tickets), snapshot.events(ofTickets: Array(references)))
+        return try tickets.indices.map { index in
+            let stored = try old[index].map { try Stored<TicketListing>($0, at: keys[index].bytes) }
+            return (stored, TicketListing(tickets[index], names[index], events[index]))
+        }
+    }
+
+    private static func operations(from old: TicketListing?, to new: TicketListing) -> Int {
+        TicketListing.indexes.reduce(2) {
+            $0 + Set($1.entries(new)).symmetricDifference(old.map($1.entries) ?? []).count
+        }
+    }
+}
+
+extension Snapshot {
+    /// Returns the event of each ticket, and reads each event once.
+    func events(ofTickets tickets: [TicketIndexEntry]) async throws(TransactionError) -> [Event] {
+        let ids = Set(tickets.map(\.event)).sorted()
+        let events = Dictionary(uniqueKeysWithValues: zip(ids, try await requiredEvents(ids)))
+        return tickets.compactMap { events[$0.event] }
+    }
+}

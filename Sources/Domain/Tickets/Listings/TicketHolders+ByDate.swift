@@ -1,0 +1,94 @@
+internal import DomainAccounts
+package import DomainCore
+internal import KVStore
+
+extension TicketHolders {
+    /// Returns a user's tickets with their codes: those that admit, soonest first, and then the others, latest first.
+    package func listByDate(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleTicket> {
+        let list = try await TicketsByDate(of: user, context)
+        let size = min(page.limit + 1, PageRequest.limits.upperBound)
+        // One more shows whether a next page has tickets.
+        let found = try await ListCursor(pageSize: size, after: page.after, list.page).collect(limit: page.limit + 1)
+        guard found.items.count > page.limit else { return found }
+        return Page(items: found.items.dropLast(), places: found.places.dropLast(), next: found.places[page.limit - 1])
+    }
+}
+
+/// The tickets of a user and their guest user. A cursor is
+///
+///     section │ start │ event │ ticket        inverted in the second section
+///
+/// The first section sorts the index entries of all events that are not over, because a running event may have started
+/// at any time. The second, which grows with the years, is read a page at a time.
+private struct TicketsByDate {
+    private static let admitting: UInt8 = 1
+    private static let others: UInt8 = 2
+
+    private let context: TicketContext
+    private let snapshot: Snapshot
+    private let holders: [UserID]
+    private let isIndexed: Bool
+    /// The tickets that the index may lack: the pending ones, or all until it is complete.
+    private let unlisted: [TicketDate]
+    private let unlistedIDs: Set<TicketID>
+    private var unfinished: [TicketDate] = []
+
+    private var now: Instant { snapshot.timestamp.instant }
+
+    init(of user: UserID, _ context: TicketContext) async throws {
+        let snapshot = try await context.services.database.snapshot()
+        (self.context, self.snapshot) = (context, snapshot)
+        holders = [user, try await snapshot.guestUser(of: user)].compactMap(\.self)
+        isIndexed = try await snapshot.state(of: TicketListing.backfill) == .readable
+        var tickets: [TicketIndexEntry] = []
+        for holder in holders {
+            if isIndexed {
+                let pending = snapshot.all(
+                    PendingListing.ofHolder,
+                    under: Table.pendingListingsOfUsers.rows(of: holder)
+                )
+                tickets += try await pending.collect().flatMap(\.record.references)
+            } else {
+                tickets += try await snapshot.allRecords(TicketIndexEntry.self, under: TicketKeys.tickets(of: holder))
+                    .map(\.record)
+            }
+        }
+        unlisted = zip(tickets, try await snapshot.events(ofTickets: tickets)).map { TicketDate($0.ticket, $1) }
+        unlistedIDs = Set(tickets.map(\.ticket))
+        let byEnd = ListCursor(after: now.milliseconds.keyBytes) { [self] in try await listed(in: .ticketsByEnd, $0) }
+        unfinished = (unlisted + (try await byEnd.collect())).filter { $0.overAt > now }
+    }
+
+    func page(_ request: PageRequest) async throws -> Page<VisibleTicket> {
+        let section = request.after?.first == Self.others ? Self.others : Self.admitting
+        let start = request.after.flatMap { $0.count > 1 ? Array($0.dropFirst()) : nil }
+        let dates = try await dates(in: section, PageRequest(limit: request.limit, after: start))
+        let shown = try await context.tickets(dates.items.map { ($0.ticket, $0.event) }, for: nil, snapshot)
+        let kept = shown.indices.filter { index in
+            let admits = shown[index].ticket.status == .valid && dates.items[index].overAt > now
+            // The former holder has entries until a transferred ticket is listed again.
+            return holders.contains(shown[index].ticket.holder) && admits == (section == Self.admitting)
+        }
+        return Page(
+            items: kept.map { shown[$0] },
+            places: kept.map { [section] + dates.places[$0] },
+            next: dates.next.map { [section] + $0 } ?? (section == Self.admitting ? [Self.others] : nil)
+        )
+    }
+
+    private func dates(in section: UInt8, _ request: PageRequest) async throws -> Page<TicketDate> {
+        if section == Self.admitting {
+            return Page(union: [], and: unfinished.map { ($0.order.flatMap(\.keyBytes), $0) }, request)
+        }
+        let others = unlisted.map { date in (date.order.flatMap { (~$0).keyBytes }, date) }
+        return Page(union: [try await listed(in: .ticketsByStart, request)], and: others, request)
+    }
+
+    private func listed(in index: Table, _ request: PageRequest) async throws -> Page<TicketDate> {
+        guard isIndexed else { return Page(items: [], places: [], next: nil) }
+        let page = try await snapshot.entries(under: holders.map(index.rows(of:)), request)
+            .map { try Stored<TicketDate>($0.entry, at: $0.key).record }
+        let kept = zip(page.items, page.places).filter { !unlistedIDs.contains($0.0.ticket) }
+        return Page(items: kept.map(\.0), places: kept.map(\.1), next: page.next)
+    }
+}

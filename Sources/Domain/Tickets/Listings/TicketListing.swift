@@ -1,0 +1,84 @@
+internal import DomainCore
+internal import DomainEvents
+
+/// A copy of the names and dates by which a ticket is found. They are spread over the ticket, its reservation, its
+/// event and two users, and an index is a function of one record. Belongs to feature level 4.
+///
+///     sale, transfer, new name ──▶ PendingListing ──▶ ListPendingTickets ──┐
+///     profile or event changed ──▶ RelistTickets ──────────────────────────┼──▶ ListingWriter ──▶ listing, indexes
+///     erasure, backfill ───────────────────────────────────────────────────┘
+///
+/// A sale of a hundred tickets could not write their entries in its own transaction. Readers add the pending tickets to
+/// those of an index, and take everything that they show from the original records.
+struct TicketListing: Record, Hashable {
+    let date: TicketDate
+    let type: TicketTypeID
+    let holder: UserID
+    let names: TicketNames
+    var unknownFields = UnknownFields()
+
+    /// Writers begin with the feature level, so that a sale needs no read. The scan rewrites every listing, and so
+    /// corrects those that a node left stale before it knew the level.
+    static let backfill: Backfill = {
+        let usual = Backfill("ticket-listings", since: .declaredTables)
+        return Backfill(usual.name, since: usual.level, stateKey: usual.stateKey, isWrittenFromLevel: true)
+    }()
+
+    init(_ ticket: Ticket, _ names: TicketNames, _ event: Event) {
+        (date, type, holder) = (TicketDate(ticket.id, event), ticket.type, ticket.holder)
+        self.names = names
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        date = try reader.record(1)
+        type = try reader.id(2)
+        holder = try reader.id(3)
+        names = TicketNames(
+            attendee: try reader.text(ifPresent: 4),
+            buyer: try reader.text(ifPresent: 5),
+            address: try reader.text(ifPresent: 6)
+        )
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.record(1, date)
+        writer.id(2, type)
+        writer.id(3, holder)
+        writer.text(4, names.attendee)
+        writer.text(5, names.buyer)
+        writer.text(6, names.address)
+    }
+}
+
+/// A ticket with the dates of its event. A missing date is ``Instant/latest``.
+struct TicketDate: Record, Hashable {
+    let ticket: TicketID
+    let event: EventID
+    let starts: Instant
+    let overAt: Instant
+    var unknownFields = UnknownFields()
+
+    init(_ ticket: TicketID, _ event: Event) {
+        self.ticket = ticket
+        self.event = event.id
+        starts = event.details.starts ?? .latest
+        overAt = event.details.overAt ?? .latest
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        ticket = try reader.id(1)
+        event = try reader.id(2)
+        starts = try reader.instant(3)
+        overAt = try reader.instant(4)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, ticket)
+        writer.id(2, event)
+        writer.instant(3, starts)
+        writer.instant(4, overAt)
+    }
+
+    /// The sort key of a user's tickets.
+    var order: [UInt64] { [starts.milliseconds, event.rawValue, ticket.rawValue] }
+}

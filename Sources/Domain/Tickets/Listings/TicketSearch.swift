@@ -1,0 +1,47 @@
+internal import DomainCore
+internal import KVStore
+
+/// Finds the tickets of an event that may match a search, with the order and the cursors of the list of all its tickets.
+struct TicketSearch {
+    private let snapshot: Snapshot
+    private let event: EventID
+    private let words: WordSearch
+    /// The lists of the types whose tickets match regardless of their names.
+    private let typeLists: [DomainKey]
+    private let pending: [TicketID]
+
+    /// Returns nil if the index is incomplete or does not narrow the search.
+    init?(
+        _ search: TextSearch,
+        at event: EventID,
+        types: [TicketType],
+        fields: [TicketListing.Field],
+        in snapshot: Snapshot
+    ) async throws {
+        guard try await snapshot.state(of: TicketListing.backfill) == .readable else { return nil }
+        let matchingTypes = search.words.map { word in
+            types.filter { TextSearch(word).matches($0.details.name) }.map(\.id)
+        }
+        // Usually some words are in no type's name. A ticket of any other type must have these words among its own.
+        let fewest = matchingTypes.min { $0.count < $1.count } ?? []
+        let required = TextSearch(
+            zip(search.words, matchingTypes).filter { $1 == fewest }.map(\.0).joined(separator: " ")
+        )
+        guard let words = try await WordSearch(required, scopes: fields.map { $0.scope(of: event) }, in: snapshot)
+        else { return nil }
+        (self.snapshot, self.event, self.words) = (snapshot, event, words)
+        typeLists = fewest.map { TicketListing.tickets(of: $0, at: event) }
+        pending = try await snapshot.pendingTickets(of: event)
+    }
+
+    func candidates(_ request: PageRequest) async throws -> Page<Stored<Ticket>> {
+        var pages = [try await words.candidates(request).map { TicketID($0) }]
+        if !typeLists.isEmpty {
+            let entries = try await snapshot.entries(under: typeLists, request)
+            pages.append(try entries.map { TicketID(try ScannedEntry($0).number(at: 16)) })
+        }
+        let ids = Page(union: pages, and: pending.map { ($0.rawValue.keyBytes, $0) }, request)
+        let keys = ids.items.map { TicketKeys.ticket($0, of: event) }
+        return Page(items: try await snapshot.records(at: keys), places: ids.places, next: ids.next)
+    }
+}

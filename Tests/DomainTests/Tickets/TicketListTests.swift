@@ -1,0 +1,93 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCore
+@testable import DomainTickets
+
+@Suite struct TicketListTests {
+    private let platform = TicketPlatform()
+
+    private func move(_ event: EventID, toHour hours: Int64) async throws {
+        let start = Instant(milliseconds: UInt64(Int64(platform.services.now.milliseconds) + hours * 3_600_000))
+        _ = try await platform.events.change(
+            event,
+            seen: platform.events.event(event).version,
+            by: TicketPlatform.organizer
+        ) { event in
+            var details = event.details
+            details.starts = start
+            return details
+        }
+    }
+
+    private func listed(_ user: UserID) async throws -> [TicketID] {
+        try await ListCursor(pageSize: 3) { try await platform.tickets.holders.listByDate(of: user, $0) }.collect().map(
+            \.ticket.id
+        )
+    }
+
+    @Test(arguments: [false, true]) func comingTicketsAreFirstAndEarlierOnesFollow(isIndexed: Bool) async throws {
+        if isIndexed { try await platform.completeListings() }
+        let (ada, bob) = try await (platform.signUp("ada", name: "Ada"), platform.signUp("bob", name: "Bob"))
+        var (events, sold) = ([EventID](), [TicketID]())
+        for hours: Int64 in [50, -100, 10, -50, -1] {
+            let event = try await platform.event()
+            sold += try await platform.register(
+                ada,
+                2,
+                of: platform.type(of: event) { $0.isTransferable = true },
+                at: event
+            )
+            try await move(event, toHour: hours)
+            events.append(event)
+            if hours == 10 { try await platform.workers.drain() }
+        }
+        #expect(try await listed(ada) == [8, 9, 4, 5, 0, 1, 7, 6, 3, 2].map { sold[$0] })
+        try await move(events[1], toHour: 20)
+        #expect(try await listed(ada).sorted() == sold.sorted())
+        try await platform.workers.drain()
+        try await platform.transfer(sold[4], from: ada, to: "bob")
+        _ = try await platform.tickets.doors.admit(sold[8], gate: "A", nonce: "1", by: TicketPlatform.organizer)
+        for _ in 0..<2 {
+            #expect(try await listed(ada) == [9, 5, 2, 3, 0, 1, 8, 7, 6].map { sold[$0] })
+            #expect(try await listed(bob) == [sold[4]])
+            #expect(try await platform.breaches() == [])
+            try await platform.workers.drain()
+        }
+    }
+
+    @Test func aHolderOfOverAThousandTicketsIsListedOnceWithAllOfAnEvent() async throws {
+        let (event, other, user) = try await (platform.event(), platform.event(), TicketPlatform.buyer)
+        func register(_ count: Int64, at event: EventID) async throws -> [TicketID] {
+            try await platform.register(user, count, of: platform.type(of: event) { $0.placesPerUser = 100 }, at: event)
+        }
+        var sold = try await register(100, at: event)
+        for _ in 0..<10 { _ = try await register(100, at: other) }
+        sold += try await register(1, at: event)
+        let snapshot = try await platform.services.database.snapshot()
+        #expect(try await snapshot.tickets(of: user, for: event).map(\.id) == sold)
+        let first = try await snapshot.ticketHolders(of: event, after: nil)
+        #expect(first.holders == [user])
+        #expect(try await snapshot.ticketHolders(of: event, after: first.next).holders == [])
+    }
+
+    @Test func aGuestsLimitCountsPlacesBehindManyLaterReservations() async throws {
+        let event = try await platform.event()
+        let type = try await platform.type(of: event, price: 100) { $0.placesPerUser = 1 }
+        let guest = try await platform.services.database.transact {
+            try await $0.guestUser(for: "guest@example.org", SeededSecrets()).id
+        }.value
+        func reserve(visit: UInt64, key: String) async throws -> String? {
+            try await platform.tickets.reservations.reserve(
+                ReservationDraft(event: event, items: [.init(type: type, quantity: 1)]),
+                as: GuestMark(visit: visit),
+                once: TestPlatform.key(key, guest)
+            ) { _ in RecordedResponse(status: 201, content: []) }.refusal
+        }
+        for visit: UInt64 in 0...200 { #expect(try await reserve(visit: visit, key: "\(visit)") == nil) }
+        #expect(try await reserve(visit: 0, key: "again") == "limit-reached")
+    }
+}

@@ -1,0 +1,146 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCore
+@testable import DomainTickets
+
+@Suite struct TicketSearchTests {
+    private let platform = TicketPlatform()
+    private let event: EventID
+    private let lawn: TicketTypeID
+
+    init() async throws {
+        event = try await platform.event()
+        lawn = try await platform.type(of: event) {
+            ($0.name, $0.placesPerUser, $0.isTransferable) = ("Lawn", 100, true)
+        }
+    }
+
+    private func search(_ text: String, pageSize: Int = 2) async throws -> [TicketID] {
+        try await ListCursor(pageSize: pageSize) {
+            try await platform.tickets.guests.entries(of: event, matching: text, for: TicketPlatform.organizer, $0)
+        }.collect().map(\.ticket.id)
+    }
+
+    private func name(_ ticket: TicketID, _ name: String) async throws {
+        try await platform.tickets.attendees.setAttendee(
+            TicketAttendee(name: name),
+            of: ticket,
+            by: TicketPlatform.organizer
+        )
+    }
+
+    @Test func resultsAreTheSameWithoutIndexWhilePendingAndWhenListed() async throws {
+        let annual = try await platform.type(of: event) { $0.name = "Annual pass" }
+        func sell(_ round: Int) async throws {
+            for (number, text) in ["Ann Müller", "Ali O’Neil", "Bo Li", "王小明", "Jo Wolfeschlegelsteinhausen"]
+                .enumerated()
+            {
+                let user = try await platform.signUp("user\(round)\(number)", name: text)
+                let sold = try await platform.register(user, 2, of: number == 1 ? annual : lawn, at: event)
+                if number == 2 { try await name(sold[0], "Lawrence Passmore") }
+            }
+        }
+        func compare() async throws {
+            let all = try await platform.tickets.guests.entries(of: event, for: TicketPlatform.organizer, PageRequest())
+            for text in [
+                "ann", "MULLER ann", "li", "r", "oneil", "明", "lawn", "law pass", "ann lawn", "bo more",
+                "user13@example.org", "wolfeschlegelsteinhausen", "nobody", "?",
+            ] {
+                let expected = all.items.filter {
+                    TextSearch(text).matches($0.name, $0.buyerName, $0.email, $0.typeName)
+                }
+                #expect(expected.isEmpty == ["nobody", "?"].contains(text))
+                #expect(try await search(text) == expected.map(\.ticket.id), "\(text)")
+            }
+            #expect(try await platform.breaches() == [])
+        }
+        platform.model.level = .realMoney
+        try await sell(1)
+        #expect(!platform.model.contents.contains { $0.key[3] == Table.escape })
+        try await compare()
+        platform.model.level = .newest
+        try await platform.completeListings()
+        // A node that has not learned of the new level yet.
+        platform.model.level = .realMoney
+        try await sell(2)
+        try await compare()
+        try await platform.workers.drain()
+        #expect(try await platform.services.database.snapshot().pendingTickets(of: event).isEmpty)
+        try await compare()
+    }
+
+    @Test func theIndexFollowsAttendeesProfilesTransfersAndTypes() async throws {
+        try await platform.completeListings()
+        let ada = try await platform.signUp("ada", name: "Ada Byron")
+        _ = try await platform.signUp("bob", name: "Bob Stone")
+        let sold = try await platform.register(ada, 30, of: lawn, at: event)
+        try await platform.workers.drain()
+        try await name(sold[1], "Grace")
+        #expect(try await search("grace") == [sold[1]])
+        try await platform.transfer(sold[1], from: ada, to: "bob")
+        try await platform.workers.drain()
+        #expect(try await search("grace") + search("stone") == [])
+        let version = try await platform.accounts.user(ada).version
+        _ = try await platform.accounts.update(ada, ifVersion: version) { $0.name = "Ada Lovelace" }
+        try await platform.change(lawn, of: event) { $0.name = "Meadow" }
+        try await platform.workers.drain()
+        #expect(try await search("lovelace meadow") == sold)
+        #expect(!platform.model.contents.contains { $0.key.contains(Array("byron".utf8)) })
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aRebuildFromAnOlderSnapshotKeepsANewerName() async throws {
+        try await platform.completeListings()
+        let sold = try await platform.register(TicketPlatform.buyer, of: lawn, at: event)
+        let database = platform.services.database
+        let stale = try await ListingWriter.plan([TicketIndexEntry(sold[0], of: event)], database.snapshot())
+        try await name(sold[0], "Grace")
+        try await platform.workers.drain()
+        try await ListingWriter(database).commit(stale)
+        #expect(try await search("grace") == sold)
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func theLargestSaleWithALongNameFitsItsTransactions() async throws {
+        try await platform.completeListings()
+        let user = try await platform.signUp("long", name: (100..<150).map { "x\($0)" }.joined())
+        let sold = try await platform.register(user, ReservationDraft.placesLimit, of: lawn, at: event)
+        try await platform.workers.drain()
+        #expect(try await platform.services.database.snapshot().pendingTickets(of: event).isEmpty)
+        #expect(try await search("x148x149", pageSize: 60) == sold)
+    }
+
+    @Test func verificationFindsATicketThatIsNeitherListedNorPending() async throws {
+        platform.model.level = .realMoney
+        let sold = try await platform.register(TicketPlatform.buyer, of: lawn, at: event)
+        let backfill = TicketListing.backfill
+        platform.model.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: true)))
+        #expect(
+            try await platform.breaches() == [
+                "ticket-listing: 1 tickets are neither listed nor pending, the first is \(sold[0])"
+            ]
+        )
+    }
+
+    @Test func aSearchReadsAsManyRowsAmongTenTimesTheTickets() async throws {
+        try await platform.completeListings()
+        var rows: [Int] = []
+        for (buyers, name) in [(0..<20, "Quill"), (20..<200, "Zweig")] {
+            for number in buyers {
+                let user = try await platform.signUp("user\(number)", name: "Li", email: "li@li.li")
+                try await platform.register(user, 100, of: lawn, at: event)
+            }
+            let last = try await platform.register(platform.signUp(name, name: "Li " + name), of: lawn, at: event)
+            try await platform.workers.drain()
+            let before = platform.model.rowsRead
+            for text in [name, "li " + name, "lawn " + name] { #expect(try await search(text, pageSize: 50) == last) }
+            #expect(try await search("nobody") == [])
+            rows.append(platform.model.rowsRead - before)
+        }
+        #expect(rows[0] < 500 && rows[1] <= rows[0] * 11 / 10, "\(rows)")
+    }
+}
