@@ -4,7 +4,7 @@ import ModelStore
 import Raft
 import Testing
 
-/// One user's client, which tries again whenever it was told that nobody knows, or that it had no effect.
+/// One user's client. It retries after every unknown outcome and every rejection.
 private struct Client {
     let fixture: Fixture
     let name: String
@@ -12,9 +12,9 @@ private struct Client {
 
     private var accounts: Accounts { fixture.accounts }
 
-    /// Signs up, keeps a session by refreshing it, changes this and that.
+    /// Signs up, then refreshes its session between random account changes.
     ///
-    /// - Returns: how often the session was prolonged.
+    /// - Returns: The number of refreshes.
     mutating func run(steps: Int) async throws -> Int {
         let user = try await again { try await signUp() }.record.id
         var grant = try await again { try await fixture.session(name) }
@@ -22,7 +22,7 @@ private struct Client {
         for step in 0..<steps {
             switch generator.next() % 7 {
             case 0:
-                // Whether an attempt of before took effect is seen in the version.
+                // The version shows whether an earlier attempt took effect.
                 let seen = try await again { try await accounts.user(user) }
                 let changed = try? await accounts.update(user, ifVersion: seen.version) { $0.location = "step \(step)" }
                 if let changed { #expect(changed.version > seen.version) }
@@ -47,7 +47,7 @@ private struct Client {
         return prolonged
     }
 
-    /// Who was told too often that nobody knows may find that he has the name already.
+    /// After repeated unknown outcomes, the name may already belong to this client.
     private func signUp() async throws -> Stored<User> {
         do { return try await fixture.user(name) } catch is DomainError {
             return try #require(try await fixture.find(name))
@@ -61,9 +61,9 @@ private struct Client {
     }
 }
 
-/// Whatever answers get lost: whoever asks again keeps his session, and what is left in the store fits together.
+/// A client that retries keeps its session despite lost responses, and the store stays consistent.
 @Test(arguments: 1...4 as ClosedRange<UInt64>)
-func whoAsksAgainNeverLosesHisSession(_ seed: UInt64) async throws {
+func retryingClientsKeepTheirSessions(_ seed: UInt64) async throws {
     let fixture = Fixture(seed: seed, failures: .each(perMille: 40))
     let prolonged = try await withThrowingTaskGroup(of: Int.self) { group in
         for number in 0..<6 as Range<UInt64> {

@@ -9,11 +9,11 @@ import Testing
     private func expect(_ code: String, _ body: () async throws -> Void) async {
         do {
             try await body()
-            Issue.record("it was done")
+            Issue.record("the request succeeded")
         } catch { #expect((error as? DomainError)?.code == code) }
     }
 
-    @Test func whoMakesAnOrganizationOwnsIt() async throws {
+    @Test func theCreatorOwnsAnOrganization() async throws {
         let owner = try await fixture.user("olga").actor
         let guest = try await fixture.user("gus").actor
         let made = try await fixture.organization("Clean Water", owner)
@@ -25,7 +25,7 @@ import Testing
         #expect(try await organizations.memberships(of: owner.user, PageRequest()).items.count == 1)
     }
 
-    @Test func ownersSayWhoIsAMember() async throws {
+    @Test func onlyOwnersManageMembers() async throws {
         let owner = try await fixture.user("olga").actor
         let manager = try await fixture.user("mona").actor
         let guest = try await fixture.user("gus").actor
@@ -41,7 +41,7 @@ import Testing
         #expect(try await organizations.memberships(of: owner.user, PageRequest()).items.isEmpty)
     }
 
-    @Test func thereIsAlwaysAnOwner() async throws {
+    @Test func theLastOwnerCannotLeave() async throws {
         let one = try await fixture.user("olga").actor
         let other = try await fixture.user("otto").actor
         let id = try await fixture.organization("Clean Water", one).record.id
@@ -63,7 +63,7 @@ import Testing
         #expect(members.items.map(\.record.role) == [.owner])
     }
 
-    @Test func everybodyHasAPersonalOneThatOthersDoNotSee() async throws {
+    @Test func personalOrganizationsAreHiddenFromOtherUsers() async throws {
         let one = try await fixture.user("olga").actor
         let other = try await fixture.user("otto").actor
         let id = OrganizationID.personal(one.user)
@@ -74,7 +74,7 @@ import Testing
         #expect(try await organizations.role(of: other.user, in: id, snapshot) == nil)
     }
 
-    @Test func aNewNameNeedsTheVersionThatIsThere() async throws {
+    @Test func renamingRequiresTheCurrentVersion() async throws {
         let owner = try await fixture.user("olga").actor
         let made = try await fixture.organization("Clean Water", owner)
         let id = made.record.id

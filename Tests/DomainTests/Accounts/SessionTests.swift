@@ -14,7 +14,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
     private let fixture = Fixture()
     private var accounts: Accounts { fixture.accounts }
 
-    /// What a node knows that has just read along.
+    /// The view of a node that has just read the revocation log.
     private func view() async throws -> RevocationView {
         var view = RevocationView()
         let read = try await RevocationLog(fixture.services.database).entries(since: nil)
@@ -25,11 +25,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
     private func expectOver(_ token: RefreshToken) async {
         do {
             _ = try await accounts.refresh(token)
-            Issue.record("the token still holds")
+            Issue.record("the token is still valid")
         } catch { #expect((error as? DomainError)?.kind == .unauthenticated) }
     }
 
-    @Test func refreshTokensAreGoodForOneUse() async throws {
+    @Test func refreshTokensAreSingleUse() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         let second = try await accounts.refresh(first.refreshToken)
@@ -38,7 +38,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(Set([first, second, third].map(\.session)).count == 1)
     }
 
-    @Test func aLostAnswerIsGivenOnceMore() async throws {
+    @Test func aRetriedRefreshReturnsTheSameToken() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         let answer = try await accounts.refresh(first.refreshToken)
@@ -47,7 +47,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         _ = try await accounts.refresh(answer.refreshToken)
     }
 
-    @Test func whoUsesATokenAgainLaterEndsTheSession() async throws {
+    @Test func tokenReuseAfterTheGracePeriodEndsTheSession() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         let other = try await fixture.session("amelie")
@@ -60,7 +60,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         _ = try await accounts.refresh(other.refreshToken)
     }
 
-    @Test func aTokenBeforeTheLastEndsTheSessionAtOnce() async throws {
+    @Test func reuseOfAnOlderTokenEndsTheSessionImmediately() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         let second = try await accounts.refresh(first.refreshToken)
@@ -69,7 +69,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         await expectOver(third.refreshToken)
     }
 
-    @Test func aGuessEndsNobodysSession() async throws {
+    @Test func aGuessedTokenEndsNoSession() async throws {
         _ = try await fixture.user("amelie")
         let grant = try await fixture.session("amelie")
         for place in [18, 30] + [7, 16] {
@@ -80,7 +80,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         _ = try await accounts.refresh(grant.refreshToken)
     }
 
-    @Test func bytesThatAreNoTokenAreNone() async throws {
+    @Test func malformedRefreshTokensAreRejected() async throws {
         _ = try await fixture.user("amelie")
         let bytes = try await fixture.session("amelie").refreshToken.bytes
         #expect(RefreshToken(bytes)?.bytes == bytes)
@@ -90,7 +90,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(RefreshToken([1] + [UInt8](repeating: 0, count: 64)) == nil)
     }
 
-    @Test func ofManyUsesOfOneTokenAtOnceAllGetTheSame() async throws {
+    @Test func concurrentRefreshesReturnTheSameToken() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         let tokens = try await withThrowingTaskGroup(of: RefreshToken.self) { group in
@@ -100,7 +100,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(tokens.count == 1)
     }
 
-    @Test func aSessionEndsWhenNobodyProlongsIt() async throws {
+    @Test func aSessionExpiresWithoutRefreshes() async throws {
         _ = try await fixture.user("amelie")
         let grant = try await fixture.session("amelie")
         fixture.backend.advance(by: .seconds(29 * 86_400))
@@ -143,14 +143,14 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         await expectOver(other.refreshToken)
         #expect(try await holds(accounts.refresh(one.refreshToken), view()))
         #expect(try await holds(fixture.session("amelie"), view()))
-        // The old password was right when it was looked at, and is not any more.
+        // The password has changed since it was checked.
         await #expect(throws: DomainError.self) { try await accounts.openSession(candidate) }
         await #expect(throws: DomainError.self) {
             try await accounts.changePassword(candidate, to: "newer", keeping: nil)
         }
     }
 
-    @Test func aChangeOfRolesEndsAllTokensAndNoSession() async throws {
+    @Test func aRoleChangeRevokesAccessTokensButKeepsSessions() async throws {
         let user = try await fixture.user("amelie")
         let admin = Actor(user: UserID(1), roles: .admin)
         let before = try await fixture.session("amelie")
@@ -168,7 +168,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(try await holds(after, view()))
     }
 
-    @Test func anAdminEndsAllSessionsOfAUserAndOfNobodyElse() async throws {
+    @Test func anAdminEndsOnlyTheGivenUsersSessions() async throws {
         let user = try await fixture.user("amelie").record.id
         _ = try await fixture.user("berta")
         let sessions = [try await fixture.session("amelie"), try await fixture.session("amelie")]
@@ -184,7 +184,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         }
         #expect(try await holds(other, view()))
         _ = try await accounts.refresh(other.refreshToken)
-        // The password still opens a session, and that one holds.
+        // The password still opens a valid session.
         #expect(try await holds(accounts.refresh(fixture.session("amelie").refreshToken), view()))
     }
 
@@ -215,7 +215,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(try await holds(session, view()))
     }
 
-    @Test func onlyAdminsGiveRolesAndNoneTakesHisOwn() async throws {
+    @Test func onlyAdminsAssignRolesAndCannotDemoteThemselves() async throws {
         let user = try await fixture.user("amelie", roles: .admin)
         for roles in [Roles.donor, .agent, .organizer, .associate] {
             let actor = Actor(user: UserID(5), roles: roles)
@@ -228,7 +228,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         }
     }
 
-    @Test func aUserHasSoManySessionsAndNoMore() async throws {
+    @Test func theSessionLimitEvictsTheLeastRecentlyUsed() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         fixture.backend.advance(by: .seconds(1))
@@ -238,7 +238,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             _ = try await fixture.session("amelie")
         }
         fixture.backend.advance(by: .seconds(1))
-        // The first was used last, so the second goes.
+        // The first was used most recently, so the second is evicted.
         let refreshed = try await accounts.refresh(first.refreshToken)
         _ = try await fixture.session("amelie")
         await expectOver(second.refreshToken)
@@ -246,8 +246,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         _ = try await accounts.refresh(refreshed.refreshToken)
     }
 
-    /// An entry stands under the time at which its transaction began, and appears later.
-    @Test func aNodeThatReadsOnSeesWhatWasLongUnderWay() async throws {
+    /// An entry is keyed by its transaction's start time, but becomes visible only at the commit.
+    @Test func incrementalReadsSeeRevocationsThatCommitLate() async throws {
         _ = try await fixture.user("amelie")
         let grant = try await fixture.session("amelie")
         let log = RevocationLog(fixture.services.database)
@@ -264,7 +264,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         #expect(!holds(grant, view))
     }
 
-    @Test func aNodeThatReadsOnMissesNothing() async throws {
+    @Test func incrementalReadsMissNoRevocation() async throws {
         _ = try await fixture.user("amelie")
         let log = RevocationLog(fixture.services.database)
         var view = RevocationView()
@@ -284,8 +284,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         for grant in ended { #expect(holds(grant, view)) }
     }
 
-    /// Sessions that have ended leave traces for a while, and one look passes over only so many.
-    @Test func aPasswordChangeEndsSessionsThatLieBehindManyThatHaveEnded() async throws {
+    /// Ended sessions leave tombstones, and one scan skips only a limited number of them.
+    @Test func aPasswordChangeEndsSessionsAfterManyTombstones() async throws {
         let user = try await fixture.user("amelie").record.id
         let early = try await fixture.session("amelie")
         for _ in 0..<5 {
@@ -302,7 +302,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         await expectOver(late.refreshToken)
     }
 
-    @Test func whatWasSweptBeforeDoesNotHideWhatIsToBeSwept() async throws {
+    @Test func tombstonesDoNotStallRevocationGarbageCollection() async throws {
         let user = try await fixture.user("amelie").record.id
         let log = RevocationLog(fixture.services.database)
         for count in [800, 800, 5] {

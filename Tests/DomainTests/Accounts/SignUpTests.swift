@@ -6,7 +6,7 @@ import Testing
 @Suite struct SignUpTests {
     private let fixture = Fixture()
 
-    @Test func whoSignsUpIsFoundByNameAndByID() async throws {
+    @Test func aNewUserIsFoundByNameAndByID() async throws {
         let new = try await fixture.user("Amelie")
         #expect(new.record.roles == .donor)
         #expect(try await fixture.accounts.user(new.record.id).record == new.record)
@@ -17,7 +17,7 @@ import Testing
         await #expect(throws: DomainError.notFound) { try await fixture.accounts.user(UserID(1)) }
     }
 
-    @Test func ofManyWhoWantOneNameOneGetsIt() async throws {
+    @Test func oneConcurrentSignUpWinsTheUsername() async throws {
         let outcomes = await withTaskGroup(of: Bool?.self) { group in
             for number in 0..<40 {
                 group.addTask {
@@ -35,15 +35,15 @@ import Testing
         #expect(outcomes.filter { $0 == false }.count == 39)
     }
 
-    @Test func whoTookTheNameHimselfHasIt() async throws {
+    @Test func aSignUpRecognizesItsOwnUnknownCommit() async throws {
         fixture.backend.failures = FailureOdds(unknownWithEffect: 1_000)
         let user = try await fixture.user("amelie")
         #expect(try await fixture.find("amelie")?.record == user.record)
     }
 
-    /// Whatever answers get lost: who was told that he has the name has it, and nobody else was told so.
+    /// Despite lost responses, at most one sign-up is acknowledged, and that user has the name.
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func aLostAnswerDoesNotCostTheName(_ seed: UInt64) async throws {
+    func lostResponsesNeverAssignAUsernameTwice(_ seed: UInt64) async throws {
         let fixture = Fixture(seed: seed, failures: .each(perMille: 100))
         var told: [UserID] = []
         for _ in 0..<20 {
@@ -57,9 +57,8 @@ import Testing
         if let winner = told.first { #expect(holder.record.id == winner) }
     }
 
-    /// Who is told that nothing happened, and nothing will, has no name by it.
     @Test(arguments: 1...300 as ClosedRange<UInt64>)
-    func whatIsSaidToHaveFailedHasNotHappened(_ seed: UInt64) async throws {
+    func aRejectedSignUpHasNoEffect(_ seed: UInt64) async throws {
         let fixture = Fixture(seed: seed, failures: .each(perMille: 400))
         var isInDoubt = false
         do {
@@ -74,16 +73,16 @@ import Testing
     }
 
     @Test(arguments: ["", "a b", "a/b", "a\0", "é", String(repeating: "a", count: 65)])
-    func someNamesAreNone(_ text: String) { #expect(Username(text) == nil) }
+    func invalidUsernamesAreRejected(_ text: String) { #expect(Username(text) == nil) }
 
-    @Test func whoIsNewCannotHaveDigitsOnlyForAName() {
+    @Test func newUsernamesCannotBeNumeric() {
         for text in ["7", "007", "1152921504606846976", "", "a b"] { #expect(Username(new: text) == nil) }
         for text in ["a7", "7a", "7.", "+7"] { #expect(Username(new: text) != nil) }
-        // Who has such a name from before keeps it.
+        // Existing numeric names stay valid.
         #expect(Username("007") != nil)
     }
 
-    @Test func everythingThatIsWrongIsToldAtOnce() async throws {
+    @Test func allValidationErrorsAreReportedTogether() async throws {
         let profile = Profile(
             name: " ",
             email: "a@b@c",
@@ -107,7 +106,7 @@ import Testing
         ("a", false), ("@b", false), ("a@", false), ("a@b..c", false), ("a@-b.c", false), ("a b@c.d", false),
         ("a@b.c\n", false), ("a@b_c.d", false),
     ])
-    func addressesAreWhereMailCouldBeSent(_ email: String, _ isAddress: Bool) async throws {
+    func emailAddressesAreValidated(_ email: String, _ isAddress: Bool) async throws {
         let name = try #require(Username("amelie"))
         let profile = Profile(name: "A", email: email)
         do {
@@ -117,7 +116,7 @@ import Testing
     }
 
     @Test(arguments: [1, 2, 7])
-    func allUsersAreListedTheNewestFirstWhileOthersSignUp(_ limit: Int) async throws {
+    func usersAreListedNewestFirstDuringSignUps(_ limit: Int) async throws {
         for number in 0..<25 { _ = try await fixture.user("user\(number)") }
         let admin = Actor(user: UserID(1), roles: .admin)
         var seen: [String] = []
@@ -134,7 +133,7 @@ import Testing
         }
     }
 
-    @Test func whereNobodyIsTheListIsEmpty() async throws {
+    @Test func anEmptyStoreListsNoUsers() async throws {
         let page = try await Fixture().accounts.users(PageRequest(), Actor(user: UserID(1), roles: .admin))
         #expect(page.items.isEmpty && page.next == nil)
     }
@@ -143,7 +142,7 @@ import Testing
 @Suite struct ProfileTests {
     private let fixture = Fixture()
 
-    @Test func aChangeNeedsTheVersionThatIsThere() async throws {
+    @Test func anUpdateRequiresTheCurrentVersion() async throws {
         let first = try await fixture.user("amelie")
         fixture.backend.advance(by: .seconds(1))
         let second = try await fixture.accounts.update(first.record.id, ifVersion: first.version) {
@@ -159,7 +158,7 @@ import Testing
         #expect(now.version == second.version)
     }
 
-    @Test func ofManyWhoChangeTheSameVersionOneDoes() async throws {
+    @Test func oneConcurrentUpdateOfAVersionSucceeds() async throws {
         let first = try await fixture.user("amelie")
         let changed = await withTaskGroup(of: Bool.self) { group in
             for number in 0..<20 {

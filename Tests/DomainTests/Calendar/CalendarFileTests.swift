@@ -66,7 +66,7 @@ import Testing
         #expect(Self.lines(text, "TZOFFSET") == ["TZOFFSETFROM:+0545", "TZOFFSETTO:+0545"])
     }
 
-    @Test func textStaysText() throws {
+    @Test func userTextIsEscaped() throws {
         var meeting = try Self.meeting("2027-03-14T10:00", nil)
         meeting.name = "a;b,c\\d\r\nEND:VEVENT\u{0}"
         meeting.agenda = String(repeating: "é😀", count: 100)

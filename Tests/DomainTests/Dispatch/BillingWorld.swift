@@ -121,7 +121,7 @@ struct BillingWorld: Sendable {
         return try #require(payment?.intent)
     }
 
-    /// Charges a card payment back, tells Gala, and returns the dispute's id.
+    /// Charges a card payment back, delivers the callback, and returns the dispute's id.
     func chargeBack(_ order: Order, _ amount: Int64? = nil) async throws -> String {
         let intent = try await intent(of: order)
         let id = try #require(sandbox.dispute(intent, amount: amount, at: now))

@@ -7,7 +7,7 @@ import Testing
 @testable import DomainDispatch
 
 @Suite struct MatchingTests {
-    /// Declines offers until nobody is asked, and returns who was.
+    /// Declines offers until none is left, and returns their recipients.
     private func declineAll(_ request: DispatchRequestID, _ world: DispatchWorld) async throws -> [UserID] {
         var asked: [UserID] = []
         while let user = try await world.asked(request) {
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    // MARK: Who is asked
+    // MARK: Ranking
 
     @Test func associatesAreAskedByBandThenRatingThenIdleTimeThenID() async throws {
         try await DispatchWorld.run { world in
@@ -100,7 +100,7 @@ import Testing
         }
     }
 
-    /// They stand 2 m apart, so the first band has 125 of them.
+    /// They are 2 m apart, so the first band has 125 of them.
     @Test func choosingAmongTenThousandReadsOnlyTheNearest() async throws {
         let world = try await DispatchWorld()
         let service = try await world.service { $0.terms.searchMeters = 30_000 }
@@ -132,7 +132,7 @@ import Testing
             let service = try await world.service()
             let alan = try await world.associate("alan", at: 15_000)
             let (first, second) = (try await world.request(service), try await world.request(service))
-            // No pass has seen him come near when the third request is made.
+            // The third request is made before any pass has seen Alan move closer.
             try world.move(alan, to: 100)
             let third = try await world.request(service)
             #expect(try await world.asked(first) == alan)
@@ -282,7 +282,7 @@ import Testing
         }
     }
 
-    @Test func aNewSearchAsksAgainWhoDeclinedButNotWhoCancelled() async throws {
+    @Test func aNewSearchIncludesAssociatesAfterADeclineButNotACancellation() async throws {
         try await DispatchWorld.run { world in
             let service = try await world.service()
             let (alan, berta) = (try await world.associate("alan"), try await world.associate("berta", at: 900))

@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    @Test func aLostAnswerOfTheGatewayChargesOnce() async throws {
+    @Test func aLostGatewayResponseChargesOnce() async throws {
         try await BillingWorld.run { world in
             let order = try await world.unpaid()
             #expect(try await world.maker.pay(order, BillingWorld.card(.timeout)).status == .processing)

@@ -96,7 +96,7 @@ import Testing
         }
     }
 
-    /// What the ledger must hold for each order, and the order of each transfer's reference.
+    /// The expected balances of each order, and the order of each transfer's reference.
     private struct Expected {
         var accounts: [OrderID: [String: Int128]] = [:]
         var currencies: [OrderID: Currency] = [:]

@@ -74,7 +74,7 @@ import Testing
         }
     }
 
-    @Test func ambiguousValuesAreAskedAbout() throws {
+    @Test func ambiguousValuesRequireAChoice() throws {
         let cases: [(KeyValuePairs<String, String>, String)] = [
             (["2025-03-04": "03/04/2025"], "dateOrder"), (["2025-03-04": "25/03/04"], "dateOrder"),
             (["2025-12-31": "31/12/2025,\nA,,1,12/31/2025", "2025-03-04": "03/04/2025"], "dateOrder"),

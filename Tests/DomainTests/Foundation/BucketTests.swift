@@ -12,7 +12,7 @@ func bucketsOfTextsNeverChange(_ text: String, _ bucket: UInt16) {
     #expect(Bucket(of: text).rawValue == bucket)
 }
 
-@Test func neighboursAreSpreadEvenly() {
+@Test func consecutiveIDsAreSpreadEvenly() {
     // 64 slices of the space, 64,000 ids of one worker in one burst: each slice gets its share, give or take a tenth.
     var counts = [Int](repeating: 0, count: 64)
     for sequence in 0..<64_000 { counts[Int(Bucket(of: UInt64(7) << 40 + UInt64(sequence)).rawValue) / 1_024] += 1 }

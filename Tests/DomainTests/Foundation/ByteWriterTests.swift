@@ -2,7 +2,7 @@ import Domain
 import Testing
 
 @Test(arguments: [0, 1, 1_023, 1_024, 1_025, 5_000, 70_000])
-func bytesAreGatheredHoweverManyTheyAre(count: Int) {
+func theWriterAcceptsAnyNumberOfBytes(count: Int) {
     let bytes = (0..<count).map { UInt8(truncatingIfNeeded: $0) }
     let gathered = ByteWriter.array { writer in
         for byte in bytes { writer.append(byte) }

@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-@Test func anIDHasOneText() {
+@Test func onlyCanonicalIDsAreParsed() {
     for number in [1, 10, 7_209_164_718_215_168, UInt64(Int64.max)] {
         #expect(UserID(String(number)) == UserID(number))
     }

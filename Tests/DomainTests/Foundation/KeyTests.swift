@@ -21,7 +21,7 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     }
 }
 
-@Test func textsKeepTheirOrderWhateverFollowsThem() {
+@Test func stringsKeepTheirOrderWithAnySuffix() {
     let key = DomainKey(table, in: bucket)
     let texts = ["", "\0", "\0\0", "\0a", "a", "a\0", "a\0\u{1}", "a\0b", "a\u{1}", "aa", "b", "é", "\u{10FFFF}"]
     for (a, b) in zip(texts, texts.dropFirst()) {
@@ -30,7 +30,7 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     }
 }
 
-@Test func whatAKeyWasMadeOfIsReadBack() throws {
+@Test func keyComponentsRoundTrip() throws {
     let user = UserID(77)
     let key = DomainKey(table, in: Bucket(of: user)).appending(user).appending("a\0b").appendingNewestFirst(5)
         .appending(byte: 9)
@@ -45,7 +45,7 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     #expect(throws: RecordError.self) { try reader.number() }
 }
 
-@Test func bytesThatAreNoKeyAreRefused() {
+@Test func malformedKeysAreRejected() {
     for bytes: [UInt8] in [[], [0x10], [0x11, 0, 0, 0], [0x10, 0, 0]] {
         #expect(throws: RecordError.self) { try KeyReader(bytes) }
     }
@@ -57,7 +57,7 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     }
 }
 
-@Test func noCursorLeadsOutOfItsRange() {
+@Test func cursorsStayWithinTheirRange() {
     let key = DomainKey(table, in: bucket).appending(UInt64.max)
     var generator = SeededGenerator(seed: 7)
     for _ in 0..<1_000 {

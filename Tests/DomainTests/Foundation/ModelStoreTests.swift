@@ -3,14 +3,14 @@ import ModelStore
 import Raft
 import Testing
 
-/// The model keeps the contract, or nothing that is tried against it means anything.
+/// The model must follow the store's contract, because all tests that use it rely on that.
 @Suite struct ModelStoreTests {
     private let backend = ModelBackend()
     private var database: Database { Database(backend) }
     private let a: [UInt8] = [1]
     private let b: [UInt8] = [2]
 
-    @Test func aSnapshotStaysAsItWas() async throws {
+    @Test func snapshotsAreImmutable() async throws {
         let first = try await database.transact { try $0.insert([1], at: a) }.timestamp
         _ = try await database.transact { $0.put([2], at: a) }
         _ = try await database.transact { $0.delete(a) }
@@ -18,7 +18,7 @@ import Testing
         #expect(try await database.snapshot().get(a) == nil)
     }
 
-    @Test func soManyKeysAreReadAtOnceAndNoMore() async throws {
+    @Test func batchReadsAreLimited() async throws {
         let snapshot = try await database.snapshot()
         let keys = (0...TransactionLimits.operations).map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
         #expect(try await snapshot.get(Array(keys.dropLast())).count == TransactionLimits.operations)
@@ -26,7 +26,7 @@ import Testing
         await #expect(throws: TransactionError.self) { try await snapshot.get([[UInt8]]()) }
     }
 
-    @Test func ofTwoThatReadAndWriteOneSeesTheOther() async throws {
+    @Test func concurrentIncrementsAreSerialized() async throws {
         await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<20 {
                 group.addTask {
@@ -41,7 +41,7 @@ import Testing
         #expect(try await database.snapshot().get(a)?.content == .bytes([20]))
     }
 
-    @Test func aRangeThatWasReadMustNotHaveGrown() async throws {
+    @Test func anInsertIntoAScannedRangeConflicts() async throws {
         let range = KeyRange([1], [9])
         var runs = 0
         let committed = try await database.transact { transaction in
@@ -54,7 +54,7 @@ import Testing
         #expect(try await database.snapshot(at: committed.timestamp).get([10])?.content == .bytes([1]))
     }
 
-    @Test func whatWasWrittenIsToldInWholeCommits() async throws {
+    @Test func changesAreReturnedInWholeCommits() async throws {
         let range = KeyRange([0], [9])
         let start = try await database.snapshot().timestamp
         let first = try await database.transact { ($0.put([1], at: a), $0.put([1], at: b)) }.timestamp
@@ -69,7 +69,7 @@ import Testing
         await #expect(throws: TransactionError.snapshotTooOld) { try await database.changes(in: range, after: start) }
     }
 
-    @Test func whoWaitsForChangesIsWokenByThemOrByTime() async throws {
+    @Test func aWaitForChangesEndsOnAWriteOrATimeout() async throws {
         let range = KeyRange(a, [1, 0])
         let start = try await database.snapshot().timestamp
         async let change = database.changes(in: range, after: start, wait: .seconds(10))
@@ -95,7 +95,7 @@ import Testing
         #expect(try await waiting.value.entries == [])
     }
 
-    @Test func boundsAndTypesAreKept() async throws {
+    @Test func boundsAndTypesAreEnforced() async throws {
         _ = try await database.transact { try $0.add(5, to: a, floor: 0) }
         await #expect(throws: TransactionError.refused(.boundReached, key: a)) {
             try await database.transact { try $0.add(-6, to: a, floor: 0) }
@@ -115,21 +115,21 @@ import Testing
         #expect(try await database.snapshot().get(a)?.content == .counter(5))
     }
 
-    @Test func whoKeepsFailingLocksWhatItReads() async throws {
+    @Test func repeatedConflictsSwitchToLockingReads() async throws {
         var runs = 0
         _ = try await database.transact { transaction in
             runs += 1
             let value = try await transaction.bytes(a)
-            // A younger one comes between as long as it can.
+            // A younger transaction interferes until the key is locked.
             _ = try? await database.transact(patience: .milliseconds(1)) { $0.put([9], at: a) }
             transaction.put((value ?? []) + [1], at: b)
         }
         #expect(runs == Database.lockingAfter + 1)
     }
 
-    /// Nobody knows whether a lock that failed is there, nor under which number: what comes behind it must not commit,
-    /// whatever the closure makes of the error.
-    @Test func nothingIsCommittedBehindALockThatFailed() async throws {
+    /// After a failed lock request, both the lock's existence and its number are unknown. The attempt must not commit,
+    /// even if the closure ignores the error.
+    @Test func nothingCommitsAfterAFailedLock() async throws {
         var runs = 0
         await #expect(throws: TransactionError.noLeader) {
             try await database.transact { transaction in
@@ -146,7 +146,7 @@ import Testing
         #expect(try await database.snapshot().get(b) == nil)
     }
 
-    @Test func anUnknownOutcomeMayComeLate() async throws {
+    @Test func anUnknownCommitMayTakeEffectLate() async throws {
         backend.failures = FailureOdds(unknownWithLateEffect: 1_000)
         await #expect(throws: TransactionError.unknown) { try await database.transact { try $0.insert([1], at: a) } }
         backend.failures = .none
@@ -154,7 +154,7 @@ import Testing
         #expect(try await database.snapshot().get(a)?.content == .bytes([1]))
     }
 
-    @Test func whatIsInsertedHappensOnceWhateverGetsLost() async throws {
+    @Test func anInsertMakesRetriesIdempotent() async throws {
         backend.failures = .each(perMille: 100)
         var committed = 0
         for number in 0..<300 {
@@ -178,7 +178,7 @@ import Testing
         #expect(try await database.snapshot().get(a)?.content == .counter(Int64(committed)))
     }
 
-    @Test func aMomentThatIsForgottenCannotBeRead() async throws {
+    @Test func aGarbageCollectedSnapshotCannotBeRead() async throws {
         let first = try await database.transact { try $0.insert([1], at: a) }.timestamp
         backend.forget(before: first.next)
         await #expect(throws: TransactionError.snapshotTooOld) { try await database.snapshot(at: first).get(a) }

@@ -9,9 +9,9 @@ import Testing
 }
 
 @Test(arguments: ["SE\u{212A}", "DK\u{212A}", "\u{212A}WD", "US\u{FF24}", "EUR\u{200B}", "E\u{0421}R"])
-func aCodeThatOnlyLooksLikeOneIsNone(code: String) { #expect(Currency(code) == nil) }
+func lookalikeCurrencyCodesAreRejected(code: String) { #expect(Currency(code) == nil) }
 
-@Test func sumsAreExactOrNothing() throws {
+@Test func additionFailsOnOverflowOrCurrencyMismatch() throws {
     let dollars = try #require(Currency("USD"))
     let yen = try #require(Currency("JPY"))
     #expect(Money(1, dollars).adding(Money(2, dollars)) == Money(3, dollars))

@@ -6,7 +6,7 @@ import Testing
 
 private let prefix = DomainKey(Table(0xF0), in: Bucket(7))
 
-/// Rows of which few had something, looked at a few at a time.
+/// A range in which few rows are visible, and each scan visits only a few rows.
 private struct SparseView: RecordView {
     let rows: UInt64
     let visible: Set<UInt64>
@@ -42,20 +42,20 @@ private func all(_ view: SparseView, limit: Int) async throws -> (keys: [[UInt8]
 }
 
 @Test(arguments: [1, 2, 3, 50])
-func listsEndBehindTheLastThatCanBeSeen(limit: Int) async throws {
+func pagingReturnsEveryVisibleRow(limit: Int) async throws {
     let visible: Set<UInt64> = [0, 1, 255, 256, 257, 511, 512, 599]
     let view = SparseView(rows: 600, visible: visible, rowsAtOnce: 10)
     #expect(try await all(view, limit: limit).keys == visible.sorted().map { prefix.appending($0).bytes })
 }
 
-@Test func whereNothingIsToBeSeenForLongPagesAreEmptyAndGoOn() async throws {
+@Test func longGapsYieldEmptyPagesWithCursors() async throws {
     let view = SparseView(rows: 1_000, visible: [999], rowsAtOnce: 1)
     let (keys, pages) = try await all(view, limit: 10)
     #expect(keys == [prefix.appending(999).bytes])
     #expect(pages > 1_000 / PageRequest.maxScans)
 }
 
-@Test func aPlaceBeforeAKeyLeadsToIt() throws {
+@Test func aCursorBeforeAKeyResumesAtThatKey() throws {
     for number: UInt64 in [0, 1, 255, 256, 1 << 40, .max] {
         let key = prefix.appending(number)
         #expect(prefix.range(after: prefix.place(before: key.bytes)).contains(key.bytes))

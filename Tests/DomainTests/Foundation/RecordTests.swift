@@ -18,7 +18,7 @@ private struct Part: Record, Equatable {
     func write(to writer: inout RecordWriter) { writer.text(1, name) }
 }
 
-/// What a program of today writes.
+/// A record of the current release.
 private struct Sample: Record, Equatable {
     var number: UInt64 = 300
     var signed: Int64? = -7
@@ -52,7 +52,7 @@ private struct Sample: Record, Equatable {
     }
 }
 
-/// What a program of tomorrow writes: it has fields before, between and behind those of today.
+/// The record in a later release, with new fields before, between and after the current ones.
 private struct LaterSample: Record {
     var today = Sample()
     var between: [String] = ["new", "newer"]
@@ -82,7 +82,7 @@ private struct LaterSample: Record {
     }
 }
 
-@Test func recordsAreReadAsTheyWereWritten() throws {
+@Test func recordsRoundTrip() throws {
     var sample = Sample()
     sample.price = Money(-1_250, try #require(Currency("KWD")))
     #expect(try Sample(encoded: sample.encoded) == sample)
@@ -100,7 +100,7 @@ private struct LaterSample: Record {
 @Test func theEncodingNeverChanges() {
     var sample = Sample()
     sample.numbers = [1]
-    // The format, then each field: twice its number, and one more where bytes follow.
+    // The format byte, then the fields. A tag is twice the field number, plus one if bytes follow.
     let expected: [UInt8] = [
         1, 2, 0xAC, 0x02, 4, 13, 8, 2, 13, 3, 3, 1, 0x61, 13, 2, 3, 0, 14, 1, 18, 9,
     ]
@@ -115,7 +115,7 @@ private struct LaterSample: Record {
 }
 
 @Test(arguments: [0, 1, 124, 125, 126, 1_100, 16_379, 16_380, 16_381, 40_000])
-func recordsInRecordsHaveTheirLengthInFront(letters: Int) throws {
+func nestedRecordsAreLengthPrefixed(letters: Int) throws {
     var sample = Sample()
     sample.parts = [Part(String(repeating: "a", count: letters)), Part("b")]
     let fields = Array(sample.parts[0].encoded.dropFirst())
@@ -131,7 +131,7 @@ func recordsInRecordsHaveTheirLengthInFront(letters: Int) throws {
     #expect(try Sample(encoded: sample.encoded) == sample)
 }
 
-@Test func fieldsOfANewerProgramSurviveAnOlderOne() throws {
+@Test func unknownFieldsArePreserved() throws {
     let later = LaterSample()
     var today = try Sample(encoded: later.encoded)
     #expect(!today.unknownFields.isEmpty)
@@ -142,7 +142,7 @@ func recordsInRecordsHaveTheirLengthInFront(letters: Int) throws {
     #expect(again.behind == 5)
 }
 
-@Test func noBytesWhateverLeadToACrash() throws {
+@Test func corruptBytesNeverCrashTheDecoder() throws {
     var generator = SeededGenerator(seed: 11)
     let good = Sample().encoded
     var refused = 0
@@ -157,7 +157,7 @@ func recordsInRecordsHaveTheirLengthInFront(letters: Int) throws {
             }
         }
         do {
-            // What is accepted is understood in one way only.
+            // Only the canonical encoding is accepted.
             let sample = try Sample(encoded: bytes)
             #expect(sample.encoded == bytes)
         } catch { refused += 1 }

@@ -7,7 +7,7 @@ import Testing
     ("2016-12-31T23:59:60Z", 1_483_228_800_000), ("9999-12-31T23:59:59.999Z", 253_402_300_799_999),
     ("2026-03-01T12:00:00.123456789-00:00", 1_772_366_400_123),
 ])
-func momentsAreReadFromTheirText(_ text: String, _ milliseconds: UInt64) {
+func instantsAreParsedFromRFC3339(_ text: String, _ milliseconds: UInt64) {
     #expect(Instant(rfc3339: text)?.milliseconds == milliseconds)
 }
 
@@ -16,11 +16,11 @@ func momentsAreReadFromTheirText(_ text: String, _ milliseconds: UInt64) {
     "2026-03-01 12:00:00Z", "2026-03-01T12:00:00.Z", "2026-03-01T12:00:00+24:00", "1969-12-31T23:59:59Z",
     "2026-03-01T12:00:00Zx", "2026-13-01T12:00:00Z", "+026-03-01T12:00:00Z", "2026-03-01T12:00:00.1234567890Z",
 ])
-func whatIsNoMomentIsRefused(_ text: String) {
+func invalidInstantsAreRejected(_ text: String) {
     #expect(Instant(rfc3339: text) == nil)
 }
 
-@Test func momentsAreWrittenInOneWay() {
+@Test func instantsHaveACanonicalFormat() {
     #expect(Instant(milliseconds: 951_868_799_999).description == "2000-02-29T23:59:59.999Z")
     #expect(Instant(milliseconds: 0).description == "1970-01-01T00:00:00.000Z")
     #expect(Instant(milliseconds: .max).description == "9999-12-31T23:59:59.999Z")
@@ -29,7 +29,7 @@ func whatIsNoMomentIsRefused(_ text: String) {
     #expect(moment.advanced(by: .seconds(2)).duration(since: moment) == .seconds(2))
 }
 
-@Test func everyDayOfFourHundredYearsIsFoundAgain() throws {
+@Test func fourHundredYearsOfDatesRoundTrip() throws {
     var expected = try #require(CalendarDate("1899-12-31")).daysSince1970
     for year in 1900..<2300 {
         for month in 1...12 {

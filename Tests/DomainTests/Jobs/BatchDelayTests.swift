@@ -7,7 +7,7 @@ import Testing
 @Suite struct BatchDelayTests {
     private let start = Instant(milliseconds: 1_000_000)
 
-    /// How many jobs there are after each of ten waits, and the last wait.
+    /// Returns the batch size after each of ten delays, and the last delay.
     private func gather(jobsPerSecond: Int) -> (counts: [Int], wait: Duration) {
         var batchDelay = BatchDelay(at: Home(31))
         var now = start
@@ -22,7 +22,7 @@ import Testing
     }
 
     @Test(arguments: [80, 200, 900])
-    func commitsHaveTheWantedSizeAtAnyHighRate(jobsPerSecond: Int) {
+    func batchesReachTheTargetSizeAtHighRates(jobsPerSecond: Int) {
         let counts = gather(jobsPerSecond: jobsPerSecond).counts
         #expect(counts.dropFirst(2).allSatisfy { abs($0 - BatchDelay.targetBatchSize) <= 2 })
     }
@@ -31,14 +31,14 @@ import Testing
         #expect(gather(jobsPerSecond: 2).wait == .milliseconds(996))
     }
 
-    @Test func jobsWaitTwiceAtMostAndNotIfThereAreEnough() {
+    @Test func aBatchWaitsAtMostTwiceAndNotWhenFull() {
         var batchDelay = BatchDelay(at: Home(0))
         batchDelay.committed(1, at: start)
         let waits = [0, BatchDelay.targetBatchSize, 1, 1, 1].map { batchDelay.beginWait(for: $0) }
         #expect(waits == [false, false, true, true, false])
     }
 
-    @Test func theFirstJobAfterAQuietTimeDoesNotWait() {
+    @Test func theFirstJobAfterIdlingDoesNotWait() {
         var batchDelay = BatchDelay(at: Home(0))
         let atFirst = batchDelay.beginWait(for: 1)
         batchDelay.committed(1, at: start)

@@ -2,7 +2,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 
-/// The store as one life of a node's process sees it. Once the process has died, nothing that it does has an effect.
+/// One process's view of the store. After the crash, its calls have no effect.
 final class CrashableNode: TransactionBackend {
     private let model: ModelBackend
     private let state = NIOLockedValueBox(false)
@@ -11,7 +11,7 @@ final class CrashableNode: TransactionBackend {
 
     var isDead: Bool { state.withLockedValue { $0 } }
 
-    /// The process ends here, as a trap ends it.
+    /// Simulates a trap.
     func die() -> any Error {
         state.withLockedValue { $0 = true }
         return TransactionError.stopping

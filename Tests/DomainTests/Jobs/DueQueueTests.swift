@@ -6,7 +6,7 @@ import Testing
 @testable import DomainAccounts
 @testable import DomainCore
 
-/// What a worker remembers of the jobs that are due next.
+/// A worker's in-memory queue of the jobs that are due next.
 @Suite struct DueQueueTests {
     private static func job(_ subject: UInt64, due: UInt64, version: UInt64 = 1) throws -> StoredJob {
         let key = JobIdentity(kind: 1, subject: subject, revision: 0).key(due: Instant(milliseconds: due), at: Home(3))
@@ -14,7 +14,7 @@ import Testing
         return try StoredJob(key.bytes, StoredEntry(.bytes(record.encoded), version: Timestamp(version)))
     }
 
-    /// A timetable of a home that had no jobs.
+    /// The loaded queue of a home without jobs.
     private static var empty: DueQueue {
         var dueQueue = DueQueue()
         dueQueue.load([], behind: .first, through: nil)
@@ -25,7 +25,7 @@ import Testing
         dueQueue.due(at: Instant(milliseconds: moment), limit: limit) { _ in true }.map(\.place.subject)
     }
 
-    @Test func jobsComeInTheOrderInWhichTheyAreDue() throws {
+    @Test func jobsAreOrderedByDueTime() throws {
         var dueQueue = Self.empty
         for (subject, due) in [(1, 30), (2, 10), (3, 20)] as [(UInt64, UInt64)] {
             dueQueue.add(try Self.job(subject, due: due))
@@ -34,7 +34,7 @@ import Testing
         #expect(dueQueue.next(after: Instant(milliseconds: 20)) == Instant(milliseconds: 30))
     }
 
-    @Test func aJobThatCouldNotBeDoneIsTriedLater() throws {
+    @Test func aFailedJobIsRetriedLater() throws {
         var dueQueue = Self.empty
         let job = try Self.job(1, due: 10)
         dueQueue.add(job)
@@ -43,7 +43,7 @@ import Testing
         #expect(Self.due(dueQueue, at: 50) == [1])
     }
 
-    @Test func whatWasWrittenAnewCountsAndWhatIsOlderDoesNot() throws {
+    @Test func onlyANewerVersionReplacesAJob() throws {
         var dueQueue = Self.empty
         let old = try Self.job(1, due: 10)
         dueQueue.add(old)
@@ -54,7 +54,7 @@ import Testing
         #expect(Self.due(dueQueue, at: 20) == [1])
     }
 
-    @Test func aJobIsThereUntilItIsGoneOrWrittenAnew() throws {
+    @Test func aJobStaysQueuedUntilRemovedOrReplaced() throws {
         var dueQueue = Self.empty
         let (first, second) = (try Self.job(1, due: 10), try Self.job(2, due: 10))
         dueQueue.add(first)
@@ -65,7 +65,7 @@ import Testing
         #expect(!dueQueue.has(second))
     }
 
-    @Test func onlyTheNextJobsAreRemembered() throws {
+    @Test func onlyTheEarliestJobsAreKeptInMemory() throws {
         var dueQueue = Self.empty
         var generator = SeededGenerator(seed: 5)
         var dues: [UInt64] = []
@@ -79,13 +79,13 @@ import Testing
         #expect(found.map(\.due.milliseconds) == Array(dues.sorted().prefix(DueQueue.capacity)))
         let horizon = try #require(dueQueue.horizon)
         for job in found { dueQueue.remove(job.position) }
-        // What lies behind is read once that is due, and not before.
+        // Jobs after the horizon are not loaded until it is due.
         let before = Instant(milliseconds: horizon.due.milliseconds - 1)
         #expect(dueQueue.unread(at: before) == nil && dueQueue.next(after: before) == horizon.due)
         #expect(dueQueue.unread(at: horizon.due) == horizon)
     }
 
-    /// Reads a timetable's jobs as a worker does, until there is something to do.
+    /// Loads pages of jobs as a worker does, until there is work.
     private static func read(_ jobs: [StoredJob], _ dueQueue: inout DueQueue, at now: Instant) {
         while let start = dueQueue.unread(at: now) {
             let found = Array(jobs.filter { start < $0.position }.prefix(DueQueue.page))
@@ -94,7 +94,7 @@ import Testing
         }
     }
 
-    @Test func whatWasPutOffHidesNothingAndIsReadAgain() throws {
+    @Test func postponedJobsBlockNoOthersAndAreReloaded() throws {
         let silent = try (1...2_000 as ClosedRange<UInt64>).map { try Self.job($0, due: 10) }
         let jobs = silent + [try Self.job(7_777, due: 11)]
         var dueQueue = DueQueue()

@@ -5,9 +5,8 @@ import Testing
 
 @testable import DomainCore
 
-/// Mails and requests can be held back, and are in a copy of a cluster until somebody lets them go.
+/// Outbound mails and requests can be held. A copy of a cluster holds them until an operator releases them.
 @Suite struct EffectsTests {
-    /// Calls somebody, for whom it is only a number.
     private struct ExternalCall: Job {
         static let kind = JobKind(211, "ring")
         let subject: UInt64
@@ -29,7 +28,7 @@ import Testing
         _ = try await effects.set(mode, nil, ifVersion: effects.setting().version, by: nil)
     }
 
-    @Test func mailsWaitWhileTheyAreHeldBackAndAllElseGoesOn() async throws {
+    @Test func holdingEffectsDelaysMailButNotOtherJobs() async throws {
         let model = ModelBackend()
         let jobs = TestJobs(model, cluster: "one")
         try await Self.set(.hold, jobs)
@@ -41,7 +40,7 @@ import Testing
         let waiting = try await Jobs(jobs.services, jobs.handlers, effects: Effects(jobs.services, cluster: "one"))
             .list(.waiting, PageRequest())
         #expect(waiting.items.map(\.isHeld) == [true])
-        // It holds for a node that starts later, too.
+        // The hold also applies to a node that starts later.
         let restarted = TestJobs(model, cluster: "one")
         try await restarted.drain()
         #expect(await restarted.outside.mails.isEmpty)
@@ -76,7 +75,7 @@ import Testing
         #expect(allowed == 0)
     }
 
-    @Test func aCopyUnderAnotherNameWritesToNobody() async throws {
+    @Test func aCopyUnderAnotherClusterNameSendsNothing() async throws {
         let model = ModelBackend()
         let first = TestJobs(model, cluster: "one")
         _ = try await first.user("amelie")
@@ -93,7 +92,7 @@ import Testing
         #expect(await copy.outside.mails.count == 1)
     }
 
-    @Test func aNodeThatIsToldSoHoldsThemBackBeforeItDoesAnything() async throws {
+    @Test func theStartupOptionHoldsEffectsBeforeAnyJobRuns() async throws {
         let model = ModelBackend()
         let jobs = TestJobs(model, cluster: "one")
         _ = try await jobs.user("amelie")
@@ -102,13 +101,13 @@ import Testing
         try await jobs.drain()
         #expect(await copy.outside.mails.isEmpty)
         #expect(await jobs.outside.mails.isEmpty)
-        // What an operator says later wins.
+        // An operator's later change overrides the option.
         try await Self.set(.run, jobs)
         try await copy.drain(for: .seconds(5), steps: 2)
         #expect(await copy.outside.mails.count == 1)
     }
 
-    @Test func thousandsThatAreHeldBackHideNoTimer() async throws {
+    @Test func thousandsOfHeldJobsBlockNoTimer() async throws {
         let jobs = TestJobs(more: [ExternalCall.handler, JobTests.Count.handler], cluster: "one")
         try await Self.set(.hold, jobs)
         let due = jobs.services.now
@@ -129,7 +128,7 @@ import Testing
         #expect(await jobs.workers.counts.done == 2_001)
     }
 
-    @Test func aChangeNeedsTheVersionThatItIsAbout() async throws {
+    @Test func aChangeRequiresTheCurrentVersion() async throws {
         let jobs = TestJobs()
         let effects = Effects(jobs.services, cluster: "one")
         let first = try await effects.set(.hold, "Why", ifVersion: .zero, by: UserID(7))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DomainCore
 
-/// Work that follows from a change: it is done once, when it is due, whatever fails.
+/// Jobs take effect exactly once, when they are due, despite failures.
 @Suite struct JobTests {
     /// Counts, in the store, how often a job has taken effect.
     struct Count: Job {
@@ -37,7 +37,6 @@ import Testing
         }
     }
 
-    /// Calls somebody outside.
     struct ExternalCall: Job {
         static let kind = JobKind(201, "ring")
         let subject: UInt64
@@ -50,7 +49,6 @@ import Testing
         func write(to writer: inout RecordWriter) { writer.number(1, subject) }
     }
 
-    /// Something else that is one commit.
     struct Other: Job {
         static let kind = JobKind(202, "other")
         let subject: UInt64
@@ -93,7 +91,7 @@ import Testing
         #expect(counts.commits <= 64)
     }
 
-    @Test func whereOneOfManyFailsTheOthersStillShareCommits() async throws {
+    @Test func oneFailingJobDoesNotPreventBatching() async throws {
         let jobs = TestJobs(more: [Count.handler])
         let others = (1...39 as ClosedRange<UInt64>).map { Count(77, revision: $0) }
         try await Self.schedule(jobs, [Count(13)] + others)
@@ -104,7 +102,7 @@ import Testing
         #expect(counts.commits <= 6)
     }
 
-    @Test func whatACommitWithoutAnAnswerHasDoneIsNotTriedAgain() async throws {
+    @Test func jobsAppliedByAnUnknownCommitAreNotRetried() async throws {
         let recorder = Recorder()
         let count = JobHandler.commit(Count.self) { job, _ in
             await recorder.add(job.revision)
@@ -118,7 +116,7 @@ import Testing
         #expect(await recorder.all.count == 40)
     }
 
-    @Test func jobsThatCostLessTogetherArePlannedTogetherAsFarAsATransactionHasRoom() async throws {
+    @Test func batchesArePlannedUpToTheTransactionLimit() async throws {
         let count = JobHandler.together(Count.self) { jobs, _ in
             guard jobs.allSatisfy({ $0.subject != 13 }) else { throw RecordError("thirteen cannot be counted") }
             return { txn in
@@ -141,7 +139,7 @@ import Testing
         #expect(counts.commits <= 10)
     }
 
-    @Test func whileTheStoreCanDoNothingJobsAreNotTriedInParts() async throws {
+    @Test func batchesAreNotSplitWhileTheStoreIsUnavailable() async throws {
         let recorder = Recorder()
         let count = JobHandler.together(Count.self) { jobs, _ in
             await recorder.add(UInt64(jobs.count))
@@ -153,7 +151,7 @@ import Testing
         #expect(await recorder.all.count == 1)
     }
 
-    @Test func jobsOfOneKindArePlannedTogetherWhateverIsDueBetweenThem() async throws {
+    @Test func interleavedJobsAreBatchedByKind() async throws {
         let recorder = Recorder()
         let count = JobHandler.together(Count.self) { jobs, _ in
             await recorder.add(UInt64(jobs.count))
@@ -174,7 +172,7 @@ import Testing
         #expect(await recorder.all.count == 1)
     }
 
-    @Test func nothingIsLostOrDoubledWhereTheStoreFails() async throws {
+    @Test func storeFailuresNeitherLoseNorDuplicateJobs() async throws {
         for seed in 1...40 as ClosedRange<UInt64> {
             let model = ModelBackend(seed: seed)
             let jobs = TestJobs(model, more: [Count.handler])
@@ -194,7 +192,7 @@ import Testing
         }
     }
 
-    @Test func aTimerWaitsUntilItIsDueAndMayBeTakenBack() async throws {
+    @Test func aTimerWaitsUntilDueAndCanBeCancelled() async throws {
         let jobs = TestJobs(more: [Count.handler])
         try await Self.schedule(jobs, [Count(1)], after: .seconds(60))
         let due = jobs.services.now.advanced(by: .seconds(60))
@@ -206,7 +204,7 @@ import Testing
         #expect(try await Self.count(jobs) == 1)
     }
 
-    @Test func aJobThatAlwaysFailsIsGivenUpAndOthersGoOn() async throws {
+    @Test func aFailingJobIsDeadLetteredWhileOthersRun() async throws {
         let jobs = TestJobs(more: [Count.handler])
         try await Self.schedule(jobs, [Count(13), Count(77)])
         try await jobs.drain()
@@ -227,7 +225,7 @@ import Testing
         await #expect(throws: DomainError.notFound) { try await operators.replay(job.id) }
     }
 
-    @Test func jobsOfALineFollowEachOtherInTheOrderOfTheirCommits() async throws {
+    @Test func jobsOfAQueueRunInCommitOrder() async throws {
         let recorder = Recorder()
         let ring = JobHandler.call(ExternalCall.self, limit: 8) { job, run in
             await recorder.add(job.subject)
@@ -247,11 +245,11 @@ import Testing
         #expect(try await jobs.services.database.snapshot().scan(range, limit: 10).entries.isEmpty)
     }
 
-    @Test func aNewJobIsWrittenAsItsRecordWouldBe() {
+    @Test func theFastEncodingOfANewJobMatchesItsRecord() {
         #expect(JobRecord.encoded(new: ExternalCall(5)) == JobRecord(ExternalCall(5)).encoded)
     }
 
-    @Test func aCallWhoseNodeHasDiedIsMadeAgainAndKnowsIt() async throws {
+    @Test func aCallAfterACrashIsMarkedAsAPossibleRepeat() async throws {
         let recorder = Recorder()
         let ring = JobHandler.call(ExternalCall.self, limit: 8) { job, run in
             if run.mayHaveHappened { await recorder.add(job.subject) }
@@ -260,7 +258,7 @@ import Testing
             .over
         }
         let jobs = TestJobs(more: [ring])
-        // What a node leaves behind that dies after its claim.
+        // The record that a node leaves if it crashes after its claim.
         var record = JobRecord(ExternalCall(5))
         record.isClaimed = true
         record.tries = 1

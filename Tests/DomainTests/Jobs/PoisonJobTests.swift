@@ -6,7 +6,7 @@ import Testing
 
 @testable import DomainCore
 
-/// A job that ends the process of whoever does it: it must not end one node after the other.
+/// A job that crashes its process must not take down one node after another.
 @Suite struct PoisonJobTests {
     private static let home = Home(3)
     private static let poison: UInt64 = 666
@@ -21,17 +21,16 @@ import Testing
         func write(to writer: inout RecordWriter) { writer.number(1, subject) }
     }
 
-    /// What has become of the jobs, outside of the store.
+    /// Records completed jobs outside the store.
     private final class Completions: Sendable {
         private let subjects = NIOLockedValueBox<[UInt64]>([])
         var all: [UInt64] { subjects.withLockedValue { $0.sorted() } }
         func add(_ subject: UInt64) { subjects.withLockedValue { $0.append(subject) } }
     }
 
-    /// Nodes lead the home one after the other. Each lives until it dies of a job.
+    /// Successive leaders of the home. Each runs until a job crashes it.
     private struct LeaderSequence {
         let model = ModelBackend()
-        /// When a node died.
         var crashes: [Instant] = []
 
         mutating func go(for duration: Duration, _ handler: @Sendable (CrashableNode) -> JobHandler) async throws {
@@ -65,11 +64,11 @@ import Testing
             return try await Jobs(jobs.services, jobs.handlers).list(.dead, PageRequest()).items
         }
 
-        /// From each death to the next.
+        /// The intervals between crashes.
         var pauses: [Duration] { zip(crashes, crashes.dropFirst()).map { $1.duration(since: $0) } }
     }
 
-    @Test func aCommitThatEndsNodesIsGivenUpAtTheThirdDeath() async throws {
+    @Test func aPoisonCommitIsDeadLetteredAfterThreeCrashes() async throws {
         var leaders = LeaderSequence()
         let completions = Completions()
         let others = Array(1...120 as ClosedRange<UInt64>)
@@ -82,7 +81,7 @@ import Testing
         }
         try await leaders.go(for: .seconds(600), handler)
         #expect(leaders.crashes.count == 3)
-        // A supervisor has started the dead node again before the next one dies.
+        // A supervisor has time to restart the node before the next one crashes.
         #expect(leaders.pauses.allSatisfy { $0 >= Takeover.pause })
         let snapshot = try await TestJobs(leaders.model).services.database.snapshot()
         for subject in others {
@@ -96,14 +95,14 @@ import Testing
         let dead = try await leaders.dead(mended)
         #expect(dead.map(\.subject) == [Self.poison])
         #expect(dead.first?.lastError?.contains("node has ended") == true)
-        // With a program that does not die of it, it can be done.
+        // A replay succeeds with a fixed handler.
         let jobs = TestJobs(leaders.model, more: [mended])
         try await Jobs(jobs.services, jobs.handlers).replay(try #require(dead.first).id)
         try await jobs.drain()
         #expect(completions.all == [Self.poison])
     }
 
-    @Test func aCallThatEndsNodesIsGivenUpAndThoseBesideItAreNot() async throws {
+    @Test func aPoisonCallIsDeadLetteredWithoutItsNeighbours() async throws {
         var leaders = LeaderSequence()
         let completions = Completions()
         try await leaders.schedule([1, 2, 3, Self.poison, 700, 701])
@@ -124,7 +123,7 @@ import Testing
         #expect(try await leaders.dead(handler(nobody)).map(\.subject) == [Self.poison])
     }
 
-    @Test func aStoreInTroubleIsNoDeath() async throws {
+    @Test func storeErrorsDoNotCountAsCrashes() async throws {
         let model = ModelBackend()
         let isUnavailable = NIOLockedValueBox(true)
         let work = JobHandler.commit(Work.self) { _, _ in
@@ -145,7 +144,7 @@ import Testing
         #expect(counts.done == 1 && counts.dead == 0)
     }
 
-    @Test func whoDiesOfSomethingElseCostsNoJob() async throws {
+    @Test func unrelatedCrashesDoNotDeadLetterAJob() async throws {
         let model = ModelBackend()
         let completions = Completions()
         let work = JobHandler.call(Work.self, limit: 8) { _, _ in
@@ -157,7 +156,7 @@ import Testing
         let jobs = TestJobs(model, more: [work])
         _ = try await jobs.services.database.transact { txn in
             var record = JobRecord(Work(5))
-            // Twice its node has died, for whatever reason.
+            // Its node has crashed twice, for unrelated reasons.
             (record.isClaimed, record.lostClaims) = (true, 1)
             try txn.insert(record, at: JobIdentity(of: Work(5)).key(due: jobs.services.now, at: Self.home))
         }

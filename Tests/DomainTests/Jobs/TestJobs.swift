@@ -10,7 +10,7 @@ import ModelStore
 @testable import DomainNotifications
 @testable import DomainTickets
 
-/// A platform with workers, whose outside is made up.
+/// A platform with job workers and a fake outbound transport.
 struct TestJobs: Sendable {
     let model: ModelBackend
     let services: Services
@@ -23,9 +23,9 @@ struct TestJobs: Sendable {
     static let linkKey = [UInt8](repeating: 7, count: 32)
 
     /// - Parameters:
-    ///   - node: The store as a node sees it that may die; nil for one that does not.
+    ///   - node: The backend of a node that may crash; nil to use the model directly.
     ///   - more: Handlers besides those of notifications.
-    ///   - cluster: Whose switch for effects is looked at; nil for none.
+    ///   - cluster: The cluster name for the effects setting; nil to ignore the setting.
     init(
         _ model: ModelBackend = ModelBackend(),
         at node: CrashableNode? = nil,
@@ -73,7 +73,7 @@ struct TestJobs: Sendable {
         return try await accounts.signUp(.init(username: username, passwordHash: "hash", profile: profile))
     }
 
-    /// Does what is due, lets time pass, and so on.
+    /// Runs due jobs, now and after each step of the clock.
     func drain(for duration: Duration = .zero, steps: Int = 1) async throws {
         try await workers.drain()
         guard duration > .zero else { return }
@@ -84,13 +84,13 @@ struct TestJobs: Sendable {
     }
 }
 
-/// Takes mail and requests, and answers as it is told.
+/// Records mails and requests, and returns scripted results.
 actor TestTransport: OutboundTransport {
     private(set) var mails: [OutgoingMail] = []
     private(set) var posts: [OutgoingPost] = []
     private var answers: [CallResult] = []
 
-    /// What the next calls come to; all others succeed.
+    /// Queues the results of the next calls. Later calls succeed.
     func answer(_ results: [CallResult]) { answers += results }
 
     func send(_ mail: OutgoingMail) -> CallResult {
@@ -103,13 +103,11 @@ actor TestTransport: OutboundTransport {
         return answers.isEmpty ? .done : answers.removeFirst()
     }
 
-    /// The texts of all mails.
     var messages: [String] { mails.map { String(decoding: $0.message, as: UTF8.self) } }
-    /// The bodies of all requests.
     var bodies: [String] { posts.map { String(decoding: $0.body, as: UTF8.self) } }
 }
 
-/// Bodies that say what they are about, and no more.
+/// Minimal bodies that only identify their subject.
 struct TestBodies: MessageBodies {
     func textMessage(to phone: String, text: String) -> [UInt8] { Array("sms \(phone) \(text)".utf8) }
     func pushMessage(to device: String, title: String, text: String, about: NoticeSubject) -> [UInt8] {

@@ -9,7 +9,7 @@ import Testing
     private let model = ModelBackend()
     private func lease(_ holder: UInt64) -> MaintenanceLease { MaintenanceLease(Database(model), holder: holder) }
 
-    @Test func oneHoldsItAsLongAsItComesBack() async throws {
+    @Test func theHolderKeepsTheLeaseByRenewingIt() async throws {
         let (one, other) = (lease(1), lease(2))
         for _ in 0..<20 {
             #expect(try await one.hold())
@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test func anotherTakesOverWhenItHasRunOut() async throws {
+    @Test func anotherNodeTakesOverAnExpiredLease() async throws {
         let (one, other) = (lease(1), lease(2))
         #expect(try await one.hold())
         model.advance(by: MaintenanceLease.length - .seconds(1))
@@ -28,7 +28,7 @@ import Testing
         #expect(try await !one.hold())
     }
 
-    @Test func ofManyAtOnceOneGetsIt() async throws {
+    @Test func oneConcurrentContenderGetsTheLease() async throws {
         let holders = try await withThrowingTaskGroup(of: Bool.self) { group in
             for holder in 1...20 as ClosedRange<UInt64> { group.addTask { try await lease(holder).hold() } }
             return try await group.reduce(into: 0) { $0 += $1 ? 1 : 0 }
@@ -36,7 +36,7 @@ import Testing
         #expect(holders == 1)
     }
 
-    @Test func whoHasHalfOfItLeftWritesNothing() async throws {
+    @Test func aLeaseIsNotRenewedInItsFirstHalf() async throws {
         #expect(try await lease(1).hold())
         let before = model.contents
         #expect(try await lease(1).hold())

@@ -6,11 +6,11 @@ import Testing
 @testable import DomainCore
 @testable import DomainPayments
 
-/// Records of requests go when their time is over, and nothing else goes with them.
+/// Garbage collection removes expired request records and nothing else.
 @Suite struct RequestGarbageCollectorTests {
     private let platform = TestPlatform()
 
-    /// A whole pass, and how many steps it took.
+    /// Runs one full pass.
     @discardableResult
     private func collect() async throws -> (removed: Int, steps: Int) {
         let collect = RequestGarbageCollector(platform.services.database)
@@ -27,7 +27,7 @@ import Testing
 
     private var records: Int { platform.model.contents.filter { $0.key[3] == Table.requests.rawValue }.count }
 
-    @Test func aKeyIsHonouredForTwoDaysAndNotForEver() async throws {
+    @Test func anIdempotencyKeyExpiresAfterTwoDays() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         let first = try await platform.give([(cause, 7)], key: "g")
@@ -43,7 +43,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func nothingButRecordsThatAreOverIsRemoved() async throws {
+    @Test func onlyExpiredRecordsAreRemoved() async throws {
         let cause = try await platform.cause()
         for user in 1...300 as ClosedRange<UInt64> {
             try await platform.take(10, by: UserID(user), key: "a")
@@ -71,7 +71,7 @@ import Testing
         #expect(records == 0)
     }
 
-    /// A gateway that never answers, and a store that is away when the answer is to be recorded.
+    /// Leaves the charge undecided, and makes the store unavailable before the result is recorded.
     private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sources = "tok_ok"
@@ -86,18 +86,18 @@ import Testing
         func status(of charge: Charge, age: Duration) async -> ChargeResult { .processing }
     }
 
-    @Test func aRequestThatHasNotEndedKeepsItsRecord() async throws {
+    @Test func anUnfinishedRequestKeepsItsRecord() async throws {
         let silent = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
         await #expect(throws: TransactionError.unknown) { try await silent.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: RequestGarbageCollector.kept + RequestGarbageCollector.kept)
         #expect(try await collect().removed == 0)
-        // The copy finds the charge of the first.
+        // The retry finds the original charge.
         #expect(try await platform.take(500, key: "a").status == 201)
         #expect(try await platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count == 1)
     }
 
-    @Test func twoWhoSweepAtOnceOverAFailingStoreLeaveWhatIsYoung() async throws {
+    @Test func concurrentCollectorsKeepUnexpiredRecordsDespiteFailures() async throws {
         let cause = try await platform.cause()
         for user in 1...50 as ClosedRange<UInt64> { try await platform.take(10, by: UserID(user), key: "a") }
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
@@ -117,7 +117,7 @@ import Testing
         }
     }
 
-    @Test func whatCannotBeReadStays() async throws {
+    @Test func unreadableRecordsAreKept() async throws {
         platform.model.damage(TestPlatform.key("odd").place.bytes, .bytes([9]))
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
         #expect(try await collect().removed == 0)

@@ -102,7 +102,7 @@ import Testing
         }
     }
 
-    @Test func feedbackIsForThoseWhoAcceptedAnOccurrenceThatHasBegun() async throws {
+    @Test func feedbackRequiresAnAcceptedOccurrenceThatHasBegun() async throws {
         try await World.run { world in
             let (first, second) = ("2027-03-09T10:00", "2027-03-16T10:00")
             let id = try await world.create(first, "FREQ=WEEKLY")

@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    @Test func onlyWhatCalendarsShowRaisesTheSequence() async throws {
+    @Test func onlyCalendarFieldsRaiseTheSequence() async throws {
         try await World.run { world in
             let id = try await world.create("2027-03-09T10:00", "FREQ=WEEKLY")
             let first = try await world.view(id).version
@@ -107,7 +107,7 @@ import Testing
         }
     }
 
-    @Test func cancellingTwiceTellsOnceAndStopsReminders() async throws {
+    @Test func cancellingTwiceNotifiesOnceAndStopsReminders() async throws {
         try await World.run { world in
             let id = try await world.create()
             try await world.take(.cancel, of: id)

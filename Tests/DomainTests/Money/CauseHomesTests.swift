@@ -9,12 +9,12 @@ import Testing
 @testable import DomainEvents
 @testable import DomainLedger
 
-/// An event has money in several homes, so that a gift needs one partition. Whoever looks at it sees one event.
+/// An event's money is spread over several homes, so that a donation writes to one partition. Readers see one event.
 @Suite struct CauseHomesTests {
     private let platform = TestPlatform()
     /// Enough that each of twelve partitions has one.
     private let donors = (1...50).map { UserID($0) }
-    /// What they give, from 1 to 50.
+    /// The sum of their donations, 1 through 50.
     private let sum: Int64 = 1_275
 
     private var database: Database { platform.services.database }
@@ -23,7 +23,7 @@ import Testing
         for user in users { try await platform.take(amount, by: user, key: "opening") }
     }
 
-    /// Gives from everybody, one after the other: 1, 2, 3 …
+    /// Donates 1, 2, 3 … from each donor in turn.
     private func giveAll(_ cause: EventID, key: String = "g") async throws {
         for (place, user) in donors.enumerated() {
             let given = try await platform.give([(cause, Int64(place + 1))], from: user, key: key)
@@ -33,7 +33,7 @@ import Testing
 
     private func homes(_ cause: EventID) async throws -> CauseHomes { try await database.snapshot().homes(of: cause) }
 
-    /// An event that was made before it could have other homes.
+    /// An event created at the first feature level, with a single home.
     private func oldCause() async throws -> EventID {
         platform.model.level = .first
         defer { platform.model.level = .newest }
@@ -51,7 +51,7 @@ import Testing
     // MARK: One partition
 
     @Test(arguments: [2, 3, 16, 64])
-    func aGiftIsWrittenInItsDonorsPartitionAlone(partitions: Int) async throws {
+    func aDonationWritesOnlyToTheDonorsPartition(partitions: Int) async throws {
         platform.model.divide(into: partitions)
         let causes = [try await platform.cause(), try await platform.cause(), try await platform.cause()]
         try await fill(donors)
@@ -65,7 +65,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func inPartitionsThatAreSmallerThanAHomeEventsKeepOneHome() async throws {
+    @Test func eventsKeepOneHomeIfPartitionsAreSmallerThanAHome() async throws {
         platform.model.divide(into: 256)
         let cause = try await platform.cause()
         try await fill(donors)
@@ -79,7 +79,7 @@ import Testing
         #expect(try await homes(cause).count == 12)
         try await fill(donors)
         platform.model.forget(before: .max)
-        // Nobody has to read, the first neither.
+        // No donation needs a read, not even the first.
         try await giveAll(cause)
     }
 
@@ -109,7 +109,7 @@ import Testing
 
     // MARK: One event
 
-    @Test func totalsAndHistoriesAreThoseOfAllHomes() async throws {
+    @Test func totalsAndHistoriesCoverAllHomes() async throws {
         let cause = try await platform.cause()
         try await fill(donors)
         try await giveAll(cause)
@@ -130,7 +130,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aCursorStaysRightWhileHomesAreAdded() async throws {
+    @Test func aCursorStaysValidWhileHomesAreAdded() async throws {
         let cause = try await oldCause()
         try await fill(donors)
         for place in 0..<5 { try await platform.give([(cause, Int64(place + 1))], from: donors[place], key: "g") }
@@ -140,18 +140,18 @@ import Testing
         #expect((first.items + rest.items).map(\.entry.money.amount) == [5, 4, 3, 2, 1])
     }
 
-    @Test func whatCameSinceHidesNothingOfAPastInSeveralHomes() async throws {
+    @Test func historicalPagesSkipNewerEntriesInEveryHome() async throws {
         let cause = try await platform.cause()
         try await fill(donors)
         try await giveAll(cause)
         let then = try await database.snapshot().timestamp
-        // More than one look passes over, in one of the homes.
+        // More entries in one home than a single scan skips.
         for number in 0..<700 { try await platform.give([(cause, 1)], from: donors[0], key: "\(number)") }
         let page = try await platform.causes.history(of: cause, PageRequest(limit: 50), at: then).page
         #expect(page.items.map(\.entry.money.amount) == (1...50).reversed() && page.next == nil)
     }
 
-    @Test func aFeedTellsGiftsInEveryHomeOnceAndInTheirOrder() async throws {
+    @Test func theFeedReturnsDonationsOfAllHomesOnceAndInOrder() async throws {
         let cause = try await oldCause()
         try await fill(donors)
         var cursor = try await platform.causes.totals(of: cause).at
@@ -167,7 +167,7 @@ import Testing
         #expect(told == Array(1...50))
     }
 
-    @Test func whoFollowsAnEventHearsOfAHomeThatIsOpenedMeanwhile() async throws {
+    @Test func aWaitingFeedSeesANewlyOpenedHome() async throws {
         let (platform, cause) = (platform, try await oldCause())
         let distant = try distantDonor(cause)
         try await fill([distant])
@@ -179,7 +179,7 @@ import Testing
         #expect(told.entries.map(\.item.entry.money.amount) == [5])
     }
 
-    @Test func aTransactionIsFoundByItsIDWhereverItLies() async throws {
+    @Test func aTransactionIsFoundByIDInAnyHome() async throws {
         let cause = try await platform.cause()
         try await fill(donors)
         for user in donors {
@@ -202,7 +202,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Gives with something else happening right before a commit that writes a table.
+    /// Donates, and runs `interruption` just before the commit that writes to `table`.
     private func give(
         to cause: EventID,
         from user: UserID,
@@ -217,7 +217,7 @@ import Testing
         return try await donations.give(gift, once: key) { _ in RecordedResponse(status: 201, content: []) }
     }
 
-    @Test func anEventThatIsClosedMeanwhileIsNotOpenedAnywhere() async throws {
+    @Test func aConcurrentlyClosedEventGetsNoNewHome() async throws {
         let (platform, cause) = (platform, try await oldCause())
         let distant = try distantDonor(cause)
         try await fill([distant])
@@ -229,7 +229,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aGiftThatMeetsACloseIsRefused() async throws {
+    @Test func aDonationThatRacesWithACloseIsRefused() async throws {
         let (platform, cause) = (platform, try await platform.cause())
         let distant = try distantDonor(cause)
         try await fill([distant])
@@ -241,7 +241,7 @@ import Testing
         #expect(try await platform.causes.totals(of: cause).count == 1)
     }
 
-    @Test func twoWhoOpenAnEventAtOnceBothGive() async throws {
+    @Test func concurrentDonationsThatOpenAnEventAllSucceed() async throws {
         let (platform, cause) = (platform, try await oldCause())
         let distant = try distantDonor(cause)
         try await fill(donors)
@@ -255,7 +255,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aRetryThatChoosesAnotherHomeIsOneGift() async throws {
+    @Test func aRetryInAnotherHomeDonatesOnce() async throws {
         let cause = try await platform.cause()
         try await fill(donors)
         for user in donors {
@@ -269,7 +269,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    // MARK: Money that goes out
+    // MARK: Withdrawals
 
     private func portions(
         _ account: CauseAccount,
@@ -304,12 +304,12 @@ import Testing
         #expect(all.count == 12 && all.reduce(0) { $0 + $1.amount } == sum)
         try await pay(account, all)
         #expect(try await account.available(in: database.snapshot()) == 0)
-        // Only the reference of this payout is nobody's.
+        // The only violation is this payout's dangling reference.
         let rules = Set(try await Verification(database).run().breaches.map(\.rule))
         #expect(rules == ["top-up"])
     }
 
-    @Test func aRefundTakesTheMoneyWhereItCameIn() async throws {
+    @Test func aRefundDebitsTheHomeOfItsDonation() async throws {
         let cause = try await platform.cause()
         let distant = try distantDonor(cause)
         try await fill(donors)
@@ -322,7 +322,7 @@ import Testing
         #expect(portions.count == 1 && refund.causeHome == transfer.causeHome && refund.causeHome != nil)
     }
 
-    @Test func whoComesTooLateLearnsThatTheMoneyIsGone() async throws {
+    @Test func aSecondWithdrawalFailsOnTheBalanceBound() async throws {
         let cause = try await platform.cause()
         try await fill(donors)
         try await giveAll(cause)
@@ -338,7 +338,7 @@ import Testing
         }
     }
 
-    @Test func anEventHoldsOnlyAsMuchAsCanBeTold() async throws {
+    @Test func anEventsBalanceIsLimitedSoThatItsTotalCannotOverflow() async throws {
         let cause = try await platform.cause()
         try await fill([TestPlatform.donor])
         let homes = PartitionHomes(around: Bucket(of: TestPlatform.donor), in: database)
@@ -350,7 +350,7 @@ import Testing
 
     // MARK: The first feature level
 
-    @Test func beforeTheUpgradeEverythingLiesWhereTheFirstReleaseLooksForIt() async throws {
+    @Test func theFirstReleasesKeysAreUsedBeforeTheUpgrade() async throws {
         platform.model.level = .first
         let cause = try await platform.cause()
         try await fill(donors)

@@ -36,12 +36,12 @@ import Testing
     @Test func aGiftReadsNothing() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
-        // Reading would find that what it reads is not kept any more.
+        // Any read would now fail with `snapshotTooOld`.
         platform.model.forget(before: .max)
         #expect(try await platform.give([(cause, 10)], key: "g").status == 201)
     }
 
-    @Test func oneClosedCauseRefusesAll() async throws {
+    @Test func oneClosedCauseRefusesTheWholeDonation() async throws {
         let open = try await platform.cause()
         let closed = try await platform.cause()
         try await platform.bring(closed, to: .closed)
@@ -51,7 +51,7 @@ import Testing
         #expect(try await platform.causes.totals(of: open).count == 0)
     }
 
-    @Test func aBodyThatBreaksARuleIsRefusedWithItsPlace() async throws {
+    @Test func validationErrorsNameTheirField() async throws {
         let cause = try await platform.cause()
         let yen = try await platform.cause(TestPlatform.jpy)
         try await platform.take(100, key: "a")
@@ -73,13 +73,13 @@ import Testing
         #expect(try await platform.give([(cause, 1)], key: "g").status == 201)
     }
 
-    @Test func whatIsWrongWithTheGiftIsToldBeforeWhatIsMissingInTheWallet() async throws {
+    @Test func validationErrorsPrecedeInsufficientFunds() async throws {
         let cause = try await platform.cause()
         await #expect(throws: DomainError.self) { try await platform.give([(cause, 1), (EventID(5), 1)], key: "g") }
         #expect(try await platform.give([(cause, 1)], key: "g").refusal == "insufficient-funds")
     }
 
-    @Test func anotherBodyUnderAUsedKeyIsRefused() async throws {
+    @Test func reusingAKeyWithAnotherBodyIsRefused() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         try await platform.give([(cause, 1)], key: "g", body: 1)
@@ -87,7 +87,7 @@ import Testing
         #expect(try await platform.available() == 99)
     }
 
-    @Test func keysOfDifferentUsersHaveNothingToDoWithEachOther() async throws {
+    @Test func idempotencyKeysAreScopedToTheUser() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, by: UserID(1), key: "a")
         try await platform.take(100, by: UserID(2), key: "a")
@@ -96,7 +96,7 @@ import Testing
         #expect(try await platform.causes.totals(of: cause).count == 2)
     }
 
-    @Test func oneReceiptAGift() async throws {
+    @Test func eachDonationSchedulesOneReceipt() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         for _ in 0..<3 { try await platform.give([(cause, 1)], key: "g") }
@@ -126,7 +126,7 @@ import Testing
         #expect(rest.items.map(\.entry.money.amount) == [2, 1] && rest.next == nil)
     }
 
-    @Test func totalsAndHistoriesCanBeSeenAsTheyWere() async throws {
+    @Test func totalsAndHistoriesSupportHistoricalReads() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         try await platform.give([(cause, 10)], key: "1")
@@ -139,12 +139,12 @@ import Testing
         #expect(held.map(\.available.amount) == [90])
     }
 
-    @Test func whatCameSinceHidesNothingOfAPast() async throws {
+    @Test func historicalPagesSkipNewerEntries() async throws {
         let cause = try await platform.cause()
         try await platform.take(10_000, key: "a")
         try await platform.give([(cause, 10)], key: "old")
         let then = try await platform.services.database.snapshot().timestamp
-        // More than one look passes over.
+        // More entries than a single scan skips.
         for number in 0..<700 { try await platform.give([(cause, 1)], key: "\(number)") }
         let one = PageRequest(limit: 1)
         let ofCause = try await platform.causes.history(of: cause, one, at: then).page
@@ -153,9 +153,9 @@ import Testing
         #expect(ofDonor.items.map(\.record.total.amount) == [10] && ofDonor.next == nil)
     }
 
-    // MARK: Who may see what
+    // MARK: Visibility
 
-    @Test func anAnonymousGiftNamesItsGiverToNobodyElse() async throws {
+    @Test func anAnonymousDonationHidesItsDonor() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         try await platform.give([(cause, 1)], key: "1", isAnonymous: true)
@@ -169,8 +169,8 @@ import Testing
         }
     }
 
-    /// Who made an event for an organization and may not act for it any more has no right to it.
-    @Test func whatAnOrganizationIsGivenIsSeenByWhoActsForItNow() async throws {
+    /// The creator of an organization's event loses access together with their role.
+    @Test func onlyCurrentOrganizersSeeAnOrganizationsDonors() async throws {
         let cause = try await platform.cause(organization: OrganizationID(5))
         try await platform.take(100, key: "a")
         let given = try await platform.give([(cause, 2)], key: "g", message: "Good luck")
@@ -190,7 +190,7 @@ import Testing
         }
     }
 
-    /// User 91 acts for every organization, and nobody else for any.
+    /// User 91 is the only organizer of every organization.
     private struct OtherOrganizer: Organizers {
         func mayOrganize(
             _ user: UserID,
@@ -199,8 +199,8 @@ import Testing
         ) async throws(TransactionError) -> Bool { user == UserID(91) }
     }
 
-    /// The id of a public transaction is at home with its cause, so that nothing of the giver can be told from it.
-    @Test func theIDOfATransactionSaysNothingOfItsGiver() async throws {
+    /// A public transaction id encodes the cause's home, not the donor's.
+    @Test func aTransactionIDRevealsNothingAboutTheDonor() async throws {
         let cause = try await platform.cause()
         for user in 1...20 as ClosedRange<UInt64> {
             try await platform.take(10, by: UserID(user), key: "a")
@@ -209,14 +209,14 @@ import Testing
         }
     }
 
-    @Test func aTransactionIsSeenByItsTwoSidesOnly() async throws {
+    @Test func aTransactionIsVisibleOnlyToItsParties() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         let given = try await platform.give([(cause, 1)], key: "g", isAnonymous: true)
         let id = TransferID(given.ids[1])
         #expect(try await platform.causes.transaction(id, for: TestPlatform.donor, isPrivileged: false).isGiver)
         #expect(!(try await platform.causes.transaction(id, for: TestPlatform.organizer, isPrivileged: false).isGiver))
-        // Nor does an administrator learn who gave: he sees that something was given.
+        // An administrator sees the donation, but not the donor.
         #expect(!(try await platform.causes.transaction(id, for: UserID(1), isPrivileged: true).isGiver))
         await #expect(throws: DomainError.notFound) {
             try await platform.causes.transaction(id, for: UserID(8), isPrivileged: false)

@@ -9,7 +9,7 @@ import Testing
 @Suite struct EventTests {
     private let platform = TestPlatform()
 
-    @Test func eventsGoWhereTheyMayAndNowhereElse() async throws {
+    @Test func onlyLegalStatusTransitionsSucceed() async throws {
         let event = try await platform.cause()
         #expect(try await platform.bring(event, to: .closed).status == 200)
         await #expect(throws: DomainError.illegalTransition(from: "closed", possible: ["cancelled"])) {
@@ -24,7 +24,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aRepeatedRequestToCloseIsToldTheSame() async throws {
+    @Test func aRepeatedCloseIsReplayed() async throws {
         let event = try await platform.cause()
         let key = TestPlatform.key("c", TestPlatform.organizer)
         for isReplay in [false, true] {
@@ -36,7 +36,7 @@ import Testing
         }
     }
 
-    @Test func onlyWhoOrganizesItMayChangeAnEvent() async throws {
+    @Test func onlyOrganizersMayChangeAnEvent() async throws {
         let own = try await platform.cause()
         let shared = try await platform.cause(organization: OrganizationID(5))
         for event in [own, shared] {
@@ -54,7 +54,7 @@ import Testing
         await #expect(throws: DomainError.notFound) { try await platform.bring(EventID(4), to: .closed) }
     }
 
-    @Test func aChangeNeedsTheStateThatWasSeen() async throws {
+    @Test func aChangeRequiresTheCurrentVersion() async throws {
         let event = try await platform.cause()
         let seen = try await platform.events.event(event)
         let changed = try await platform.events.change(event, seen: seen.version, by: TestPlatform.organizer) {
@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    @Test func detailsThatMakeNoSenseAreRefused() async throws {
+    @Test func invalidDetailsAreRefused() async throws {
         let event = try await platform.cause()
         let version = try await platform.events.event(event).version
         let bad: [(String, @Sendable (inout EventDetails) -> Void)] = [
@@ -100,10 +100,10 @@ import Testing
     }
 
     @Test(arguments: ["Europe/Berlin", "America/Argentina/Buenos_Aires", "UTC", "Asia/Kolkata", "US/Pacific"])
-    func zonesOfTheDatabaseAreKnown(name: String) { #expect(TimeZoneNames.contains(name)) }
+    func timeZonesOfTheDatabaseAreAccepted(name: String) { #expect(TimeZoneNames.contains(name)) }
 
     @Test(arguments: ["Asia/\u{212A}olkata", "asia/kolkata", "Asia/Kolkata ", ""])
-    func aZoneIsSpeltAsInTheDatabase(name: String) { #expect(!TimeZoneNames.contains(name)) }
+    func timeZoneNamesMustMatchExactly(name: String) { #expect(!TimeZoneNames.contains(name)) }
 
     @Test func theListIsNewestFirstAndItsCursorStable() async throws {
         var made: [EventID] = []
@@ -115,7 +115,7 @@ import Testing
         #expect(rest.items.map(\.record.id) == [made[2], made[1], made[0]] && rest.next == nil)
     }
 
-    @Test func anOrganizersEventsAreHisOwnAndThoseOfHisOrganizations() async throws {
+    @Test func anOrganizersListHasPersonalAndOrganizationEvents() async throws {
         let own = try await platform.cause()
         let shared = try await platform.cause(organization: OrganizationID(5))
         _ = try await platform.cause(by: UserID(8))
@@ -125,13 +125,13 @@ import Testing
         #expect(page.items.map(\.record.id) == [shared])
         let rest = try await platform.events.list(PageRequest(after: page.next), filter)
         #expect(rest.items.map(\.record.id) == [own] && rest.next == nil)
-        // Who has left an organization does not act for it any more, whoever has made the event.
+        // After leaving an organization, even the event's creator no longer lists it.
         filter.organizations = [.personal(TestPlatform.organizer)]
         #expect(try await platform.events.list(PageRequest(), filter).items.map(\.record.id) == [own])
     }
 
-    /// Whoever follows the pages of a filter meets all that it takes, once, however few they are.
-    @Test func aFilteredListIsWholeAndInOrder() async throws {
+    /// Paging returns each match once, however sparse the matches are.
+    @Test func aFilteredListIsCompleteAndOrdered() async throws {
         var wanted: [EventID] = []
         for number in 0..<700 {
             let name = number % 90 == 3 ? "A bridge over the Ru\u{0308}hr" : "A well for the village"
@@ -158,7 +158,7 @@ import Testing
         }
     }
 
-    /// No more is read than a page holds, but for the part that fills it.
+    /// Reading stops with the batch that fills the page.
     @Test func aListOfLargeEventsHasShortPages() async throws {
         var details = EventDetails(name: "A well for the village")
         details.description = String(repeating: "\u{1F3D7}", count: 5_000)

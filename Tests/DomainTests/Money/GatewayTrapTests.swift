@@ -6,11 +6,11 @@ import Testing
 @testable import DomainCore
 @testable import DomainPayments
 
-/// Ways in which the talk with gateways has gone wrong: answers before their questions, twice, and in the wrong order.
+/// Known gateway pitfalls: early, duplicate and reordered results.
 @Suite struct GatewayTrapTests {
     private let platform = TestPlatform()
 
-    /// Tells the world before it tells who asked, as a callback does that overtakes the answer.
+    /// Runs `callback` before it responds, like a callback that overtakes the response.
     private struct EarlyCallbackGateway: BuiltInGateway {
         let sources = "tok_ok"
         let callback: @Sendable () async throws -> Void
@@ -25,7 +25,7 @@ import Testing
         func status(of charge: Charge, age: Duration) async -> ChargeResult { .succeeded }
     }
 
-    @Test func whatIsTrueBeforeTheAnswerCountsOnce() async throws {
+    @Test func aSettlementBeforeTheResponseCountsOnce() async throws {
         let others = TestPlatform(platform.model)
         let early = TestPlatform(
             platform.model,
@@ -41,18 +41,18 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// What the gateway says later, or again, finds that the top-up has ended.
+    /// Late and duplicate results find the top-up already settled.
     @Test(arguments: [
         [ChargeResult.succeeded, .succeeded, .declined(reason: "No."), .processing],
         [.declined(reason: "No."), .succeeded, .declined(reason: "Other."), .processing],
     ])
-    func theFirstWordThatEndsATopUpIsTheLast(words: [ChargeResult]) async throws {
+    func theFirstFinalStatusOfATopUpWins(words: [ChargeResult]) async throws {
         let id = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         let known = try await platform.topUps.look(at: id, of: TestPlatform.donor)
         #expect(known.status == .processing)
         let topUps = platform.topUps
         for word in words {
-            // Whoever brings the word believes that the top-up is still processing.
+            // Each caller has a stale copy in which the top-up is still processing.
             let settled = try await topUps.transactWithRetries { txn, entry in
                 try await topUps.settle(known, word, as: entry, in: txn)
             }.value
@@ -63,8 +63,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// The key names an attempt: who was declined tries again under a new one, and has not used up anything.
-    @Test func whoWasDeclinedMayTryAgainUnderANewKey() async throws {
+    /// A key identifies one attempt, and a declined attempt uses up nothing.
+    @Test func aDeclinedTopUpCanBeRetriedWithANewKey() async throws {
         #expect(try await platform.take(500, from: "tok_declined", key: "a").refusal == "payment-declined")
         #expect(try await platform.take(500, key: "b").status == 201)
         #expect(try await platform.take(500, from: "tok_declined", key: "a").isReplay)
@@ -82,8 +82,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Money that has not arrived cannot be spent, and what is spent is not what is on its way.
-    @Test func moneyOnItsWayCannotBeSpent() async throws {
+    @Test func pendingMoneyCannotBeSpent() async throws {
         let cause = try await platform.cause()
         try await platform.take(500, from: "tok_late", key: "a")
         #expect(try await platform.give([(cause, 1)], key: "g").refusal == "insufficient-funds")

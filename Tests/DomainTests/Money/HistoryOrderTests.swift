@@ -7,7 +7,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainLedger
 
-/// Histories are in the order in which balances changed, and grow at their newest end alone.
+/// Histories are append-only, in the order of balance changes.
 @Suite struct HistoryOrderTests {
     private let platform = TestPlatform()
 
@@ -21,7 +21,7 @@ import Testing
         _ = try await platform.topUps.reconcile()
     }
 
-    @Test func aTopUpThatSettlesLateIsListedWhereTheBalanceChanged() async throws {
+    @Test func aLateTopUpIsListedAtItsSettlement() async throws {
         let cause = try await platform.cause()
         let late = TransferID(try await platform.take(500, from: "tok_late", key: "late").ids[0])
         let early = TransferID(try await platform.take(700, key: "early").ids[0])
@@ -30,10 +30,10 @@ import Testing
         let first = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 1))
         #expect(first.items.map(\.transfer) == [given])
         try await settle()
-        // Who goes on behind the first page finds what was there, and nothing in between.
+        // Resuming from the cursor returns only the entries that existed before.
         let second = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 10, after: first.next))
         #expect(second.items.map(\.transfer) == [early] && second.next == nil)
-        // Who begins anew finds what is new before what he knows.
+        // A new listing has the new entry first.
         let all = try await wallets.entries(of: TestPlatform.donor, PageRequest())
         #expect(all.items.map(\.transfer) == [late, given, early])
         #expect(all.items.map(\.at) == all.items.map(\.at).sorted(by: >))
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test(arguments: UInt64(1)...10)
-    func nothingIsEverInsertedBelowWhatWasThere(seed: UInt64) async throws {
+    func historiesAreAppendOnly(seed: UInt64) async throws {
         var generator = SeededGenerator(seed: seed)
         let cause = try await platform.cause()
         try await platform.take(1_000, key: "opening")
@@ -65,9 +65,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// The first release took an entry's id for its transfer's: as long as it may run, and for what it has stored, the
-    /// two are the same.
-    @Test func whatTheFirstReleaseHasStoredKeepsItsPlace() async throws {
+    /// The first release uses an entry's id as its transfer's id. The two stay equal while that release may run, and in
+    /// the data that it has stored.
+    @Test func entriesOfTheFirstReleaseKeepTheirKeys() async throws {
         platform.model.level = .first
         let late = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         let early = TransferID(try await platform.take(700, key: "b").ids[0])
@@ -86,7 +86,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func anEntryAtAnotherPlaceThanItsTransferSaysIsFound() async throws {
+    @Test func anEntryUnderTheWrongKeyIsFound() async throws {
         let late = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         try await settle()
         let wallet = LedgerAccount.wallet(TestPlatform.donor)

@@ -12,7 +12,7 @@ import Testing
     }
 
     @Test(arguments: [2, 3, 4, 16, 64])
-    func eachHomeLiesInOnePartition(partitions: Int) {
+    func eachHomeBelongsToOnePartition(partitions: Int) {
         let all = homes(partitions: partitions).flatMap { Array($0) }
         #expect(all == Array(0..<Home.count))
     }
@@ -21,7 +21,7 @@ import Testing
         #expect(homes(partitions: 256).allSatisfy { $0.isEmpty })
     }
 
-    @Test func aHomeThatIsCutBelongsToNoPartition() {
+    @Test func aSplitHomeBelongsToNoPartition() {
         let cases: [(lower: [UInt8], upper: [UInt8], homes: Range<Int>)] = [
             ([0x10], [0x11], 0..<64), ([0x01], [0xFF], 0..<64), ([0x01], [0x10, 4], 0..<1),
             ([0x10, 4], [0x10, 8], 1..<2),
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test func partitionsFollowEachOther() {
+    @Test func partitionsAreContiguous() {
         let database = Database(ModelBackend())
         var partition = PartitionHomes(around: Bucket(0), in: database)
         var numbers = Array(partition.numbers)
@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    @Test func rowsStayAtHomeWhereTheyCan() {
+    @Test func rowsPreferTheirOwnHome() {
         let partition = PartitionHomes(of: KeyRange([0x10, 8], [0x10, 20]))
         #expect(partition.home(for: Bucket(0x0C05)) == Home(3))
         #expect(partition.numbers.contains(Int(partition.home(for: Bucket(0xFC05)).number)))

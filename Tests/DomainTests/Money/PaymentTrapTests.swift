@@ -7,37 +7,37 @@ import Testing
 @testable import DomainDonations
 @testable import DomainEvents
 
-/// Ways in which payment systems have gone wrong, each a test.
+/// Known pitfalls of payment systems, and their tests.
 ///
 /// | trap | test |
 /// | --- | --- |
-/// | retry with a new key after a time-out | ``anAnswerThatGotLostIsToldAgain()``: the outcome can be looked up first; API: `aLostAnswerLeadsToItsOutcome` |
-/// | key bound to the order, not the attempt | ``theSameGiftUnderANewKeyIsASecondGift()``; `GatewayTrapTests.whoWasDeclinedMayTryAgainUnderANewKey` |
-/// | ids minted inside a handler break replay | ``aReplayTellsTheIDsOfTheFirstTime()`` |
-/// | check-then-record race | ``fiftyCopiesOfARequestHaveOneEffectAndOneAnswer()``; `GatewayTrapTests.fiftyCopiesOfATopUpAreOneCharge` |
-/// | word of the gateway before the answer to the request | `GatewayTrapTests.whatIsTrueBeforeTheAnswerCountsOnce` |
-/// | word of the gateway twice, or in the wrong order | `GatewayTrapTests.theFirstWordThatEndsATopUpIsTheLast` |
-/// | callback before the answer | `CardTrapTests.aCallbackBeforeTheAnswerSettlesOnce` |
-/// | callback duplicated, or in the wrong order | `CardTrapTests.callbacksComeTwiceAndInAnyOrder` |
-/// | an error swallowed with 200 stops the gateway's retries | `CardTrapTests.aCallbackThatCannotBeDealtWithFails`; API: `GatewayCallbackTests` |
-/// | second partial refund refused | `RefundTests.partsGoBackUntilNothingIsLeft` |
-/// | concurrent refunds exceed the capture | `RefundTests.refundsAtTheSameTimeNeverExceedThePayment` |
-/// | timer fires after the state moved on | the same; `ReconciliationTests.aLatePaymentSettlesThoughNobodyLooks` |
-/// | clock jump expires every hold | `ReconciliationTests.noTimeEndsAPaymentOfWhichNobodyCanTell` |
-/// | compensation itself fails | `RefundTests.whatACardDoesNotTakeGoesToTheWallet`; `ReconciliationTests.whatANodeLeftBetweenItsTwoCommitsIsSettledByAnother`, `…manyNodesAtOnceOverAFailingStoreSettleEachPaymentOnce` |
-/// | lock skipped "for speed" oversells | ``aHundredDebitsAtOnceNeverOverdraw()``; `GatewayTrapTests.moneyOnItsWayCannotBeSpent` |
-/// | event ended with payments in flight | ``whatIsOnItsWayWhenAnEventEndsArrivesBeforeOrNotAtAll(end:)``; `CardTrapTests.aPaymentInFlightWhenItsEventEndsStillCounts` |
-/// | two thank-yous for one gift | `DonationTests.oneReceiptAGift`; every `CampaignTests` seed |
-/// | totals drifting from lists | ``totalsAreTheLedgersAtEveryMoment()``, ``aThousandGiftsAtOnceAddUpExactly()`` |
+/// | retry with a new key after a timeout | ``aLostResponseIsReplayed()``: the outcome can be looked up first; API: `anUnknownOutcomeHasALocationToPoll` |
+/// | key bound to the order, not the attempt | ``theSameGiftUnderANewKeyIsASecondGift()``; `GatewayTrapTests.aDeclinedTopUpCanBeRetriedWithANewKey` |
+/// | ids minted inside a handler break replay | ``aReplayReturnsTheOriginalIDs()`` |
+/// | check-then-record race | ``fiftyCopiesOfARequestHaveOneEffectAndOneResponse()``; `GatewayTrapTests.fiftyCopiesOfATopUpAreOneCharge` |
+/// | gateway result before the response to the request | `GatewayTrapTests.aSettlementBeforeTheResponseCountsOnce` |
+/// | gateway result twice, or in the wrong order | `GatewayTrapTests.theFirstFinalStatusOfATopUpWins` |
+/// | callback before the response | `CardTrapTests.aCallbackBeforeTheResponseSettlesOnce` |
+/// | callback duplicated, or in the wrong order | `CardTrapTests.duplicateAndReorderedCallbacksSettleOnce` |
+/// | an error swallowed with 200 stops the gateway's retries | `CardTrapTests.anUnprocessedCallbackFails`; API: `GatewayCallbackTests` |
+/// | second partial refund refused | `RefundTests.partialRefundsSucceedUpToTheTotal` |
+/// | concurrent refunds exceed the capture | `RefundTests.concurrentRefundsNeverExceedThePayment` |
+/// | timer fires after the state moved on | the same; `ReconciliationTests.aLatePaymentSettlesWithoutPolling` |
+/// | clock jump expires every hold | `ReconciliationTests.anUndecidedPaymentNeverTimesOut` |
+/// | compensation itself fails | `RefundTests.aFailedCardRefundCreditsTheWallet`; `ReconciliationTests.anotherNodeSettlesATopUpInterruptedBetweenCommits`, `…concurrentNodesSettleEachPaymentOnceDespiteFailures` |
+/// | lock skipped "for speed" oversells | ``aHundredConcurrentDebitsNeverOverdraw()``; `GatewayTrapTests.pendingMoneyCannotBeSpent` |
+/// | event ended with payments in flight | ``donationsInFlightCommitBeforeTheEventEndsOrNever(end:)``; `CardTrapTests.aPaymentInFlightWhenItsEventEndsStillCounts` |
+/// | two thank-yous for one gift | `DonationTests.eachDonationSchedulesOneReceipt`; every `CampaignTests` seed |
+/// | totals drifting from lists | ``totalsMatchTheLedgerAtEveryTimestamp()``, ``aThousandConcurrentDonationsAddUpExactly()`` |
 /// | zero-decimal currencies | ``currenciesWithoutMinorUnitsAreWholeUnits()`` |
 /// | splitting legs loses a cent | ``theLegsOfAGiftAddUpToItsChargeToTheCent()`` |
 /// | currency mismatch | ``moneyOfOneCurrencyDoesNotPayInAnother()`` |
 /// | a stale leader serves a balance | store: `TransactionLoopTests.aStaleLeaderServesNoBalance`, and `TimestampOracleTests`: balances are read at a timestamp that a quorum round gave |
-/// | a late copy of a request counts after all | ``aTryThatComesLateDoesNotCount()``, ``aRefusalIsAnOutcome()``, ``aRefusalThatIsNotRecordedIsNotTold()`` |
+/// | a late copy of a request counts after all | ``aDelayedAttemptHasNoEffect()``, ``aRefusalIsReplayed()``, ``anUnrecordedRefusalIsReportedAsUnknown()`` |
 @Suite struct PaymentTrapTests {
     private let platform = TestPlatform()
 
-    @Test func aThousandGiftsAtOnceAddUpExactly() async throws {
+    @Test func aThousandConcurrentDonationsAddUpExactly() async throws {
         let cause = try await platform.cause()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for user in 1...1_000 as ClosedRange<UInt64> {
@@ -53,7 +53,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aHundredDebitsAtOnceNeverOverdraw() async throws {
+    @Test func aHundredConcurrentDebitsNeverOverdraw() async throws {
         let cause = try await platform.cause()
         try await platform.take(50, key: "a")
         let outcomes = try await withThrowingTaskGroup(of: String.self) { group in
@@ -70,8 +70,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// The record of a request and its effect are one commit: of many copies at once one has the effect.
-    @Test func fiftyCopiesOfARequestHaveOneEffectAndOneAnswer() async throws {
+    /// A request's record and its effect share a commit, so only one concurrent copy takes effect.
+    @Test func fiftyCopiesOfARequestHaveOneEffectAndOneResponse() async throws {
         let cause = try await platform.cause()
         try await platform.take(1_000, key: "a")
         let concluded = try await withThrowingTaskGroup(of: IdempotentResult.self) { group in
@@ -84,8 +84,8 @@ import Testing
         #expect(try await platform.causes.totals(of: cause).count == 1)
     }
 
-    /// Ids are minted once for a key: a replay tells those of the first time, although every copy has minted its own.
-    @Test func aReplayTellsTheIDsOfTheFirstTime() async throws {
+    /// Every copy mints its own ids, but only those of the first are stored.
+    @Test func aReplayReturnsTheOriginalIDs() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         let first = try await platform.give([(cause, 7)], key: "g")
@@ -93,7 +93,7 @@ import Testing
         #expect(first.ids == second.ids && !first.ids.isEmpty)
     }
 
-    /// What counts is the attempt, not what it is about: the same gift under a new key is a second gift.
+    /// A key identifies the attempt, not its content.
     @Test func theSameGiftUnderANewKeyIsASecondGift() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
@@ -102,11 +102,11 @@ import Testing
         #expect(try await platform.available() == 86)
     }
 
-    @Test func anAnswerThatGotLostIsToldAgain() async throws {
+    @Test func aLostResponseIsReplayed() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         platform.model.failures = FailureOdds(unknownWithEffect: 1_000)
-        // The node asks again by itself, and finds what its own first try has done.
+        // The node retries by itself, and finds the record of its first attempt.
         let first = try await platform.give([(cause, 7)], key: "g")
         #expect(first.status == 201 && !first.isReplay)
         platform.model.failures = .none
@@ -121,8 +121,8 @@ import Testing
         #expect(try await platform.available() == 93)
     }
 
-    /// A try that was lost comes late, when the request was sent again and answered: it must not count.
-    @Test func aTryThatComesLateDoesNotCount() async throws {
+    /// A delayed attempt arrives after a retry has succeeded.
+    @Test func aDelayedAttemptHasNoEffect() async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         platform.model.failures = FailureOdds(unknownWithLateEffect: 1_000)
@@ -134,8 +134,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Who was told that there was not enough money is told so again, whatever has come in since.
-    @Test func aRefusalIsAnOutcome() async throws {
+    /// The refusal for insufficient funds is replayed even after a top-up.
+    @Test func aRefusalIsReplayed() async throws {
         let cause = try await platform.cause()
         let first = try await platform.give([(cause, 7)], key: "g")
         #expect(first.refusal == "insufficient-funds" && !first.isReplay)
@@ -145,15 +145,15 @@ import Testing
         #expect(try await platform.available() == 100)
     }
 
-    /// A refusal that could not be recorded is not told: a copy on its way might still succeed.
-    @Test func aRefusalThatIsNotRecordedIsNotTold() async throws {
+    /// Until the refusal is recorded, a copy in flight might still succeed.
+    @Test func anUnrecordedRefusalIsReportedAsUnknown() async throws {
         let cause = try await platform.cause()
         platform.model.failures = FailureOdds(unknownWithoutEffect: 1_000)
         await #expect(throws: TransactionError.unknown) { try await platform.give([(cause, 7)], key: "g") }
     }
 
     @Test(arguments: [Event.Status.closed, .cancelled])
-    func whatIsOnItsWayWhenAnEventEndsArrivesBeforeOrNotAtAll(end: Event.Status) async throws {
+    func donationsInFlightCommitBeforeTheEventEndsOrNever(end: Event.Status) async throws {
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         let given = try await withThrowingTaskGroup(of: Bool.self) { group in
@@ -204,8 +204,8 @@ import Testing
         #expect(try await platform.available() == 0)
     }
 
-    /// Totals are the ledger's: there is no list beside it that they could drift from.
-    @Test func totalsAreTheLedgersAtEveryMoment() async throws {
+    /// Totals come from the ledger, so there is no separate list to drift from.
+    @Test func totalsMatchTheLedgerAtEveryTimestamp() async throws {
         let cause = try await platform.cause()
         try await platform.take(1_000, key: "a")
         for amount in 1...20 as ClosedRange<Int64> {

@@ -8,11 +8,11 @@ import Testing
 @testable import DomainLedger
 @testable import DomainPayments
 
-/// Payments of which the gateway speaks late settle although nobody looks at them.
+/// Payments with a late gateway result settle even if no client polls them.
 @Suite struct ReconciliationTests {
     private let platform = TestPlatform()
 
-    /// Looks at everything once.
+    /// Runs one full pass.
     private func reconcile(_ platform: TestPlatform, limit: Int = 100) async throws -> TopUps.Reconciled {
         var all = TopUps.Reconciled()
         repeat {
@@ -27,10 +27,10 @@ import Testing
     }
 
     @Test(arguments: ["tok_late", "tok_timeout", "tok_twice"])
-    func aLatePaymentSettlesThoughNobodyLooks(source: String) async throws {
+    func aLatePaymentSettlesWithoutPolling(source: String) async throws {
         let first = try await platform.take(500, from: source, key: "a")
         #expect(first.status == 202)
-        // Its own request may still be at it.
+        // The original request may still be running.
         #expect(try await reconcile(platform).waiting == 1)
         platform.model.advance(by: .seconds(3))
         #expect(try await reconcile(platform).settled == 1)
@@ -42,7 +42,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Says of each charge what it is told to say, at any time.
+    /// Leaves each charge processing, and returns `result` for every status query.
     private struct FixedStatusGateway: BuiltInGateway {
         let result: ChargeResult
         let sources = "tok_any"
@@ -52,7 +52,7 @@ import Testing
         func status(of charge: Charge, age: Duration) async -> ChargeResult { result }
     }
 
-    @Test func noTimeEndsAPaymentOfWhichNobodyCanTell() async throws {
+    @Test func anUndecidedPaymentNeverTimesOut() async throws {
         let platform = TestPlatform(gateway: FixedStatusGateway(result: .processing))
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         platform.model.advance(by: .seconds(365 * 86_400))
@@ -62,7 +62,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aLateRefusalOfTheGatewayGivesNothing() async throws {
+    @Test func aLateDeclineCreditsNothing() async throws {
         let platform = TestPlatform(gateway: FixedStatusGateway(result: .declined(reason: "No.")))
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         platform.model.advance(by: .seconds(3))
@@ -72,7 +72,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Takes the money, and takes the store down with it.
+    /// Charges successfully, and makes the store unavailable before the result is recorded.
     private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sources = "tok_ok"
@@ -87,7 +87,7 @@ import Testing
         func status(of charge: Charge, age: Duration) async -> ChargeResult { .succeeded }
     }
 
-    @Test func whatANodeLeftBetweenItsTwoCommitsIsSettledByAnother() async throws {
+    @Test func anotherNodeSettlesATopUpInterruptedBetweenCommits() async throws {
         let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
         await #expect(throws: TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
@@ -99,7 +99,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func manyNodesAtOnceOverAFailingStoreSettleEachPaymentOnce() async throws {
+    @Test func concurrentNodesSettleEachPaymentOnceDespiteFailures() async throws {
         for user in 1...30 as ClosedRange<UInt64> {
             try await platform.take(Int64(user), from: "tok_late", by: UserID(user), key: "a")
         }
@@ -121,7 +121,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aLookIsBoundedAndGoesOnWhereItStopped() async throws {
+    @Test func aScanIsBoundedAndResumable() async throws {
         for user in 1...100 as ClosedRange<UInt64> {
             for key in ["a", "b"] { try await platform.take(5, from: "tok_late", by: UserID(user), key: key) }
         }
@@ -131,13 +131,13 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whoLooksAgainAndAgainNeedNotPassWhatHasEnded() async throws {
+    @Test func repeatedScansSkipSettledTopUps() async throws {
         let old = TransferID(try await platform.take(5, from: "tok_late", key: "a").ids[0])
         let ended = TransferID(try await platform.take(5, key: "b").ids[0])
         var since = ReconciledSince()
         for number in 1...UInt64(2 * ReconciledSince.looks) {
             let looked = try await platform.topUps.reconcile(since: since.since)
-            // Its own request is still at it as far as time tells: no time has passed.
+            // No time has passed, so the original request counts as still running.
             #expect(looked.waiting == 1 && looked.oldest == old && looked.next == nil)
             since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + number))
             #expect(since.since == (number > UInt64(ReconciledSince.looks) ? old : nil))
@@ -155,7 +155,7 @@ import Testing
         #expect(try await platform.topUps.reconcile(since: bound).waiting == 1)
     }
 
-    @Test func aLookEndsHoweverManyAreBegunMeanwhile() async throws {
+    @Test func aPassEndsDespiteNewTopUps() async throws {
         try await platform.take(5, from: "tok_late", key: "a")
         try await platform.take(5, from: "tok_late", by: UserID(8), key: "b")
         #expect(Home(of: TestPlatform.donor) < Home(of: UserID(8)))
@@ -165,7 +165,7 @@ import Testing
         var looked = 0
         var settled = 0
         repeat {
-            // Two more at the first home, with each of which the look would be busy.
+            // Two more in the first home, which would keep an unbounded pass there.
             for more in ["c", "d"] { try await platform.take(5, from: "tok_late", key: "\(more)\(looked)") }
             let step = try await platform.topUps.reconcile(from: place, until: bound, limit: 1)
             settled += step.settled
@@ -175,7 +175,7 @@ import Testing
         #expect(place == nil && settled == 2)
     }
 
-    @Test func onePaymentThatCannotBeReadDoesNotStandInTheWayOfOthers() async throws {
+    @Test func anUnreadablePaymentBlocksNoOthers() async throws {
         let damaged = TransferID(try await platform.take(5, from: "tok_late", key: "a").ids[0])
         try await platform.take(7, from: "tok_late", by: UserID(8), key: "b")
         platform.model.damage(WalletKeys.topUp(damaged, of: TestPlatform.donor).bytes, .bytes([9]))
@@ -185,9 +185,9 @@ import Testing
         #expect(try await platform.available(UserID(8)) == 7)
     }
 
-    @Test func oneHoldThatCannotBeReadDoesNotStandInTheWayOfOthers() async throws {
+    @Test func anUnreadableHoldBlocksNoOthers() async throws {
         let damaged = TransferID(try await platform.take(5, from: "tok_late", key: "a").ids[0])
-        // One at the same home, and one at a home behind it.
+        // One in the same home, and one in a later home.
         try await platform.take(6, from: "tok_late", key: "b")
         try await platform.take(7, from: "tok_late", by: UserID(8), key: "c")
         #expect(Home(of: TestPlatform.donor) < Home(of: UserID(8)))
@@ -202,7 +202,7 @@ import Testing
         #expect(try await reconcile(platform).failed == 1)
     }
 
-    @Test func aHomeThatCannotBeReadDoesNotStandInTheWayOfOthers() async throws {
+    @Test func anUnavailableHomeBlocksNoOthers() async throws {
         for user in 1...30 as ClosedRange<UInt64> {
             try await platform.take(5, from: "tok_late", by: UserID(user), key: "a")
         }
@@ -215,7 +215,7 @@ import Testing
         let rest = try await topUps.reconcile(from: first.next)
         #expect(!rest.hasPassedOver && rest.failed == 0 && rest.next == nil)
         #expect(first.settled + rest.settled == 29)
-        // Whoever looks again does not take it for settled.
+        // Later scans must not treat the skipped home as settled.
         var since = ReconciledSince()
         for number in 0...UInt64(ReconciledSince.looks) {
             since.looked(oldest: first.oldest, id: TransferID(1_000_000 + number))

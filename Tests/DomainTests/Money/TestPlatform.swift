@@ -10,7 +10,7 @@ import ModelStore
 @testable import DomainLedger
 @testable import DomainPayments
 
-/// The services of money over a model store, and short ways to have them do things.
+/// The money services on a model store, with shortcuts for common requests.
 struct TestPlatform: Sendable {
     let model: ModelBackend
     let services: Services
@@ -39,7 +39,7 @@ struct TestPlatform: Sendable {
         causes = Causes(services, organizers: OneOrganizer())
     }
 
-    /// User 90 acts for organization 5, and nobody else for any.
+    /// User 90 organizes for organization 5. There are no other organizers.
     struct OneOrganizer: Organizers {
         func mayOrganize(
             _ user: UserID,
@@ -57,7 +57,7 @@ struct TestPlatform: Sendable {
         RequestKey(caller: caller, route: route, key: key, fingerprint: [body])
     }
 
-    /// An event that takes gifts.
+    /// Creates an event that accepts donations.
     func cause(
         _ currency: Currency = usd,
         by owner: UserID = organizer,
@@ -137,11 +137,11 @@ struct TestPlatform: Sendable {
 }
 
 extension IdempotentResult {
-    /// The code of a refusal; nil for an answer.
+    /// The error code; nil on success.
     var refusal: String? { if case .refused(let error) = conclusion { error.code } else { nil } }
-    /// The status of an answer; nil for a refusal.
+    /// The response status; nil for a refusal.
     var status: Int? { if case .answered(let answer) = conclusion { answer.status } else { nil } }
-    /// The ids that the tests' answers are made of.
+    /// The ids that make up a test response's body.
     var ids: [UInt64] {
         guard case .answered(let answer) = conclusion else { return [] }
         return String(decoding: answer.content, as: UTF8.self).split(separator: " ").compactMap { UInt64($0) }

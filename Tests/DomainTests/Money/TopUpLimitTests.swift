@@ -6,7 +6,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainPayments
 
-/// One user cannot take the room that others need in a clearing account: see ``TopUpLimits``.
+/// One user cannot exhaust the capacity of a shared clearing account; see ``TopUpLimits``.
 @Suite struct TopUpLimitTests {
     /// Three unsettled top-ups, or 300 minor units in them.
     private static let few = TopUpLimits(unsettledCount: 3, unsettledAmount: 300, total: 1_000)
@@ -14,7 +14,7 @@ import Testing
     private let platform = TestPlatform(limits: few)
     private let greatest = Money.greatestAmount
 
-    /// Somebody else whose top-ups use the same clearing account.
+    /// Another user of the same clearing account.
     private static let neighbour: UserID = {
         let home = Home(of: TestPlatform.donor)
         let ids = (1_000...UInt64.max).lazy.map { UserID($0) }
@@ -26,7 +26,7 @@ import Testing
         _ = try await platform.topUps.reconcile()
     }
 
-    @Test func whoLeavesManyTopUpsUnsettledIsRefusedAndOthersNoticeNothing() async throws {
+    @Test func theUnsettledLimitAffectsOnlyOneUser() async throws {
         let platform = TestPlatform()
         for number in 0..<10 {
             #expect(try await platform.take(greatest, from: "tok_late", key: "\(number)").status == 202)
@@ -34,7 +34,7 @@ import Testing
         let before = try await platform.services.database.snapshot()
         let refused = try await platform.take(1, from: "tok_late", key: "more")
         #expect(refused.refusal == "too-many-unsettled")
-        // Only the request is recorded, so that its repeat is answered alike.
+        // Only the request is recorded, so that a retry gets the same response.
         let changed = platform.model.contents.filter { $0.entry.version > before.timestamp }
         #expect(changed.map(\.key) == [TestPlatform.key("more", route: "POST /v1/wallet/top-ups").place.bytes])
         #expect(try await platform.take(1, from: "tok_late", key: "more").isReplay)
@@ -65,7 +65,7 @@ import Testing
         #expect(try await platform.take(300, from: "tok_late", key: "c").status == 202)
     }
 
-    @Test func whatHasEndedLeavesRoomHoweverItEnded() async throws {
+    @Test func settledAndDeclinedTopUpsFreeTheirCapacity() async throws {
         for number in 0..<10 {
             #expect(try await platform.take(90, key: "\(number)").status == 201)
             let declined = try await platform.take(90, from: "tok_declined", key: "no \(number)")
@@ -74,7 +74,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func ofManyAtOnceSoManyBeginAsThereIsRoomFor() async throws {
+    @Test func concurrentTopUpsRespectTheLimit() async throws {
         let statuses = try await withThrowingTaskGroup(of: Int?.self) { group in
             for number in 0..<20 {
                 group.addTask { try await platform.take(5, from: "tok_late", key: "\(number)").status }
@@ -86,7 +86,7 @@ import Testing
     }
 
     /// Money that has settled fills the clearing account as well.
-    @Test func whoTakesInTooMuchInAllIsRefusedAndOthersNoticeNothing() async throws {
+    @Test func theTotalLimitAffectsOnlyOneUser() async throws {
         for key in ["a", "b", "c", "d"] { #expect(try await platform.take(250, key: key).status == 201) }
         #expect(try await platform.take(1, key: "e").refusal == "balance-limit")
         #expect(try await platform.take(300, by: Self.neighbour, key: "a").status == 201)
@@ -94,8 +94,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Nodes of the first release would not count down what they settle.
-    @Test func nothingIsCountedBeforeAllNodesCanCount() async throws {
+    /// Nodes of the first release would not decrement the counters when they settle.
+    @Test func topUpsAreNotCountedBeforeTheUpgrade() async throws {
         platform.model.level = .first
         for key in ["a", "b", "c", "d"] { try await platform.take(5, from: "tok_late", key: key) }
         #expect(try await platform.wallets.balances(of: TestPlatform.donor).map(\.incoming) == [20])
@@ -109,7 +109,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aCounterThatIsNotTheSumOfTheTopUpsIsFound() async throws {
+    @Test func aWrongTopUpCounterIsFound() async throws {
         try await platform.take(5, from: "tok_late", key: "a")
         platform.model.damage(WalletKeys.unsettled(TestPlatform.donor).bytes, .counter(99))
         platform.model.damage(WalletKeys.takenIn(TestPlatform.donor).bytes, nil)

@@ -10,7 +10,7 @@ import Testing
 @Suite struct TopUpTests {
     private let platform = TestPlatform()
 
-    @Test func moneyArrivesAndTheAnswerIsToldAgain() async throws {
+    @Test func aTopUpIsCreditedOnceAndReplayed() async throws {
         let first = try await platform.take(500, key: "a")
         #expect(first.status == 201 && !first.isReplay)
         let again = try await platform.take(500, key: "a")
@@ -19,7 +19,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whatIsDeclinedLeavesNothingInTheWallet() async throws {
+    @Test func aDeclinedTopUpCreditsNothing() async throws {
         let first = try await platform.take(500, from: "tok_declined", key: "a")
         #expect(first.refusal == "payment-declined")
         let again = try await platform.take(500, from: "tok_declined", key: "a")
@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test(arguments: ["tok_late", "tok_timeout", "tok_twice"])
-    func whatIsUnknownStaysProcessingUntilTheGatewaySpeaks(source: String) async throws {
+    func aTopUpStaysProcessingUntilTheGatewayDecides(source: String) async throws {
         let first = try await platform.take(500, from: source, key: "a")
         #expect(first.status == 202)
         let id = TransferID(first.ids[0])
@@ -47,12 +47,12 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aLateAnswerIsNotMadeUp() async throws {
+    @Test func pollingDoesNotSettleAnUndecidedTopUp() async throws {
         let id = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         #expect(try await platform.topUps.look(at: id, of: TestPlatform.donor).status == .processing)
     }
 
-    /// A gateway that takes the money, and takes the store down with it.
+    /// Charges successfully, and makes the store unavailable before the result is recorded.
     private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sources = "tok_ok"
@@ -67,7 +67,7 @@ import Testing
         func status(of charge: Charge, age: Duration) async -> ChargeResult { .succeeded }
     }
 
-    @Test func whoComesAfterACrashGoesOnWithTheSameTopUp() async throws {
+    @Test func aRetryAfterACrashResumesTheSameTopUp() async throws {
         let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
         await #expect(throws: TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
@@ -87,7 +87,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func amountsAndSourcesAreLookedAt() async throws {
+    @Test func amountsAndSourcesAreValidated() async throws {
         for amount in [Int64.min, -1, 0, Money.greatestAmount + 1, .max] {
             await #expect(throws: DomainError.self) { try await platform.take(amount, key: "a") }
         }
@@ -95,8 +95,8 @@ import Testing
         #expect(platform.model.contents.isEmpty)
     }
 
-    @Test func anAccountThatIsFullSaysSo() async throws {
-        // The first of a home's ids tells the clearing account.
+    @Test func aFullClearingAccountRefusesTopUps() async throws {
+        // The first top-up's id identifies the home of the clearing account.
         let id = TransferID(try await platform.take(1, key: "a").ids[0])
         let clearing = LedgerAccount.platform(.gatewayClearing, Home(namedBy: id))
         platform.model.damage(LedgerKeys.balance(of: clearing, TestPlatform.usd).bytes, .counter(-.max + 5))
@@ -107,12 +107,12 @@ import Testing
         #expect(try await platform.available() == 6)
     }
 
-    @Test func nobodySeesAnothersTopUp() async throws {
+    @Test func topUpsAreHiddenFromOtherUsers() async throws {
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         await #expect(throws: DomainError.notFound) { try await platform.topUps.look(at: id, of: UserID(8)) }
     }
 
-    @Test func currenciesAreKeptApart() async throws {
+    @Test func eachCurrencyHasItsOwnBalance() async throws {
         try await platform.take(500, key: "a")
         try await platform.take(700, TestPlatform.jpy, key: "b")
         let balances = try await platform.wallets.balances(of: TestPlatform.donor).map(\.available)

@@ -4,7 +4,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainLedger
 
-/// Old programs read what new ones write, and the other way: these bytes never change.
+/// Old and new releases must read each other's transfers.
 @Test func theBytesOfATransferNeverChange() throws {
     let transfer = Transfer(
         id: TransferID(1),

@@ -55,7 +55,7 @@ import Testing
     }
 
     /// Changes each byte of the records whose links the checksum covers, and stores a copy of each under another key.
-    @Test func theChecksumNoticesWhatLookupsFind() async throws {
+    @Test func theChecksumDetectsTheSameViolationsAsLookups() async throws {
         let platform = TestPlatform()
         let model = platform.model
         let cause = try await platform.cause()
@@ -116,7 +116,7 @@ import Testing
     @Test(arguments: [1, 3, Verification.laneCount, Home.count])
     func everyKeyIsCheckedOnce(lanes: Int) async throws {
         let model = ModelBackend()
-        // Too short for a table, so each is reported. They lie at both ends, and on both sides of a lane's boundary.
+        // Too short for a table, so each is reported. They are at both ends, and on both sides of a lane's boundary.
         let keys: [[UInt8]] = [[0x10], [0x10, 0x3F, 0xFF], [0x10, 0x40], [0x10, 0x40, 0], [0x10, 0xFF, 0xFF]]
         for key in keys { model.damage(key, .counter(1)) }
         var last = VerificationProgress()

@@ -9,7 +9,7 @@ import Testing
 @testable import DomainLedger
 @testable import DomainPayments
 
-/// Damage of every kind is found, and called by its name.
+/// Verification finds each kind of corruption and names the violated rule.
 @Suite struct VerificationTests {
     private let platform = TestPlatform()
 
@@ -19,7 +19,7 @@ import Testing
         let transfer: TransferID
         let pending: TransferID
         let topUp: TransferID
-        /// Where the cause has got the money, if not in its own home.
+        /// The home in which the cause was credited; nil for its own.
         let home: Home?
     }
 
@@ -48,7 +48,7 @@ import Testing
 
     private let wallet = LedgerAccount.wallet(TestPlatform.donor)
 
-    @Test func aSoundStoreHasNoBreachAndIsCounted() async throws {
+    @Test func aConsistentStorePassesAndIsCounted() async throws {
         _ = try await scene()
         let report = try await Verification(platform.services.database).run()
         #expect(report.holds)
@@ -57,8 +57,8 @@ import Testing
         #expect(report.sums.map(\.debits) == [130] && report.sums.map(\.pendingDebits) == [50])
     }
 
-    /// A page of transfers has more to look up than is read at once.
-    @Test func aLongHistoryIsLookedThrough() async throws {
+    /// A page of transfers needs more lookups than fit into one read.
+    @Test func aLongHistoryIsFullyVerified() async throws {
         let cause = try await platform.cause()
         try await platform.take(10_000, key: "a")
         for number in 0..<400 { try await platform.give([(cause, 1)], key: "g\(number)") }
@@ -66,7 +66,7 @@ import Testing
         #expect(report.holds && report.counts.donations == 400)
     }
 
-    @Test func whoeverIsNotWaitedForStopsLooking() async throws {
+    @Test func cancellationStopsVerification() async throws {
         let verification = Verification(platform.services.database)
         let look = Task {
             while !Task.isCancelled { await Task.yield() }
@@ -118,7 +118,7 @@ import Testing
         #expect(try await rules() == ["transfer-has-sides", "side-has-transfer", "donation"])
     }
 
-    @Test func aSideThatNobodyKnowsIsFound() async throws {
+    @Test func anEntryWithoutATransferIsFound() async throws {
         let scene = try await scene()
         let entry = try await platform.services.database.snapshot().get(
             LedgerKeys.entry(of: .cause(scene.cause), EntryID(scene.transfer.rawValue), in: scene.home).bytes
@@ -128,7 +128,7 @@ import Testing
         #expect(try await rules() == ["balance-is-history", "count-is-history", "double-entry", "side-has-transfer"])
     }
 
-    @Test func aHoldThatIsLostIsFound() async throws {
+    @Test func aMissingHoldIsFound() async throws {
         let scene = try await scene()
         platform.model.damage(LedgerKeys.hold(at: wallet, scene.pending).bytes, nil)
         #expect(try await rules() == ["double-entry", "transfer-has-sides"])
@@ -143,7 +143,7 @@ import Testing
         #expect(try await rules() == ["top-up", "top-up-counters"])
     }
 
-    @Test func aCountThatIsNotTheHistorysIsFound() async throws {
+    @Test func aWrongDonationCountIsFound() async throws {
         let scene = try await scene()
         platform.model.damage(EventKeys.giftCount(scene.cause, in: scene.home).bytes, .counter(2))
         #expect(try await rules() == ["count-is-history"])
@@ -189,26 +189,26 @@ import Testing
         #expect(try await rules() == ["open-cause"])
     }
 
-    /// Nobody who looks at the event would see the money.
-    @Test func moneyInAHomeThatIsNotListedIsFound() async throws {
+    /// Readers of the event would miss this money.
+    @Test func moneyInAnUnlistedHomeIsFound() async throws {
         let scene = try await scene()
         #expect(scene.home != nil)
         platform.model.damage(EventKeys.homes(scene.cause).bytes, nil)
         #expect(try await rules() == ["cause-homes"])
     }
 
-    @Test func homesOfAnEventThatIsMissingAreFound() async throws {
+    @Test func homesOfAMissingEventAreFound() async throws {
         platform.model.damage(EventKeys.homes(EventID(5)).bytes, .bytes(CauseHomes(of: EventID(5)).encoded))
         #expect(try await rules() == ["cause-homes"])
     }
 
-    @Test func bytesThatCannotBeReadAreFound() async throws {
+    @Test func unreadableRecordsAreFound() async throws {
         let scene = try await scene()
         platform.model.damage(LedgerKeys.transfer(scene.transfer, in: scene.home).bytes, .bytes([9, 9, 9]))
         #expect(try await rules().contains("readable"))
     }
 
-    @Test func aRecordAtAnothersKeyIsFound() async throws {
+    @Test func aRecordUnderTheWrongKeyIsFound() async throws {
         let scene = try await scene()
         let transfer = LedgerKeys.transfer(scene.transfer, in: scene.home)
         let entry = try await platform.services.database.snapshot().get(transfer.bytes)
@@ -216,7 +216,7 @@ import Testing
         #expect(try await rules() == ["readable"])
     }
 
-    @Test func damageBehindThousandsOfRecordsIsFound() async throws {
+    @Test func corruptionAfterThousandsOfRecordsIsFound() async throws {
         let cause = try await platform.cause()
         try await platform.take(10_000, key: "a")
         for number in 0..<700 { try await platform.give([(cause, 1)], key: "\(number)") }

@@ -5,9 +5,8 @@ import Testing
 @testable import DomainCore
 @testable import DomainNotifications
 
-/// Mails that come back.
 @Suite struct BounceTests {
-    /// Ada's welcome mail has arrived, as its server said.
+    /// Ada's welcome mail, which the mail server has accepted.
     private struct WelcomeScene {
         let jobs = TestJobs()
         let user: Stored<User>
@@ -34,7 +33,7 @@ import Testing
         }
     }
 
-    /// A report as mail servers write it.
+    /// Builds a delivery status notification.
     private static func report(
         _ returned: String,
         action: String = "failed",
@@ -75,7 +74,7 @@ import Testing
         """.replacing("\n", with: "\r\n") + returned + "\r\n--b/1--\r\n"
     }
 
-    @Test func aMailThatComesBackEndsMailToTheAddressUntilItIsChanged() async throws {
+    @Test func aBounceSuppressesMailUntilTheAddressChanges() async throws {
         let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail)
         #expect(try await welcomed.take(report))
@@ -94,12 +93,12 @@ import Testing
             $0.email = "ada@example.com"
         }
         #expect(try await !welcomed.isBounced)
-        // The report is about the address before.
+        // The report is about the previous address.
         #expect(try await !welcomed.take(report))
         #expect(try await !welcomed.isBounced)
     }
 
-    @Test func theHeaderAloneIsEnough() async throws {
+    @Test func aReportWithOnlyHeadersIsAccepted() async throws {
         let welcomed = try await WelcomeScene()
         let end = try #require(welcomed.mail.firstRange(of: "\r\n\r\n"))
         let head = String(welcomed.mail[..<end.lowerBound])
@@ -107,7 +106,7 @@ import Testing
         #expect(try await welcomed.isBounced)
     }
 
-    /// As programs get mails from a pipe. The proof stands right before a boundary.
+    /// Mail that is piped to a program has bare line feeds. The proof directly precedes a boundary.
     @Test func linesMayEndWithoutCarriageReturns() async throws {
         let welcomed = try await WelcomeScene()
         let proof = try #require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
@@ -115,8 +114,8 @@ import Testing
         #expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
     }
 
-    /// Anybody can send a mail to where bounces go.
-    @Test func whoHasNotGotTheMailCannotSayThatItCameBack() async throws {
+    /// The bounce address accepts mail from any sender.
+    @Test func aBounceRequiresTheProofFromTheOriginalMail() async throws {
         let welcomed = try await WelcomeScene()
         let other = try await welcomed.jobs.user("eve")
         try await welcomed.jobs.drain()
@@ -138,7 +137,7 @@ import Testing
         ("delayed", "4.4.1"), ("delivered", "2.0.0"), ("failed", "4.2.2"), ("failed", "5.7.1"), ("failed", "5.3.4"),
         ("failed", "5.2.3"), ("failed", "5.1.8"), ("failed", "5.1"), ("failed", "no"), ("", ""),
     ])
-    func whatIsNotAboutTheAddressOrNotForGoodChangesNothing(action: String, status: String) async throws {
+    func temporaryAndUnrelatedFailuresAreIgnored(action: String, status: String) async throws {
         let welcomed = try await WelcomeScene()
         let report = Self.report(welcomed.mail, action: action, status: status, diagnostic: "smtp; 550 rejected")
         #expect(try await !welcomed.take(report))
@@ -182,13 +181,13 @@ import Testing
         #expect(try await welcomed.isBounced)
     }
 
-    @Test func ordinaryMailsAndOddOnesAreNoReports() async throws {
+    @Test func ordinaryAndMalformedMailsAreNotReports() async throws {
         let welcomed = try await WelcomeScene()
         #expect(BounceReport(Array(welcomed.mail.utf8)) == nil)
         #expect(BounceReport([]) == nil)
         let report = Array(Self.report(welcomed.mail).utf8)
         #expect(BounceReport(report) != nil)
-        // Cut anywhere, and with each boundary lost.
+        // Truncated reports, which lose each boundary in turn.
         for length in stride(from: 0, to: report.count, by: 7) { _ = BounceReport(Array(report[..<length])) }
         let nested = (0..<300).reduce("x") { inner, _ in
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\(inner)\r\n--b--\r\n"

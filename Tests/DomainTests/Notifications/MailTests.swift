@@ -4,7 +4,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainNotifications
 
-/// Mails as other programs read them.
+/// The wire format of mails.
 @Suite struct MailTests {
     private static func mail(subject: String = "Receipt", text: String = "Thank you.") -> String {
         var mail = Mail(
@@ -19,7 +19,7 @@ import Testing
         return String(decoding: mail.message, as: UTF8.self)
     }
 
-    @Test func headersAreWhatReadersExpect() {
+    @Test func standardHeadersAreWritten() {
         let lines = Self.mail().split(separator: "\r\n", omittingEmptySubsequences: false)
         #expect(lines.contains("Date: Sun, 01 Mar 2026 12:00:00 +0000"))
         #expect(lines.contains("Message-ID: <77@example.org>"))
@@ -29,7 +29,7 @@ import Testing
         #expect(lines.allSatisfy { !$0.contains("\n") && $0.utf8.count <= 998 })
     }
 
-    @Test func textStaysText() {
+    @Test func userTextIsEscaped() {
         let message = Self.mail(
             subject: "A\r\nBcc: eve@example.org",
             text: "<b>O'Neil</b> & \"co\"\n.\nhttps://a.org/?b=1&c=2\nhttps://eve.org was cancelled"
@@ -38,11 +38,11 @@ import Testing
         #expect(!head.contains("\r\nBcc:"))
         #expect(message.contains("&lt;b&gt;O&#39;Neil&lt;/b&gt; &amp; &quot;co&quot;"))
         #expect(message.contains("<a href=3D\"https://a.org/?b=3D1&amp;c=3D2\">"))
-        // An event may be called so.
+        // This URL could be an event's name.
         #expect(!message.contains("<a href=3D\"https://eve.org"))
     }
 
-    @Test func longTextsAreFoldedAndComeBack() {
+    @Test func longTextsAreFoldedAndRoundTrip() {
         let text = String(repeating: "Müller = Söhne \u{1F469}\u{200D}\u{1F467} ", count: 20) + " \nend "
         let folded = Mail.quotedPrintable(text)
         #expect(folded.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 76 })

@@ -10,9 +10,9 @@ import Testing
 @testable import DomainNotifications
 @testable import DomainPayments
 
-/// Who is told what, and how often.
+/// Recipients, content and deduplication of notifications.
 @Suite struct NotificationTests {
-    /// A donor with a gift of 12.50 dollars to an event of the organizer's own.
+    /// A donor who donates 12.50 dollars to an organizer's personal event.
     private struct DonationScene {
         let jobs: TestJobs
         let donor: UserID
@@ -92,7 +92,7 @@ import Testing
         #expect(Self.field("Gala-Repeat", receipts[0]) == nil)
     }
 
-    @Test func receiptsThatAreWrittenTogetherAreInTheOrderOfTheDonations() async throws {
+    @Test func batchedReceiptsKeepTheOrderOfDonations() async throws {
         let given = try await DonationScene()
         try await given.jobs.drain()
         _ = try await given.webhook([.donationReceived])
@@ -108,7 +108,7 @@ import Testing
         #expect(await given.jobs.outside.posts.count == 5)
     }
 
-    @Test func onlyALostAnswerMakesASecondMailAndItHasTheSameID() async throws {
+    @Test func onlyALostResponseDuplicatesAMailAndItKeepsItsID() async throws {
         let jobs = TestJobs()
         await jobs.outside.answer([
             .refusedForNow(reason: "451 later"), .unanswered(reason: "no reply"), .done,
@@ -130,7 +130,7 @@ import Testing
         #expect(try await jobs.notifications.deliveries.list(filter, PageRequest()).items.isEmpty)
     }
 
-    @Test func mailsWaitForAMailServerThatWasTakenOutOfTheSettings() async throws {
+    @Test func mailsWaitWhileNoMailServerIsConfigured() async throws {
         let jobs = TestJobs()
         await jobs.outside.answer([.refusedForNow(reason: "451 later")])
         _ = try await jobs.user("ada")
@@ -179,7 +179,7 @@ import Testing
         #expect(try await !jobs.notifications.inbox.preferences(of: user.record.id).isBounced)
     }
 
-    @Test func usersAreToldAsTheyChoose() async throws {
+    @Test func notificationsFollowUserPreferences() async throws {
         let given = try await DonationScene()
         let inbox = given.jobs.notifications.inbox
         var change = PreferencesChange()
@@ -208,7 +208,7 @@ import Testing
         #expect(bodies.contains("push phone-1 Beleg für Ihre Spende von 12,50 USD"))
     }
 
-    @Test func whatWasReadStaysReadAndNewOnesDoNot() async throws {
+    @Test func markingAsReadDoesNotAffectLaterNotifications() async throws {
         let given = try await DonationScene()
         try await given.jobs.drain()
         let inbox = given.jobs.notifications.inbox
@@ -263,7 +263,7 @@ import Testing
         #expect(!stored, "the store has the token")
     }
 
-    @Test func aLinkIsOverAfterHalfAnHourAndAUserGetsFiveAnHour() async throws {
+    @Test func resetLinksExpireAfterHalfAnHourAndAreLimitedToFiveAnHour() async throws {
         let jobs = TestJobs()
         let user = try await jobs.user("ada").record
         for _ in 0..<9 {
@@ -283,7 +283,7 @@ import Testing
 
     // MARK: Webhooks
 
-    @Test func aWebhookIsToldInOrderWhatHappensToOneEvent() async throws {
+    @Test func aWebhookReceivesAnEventsChangesInOrder() async throws {
         let given = try await DonationScene()
         _ = try await given.webhook([.eventUpdated, .eventCancelled])
         await given.jobs.outside.answer([.refusedForNow(reason: "500"), .refusedForNow(reason: "500")])
@@ -320,7 +320,7 @@ import Testing
         #expect(last?.value.split(separator: " ").count == 1)
     }
 
-    @Test func aWebhookThatIsGoneIsDisabledAndItsOwnerIsTold() async throws {
+    @Test func aGoneWebhookIsDisabledAndItsOwnerNotified() async throws {
         let given = try await DonationScene()
         let webhook = try await given.webhook()
         try await given.jobs.drain()

@@ -5,12 +5,12 @@ import Testing
 @testable import DomainDonations
 @testable import DomainNotifications
 
-/// Notices in words, and what users choose.
+/// Notification templates and user preferences.
 @Suite struct NotificationTextTests {
     private static let usd = TestPlatform.usd
     private static let jpy = TestPlatform.jpy
 
-    @Test func amountsAreWrittenAsTheLanguageDoes() throws {
+    @Test func amountsAreLocalized() throws {
         let kwd = try #require(Currency("KWD"))
         #expect(Money(1_250, Self.usd).text(in: .english) == "12.50 USD")
         #expect(Money(-5, Self.usd).text(in: .german) == "-0,05 USD")
@@ -18,19 +18,19 @@ import Testing
         #expect(Money(1_250, kwd).text(in: .spanish) == "1,250 KWD")
     }
 
-    @Test func aFactIsNoPattern() {
+    @Test func placeholdersInArgumentsAreNotExpanded() {
         let facts = [NoticeArgument("name", .text("{username} {x}")), NoticeArgument("username", .text("ada"))]
         let text = NoticeText(Notices.welcome, facts, in: .english)
         #expect(text.title == "Welcome, {username} {x}")
         #expect(text.text == "Your account ada is ready.")
     }
 
-    /// The line keeps its order, and what is at its end stays there.
+    /// A name must not reorder the text around it.
     @Test(arguments: [
         ("Ada", "Ada"), ("Émilie 🎉 学校 <b>\"A\"", "Émilie 🎉 学校 <b>\"A\""), ("أمل", "\u{2068}أمل\u{2069}"),
         ("a\u{202E}b", "\u{2068}a\u{202E}b\u{2069}"), ("\u{2069}\u{2067}a", "\u{2068}\u{2067}a\u{2069}\u{2069}"),
     ])
-    func aNameDoesNotTurnTheWordsAroundIt(name: String, shown: String) {
+    func bidirectionalNamesAreIsolated(name: String, shown: String) {
         let text = NoticeText(Notices.welcome, [NoticeArgument("name", .text(name))], in: .english)
         #expect(Array(text.title.unicodeScalars) == Array("Welcome, \(shown)".unicodeScalars))
         let cause = NoticeArgument("causes", .share(of: name, Money(1_250, Self.usd)))
@@ -38,7 +38,7 @@ import Testing
         #expect(receipt.text.contains("\n12.50 USD: \(shown)\n"))
     }
 
-    @Test func everyNoticeHasWordsInEveryLanguageWithTheSameFacts() {
+    @Test func everyTemplateHasTheSamePlaceholdersInEveryLanguage() {
         for notice in TemplateCatalog(Capabilities.all).all {
             let names = Language.allCases.map { language in
                 let words = notice.words[language]
@@ -57,7 +57,7 @@ import Testing
         )
     }
 
-    @Test func phoneNumbersAreReadAsPeopleWriteThem() {
+    @Test func phoneNumbersAreNormalized() {
         for text in ["+49 30 901820", "0049-30-901820", "+49 (30) 90.18.20", "+49/30/901820"] {
             #expect(PreferencesChange.phoneNumber(text) == "+4930901820", "\(text)")
         }
@@ -66,7 +66,7 @@ import Testing
         }
     }
 
-    @Test func preferencesComeBackFromTheirRecord() throws {
+    @Test func preferencesRoundTrip() throws {
         var preferences = NoticePreferences()
         preferences.language = .german
         preferences.choose([.inbox, .push], for: .events)
@@ -78,7 +78,7 @@ import Testing
         #expect(read.channels(of: .offers) == [.inbox, .email])
     }
 
-    @Test func tokensOfLinksAreBelievedAsLongAsTheirKeyIs() throws {
+    @Test func linkTokensAreValidWhileTheirKeyIsConfigured() throws {
         let secrets = SeededSecrets()
         let old = LinkTokens([[1]], secrets)
         let token = old.unsubscribe(UserID(7), .events)
@@ -92,7 +92,7 @@ import Testing
         #expect(old.reset(5).utf8.count == 43)
     }
 
-    @Test func urlsOfWebhooksAreChecked() {
+    @Test func webhookURLsAreValidated() {
         func codes(_ url: String, allowsPrivate: Bool = false) -> [String] {
             var faults = ValidationErrorCollector()
             WebhookURL.check(url, allowsPrivate: allowsPrivate, &faults)

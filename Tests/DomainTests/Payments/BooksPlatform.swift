@@ -9,7 +9,7 @@ import Testing
 @testable import DomainLedger
 @testable import DomainPayments
 
-/// What banks, the gateway's dashboard and administrators do to money that has been paid, for gifts and for tickets.
+/// Actions of banks, the gateway's dashboard and administrators on paid donations and tickets.
 protocol BooksPlatform: Sendable {
     var model: ModelBackend { get }
     var services: Services { get }
@@ -48,13 +48,13 @@ extension BooksPlatform {
 
     // MARK: At the gateway
 
-    /// Refunds the newest payment in the dashboard. Gala is not told.
+    /// Refunds the newest payment in the dashboard, without a callback.
     func refundInDashboard(_ amount: Int64? = nil) async throws -> String {
         let intent = try #require(try await lastPayment().intent)
         return try #require(world.refundInDashboard(intent, amount: amount))
     }
 
-    /// Disputes the newest payment. Gala is not told.
+    /// Disputes the newest payment, without a callback.
     func dispute(_ amount: Int64? = nil) async throws -> String {
         let intent = try #require(try await lastPayment().intent)
         return try #require(world.dispute(intent, amount: amount))
@@ -72,7 +72,7 @@ extension BooksPlatform {
         try await runJobs()
     }
 
-    /// Disputes the newest payment, and tells Gala.
+    /// Disputes the newest payment, and delivers the callback.
     @discardableResult
     func chargeBack(_ amount: Int64? = nil) async throws -> String {
         let id = try await dispute(amount)

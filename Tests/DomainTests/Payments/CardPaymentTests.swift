@@ -8,7 +8,7 @@ import Testing
 @testable import DomainDonations
 @testable import DomainHarness
 
-/// Payments from cards, whatever the gateway does.
+/// Card payments under every gateway behavior.
 @Suite struct CardPaymentTests {
     private let platform = CardPlatform()
 
@@ -27,14 +27,14 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// What each card of the sandbox comes to: at once, and after some seconds in which nobody looks.
+    /// Each sandbox card's immediate status, and its final status after some seconds without polling.
     @Test(arguments: [
         ("tok_ok", 201, Donation.Status.succeeded), ("tok_late", 202, .succeeded),
         ("tok_late_declined", 202, .declined),
         ("tok_timeout", 202, .succeeded), ("tok_twice", 202, .succeeded), ("tok_early", 201, .succeeded),
         ("tok_reordered", 201, .succeeded), ("tok_refund_late", 201, .succeeded), ("pm_card_visa", 201, .succeeded),
     ])
-    func everyCardComesToItsEndByItself(source: String, first: Int, end: Donation.Status) async throws {
+    func everyCardReachesAFinalStatusWithoutPolling(source: String, first: Int, end: Donation.Status) async throws {
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 500)], from: source, key: "g")
         #expect(given.status == first)
@@ -58,7 +58,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func topUpsGoTheSameWay() async throws {
+    @Test func topUpsUseTheSamePaymentFlow() async throws {
         #expect(try await platform.take(500, key: "a").status == 201)
         let late = try await platform.take(300, from: "tok_timeout", key: "b")
         #expect(late.status == 202)
@@ -72,9 +72,9 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func whoHasToConfirmAtHisBankIsToldWhere(agrees: Bool) async throws {
+    func bankAuthenticationReturnsAnActionURL(agrees: Bool) async throws {
         let cause = try await platform.money.cause()
-        // Nobody can be sent there without an address to come back to.
+        // The redirect needs a return URL.
         let blind = try await platform.give([(cause, 500)], from: "tok_action", key: "a")
         #expect(blind.refusal == "payment-declined")
         let given = try await platform.give(
@@ -93,7 +93,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whoeverDoesNotConfirmInTimePaysNothing() async throws {
+    @Test func anExpiredAuthenticationChargesNothing() async throws {
         let cause = try await platform.money.cause()
         let given = try await platform.give(
             [(cause, 500)],
@@ -109,9 +109,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Requests that do not arrive, and answers that get lost, at each step of a charge: money is taken once.
+    /// Loses requests or responses at each step of a charge.
     @Test(arguments: 0..<4, [SandboxClient.Behavior.requestLost, .responseLost])
-    func whateverGetsLostTheMoneyIsTakenOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
+    func lostMessagesChargeOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
         let cause = try await platform.money.cause()
         let healthy = Array(repeating: SandboxClient.Behavior.healthy, count: step)
         platform.behaviors.set(healthy + [behavior, behavior])
@@ -124,9 +124,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A node that dies in the middle of a charge leaves a job, which another does.
+    /// A node that crashes during a charge leaves a job for another node.
     @Test(arguments: 1...12)
-    func whereverANodeDiesAnotherGoesOn(calls: Int) async throws {
+    func anotherNodeFinishesAChargeAfterACrashAtAnyStep(calls: Int) async throws {
         let cause = try await platform.money.cause()
         let backend = CrashingBackend(platform.model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls)
         let doomed = CardPlatform(platform.money, world: platform.world, backend: backend)
@@ -136,12 +136,12 @@ import Testing
         #expect(begun.allSatisfy { $0.record.status == .succeeded })
         #expect(try await platform.raised(by: cause) == Int64(begun.count) * 1_000)
         #expect(try await platform.breaches() == [])
-        // Whoever sends the request again hears of the same gift.
+        // A retry returns the same donation.
         #expect(try await platform.give([(cause, 1_000)], key: "g").status == 201)
         #expect(try await platform.raised(by: cause) == 1_000)
     }
 
-    @Test func whatCannotBePaidByCardIsRefusedWithItsPlace() async throws {
+    @Test func invalidCardDonationsAreRefused() async throws {
         let cause = try await platform.money.cause()
         platform.model.level = 1
         await #expect(throws: DomainError.self) { try await platform.give([(cause, 5)], key: "a") }

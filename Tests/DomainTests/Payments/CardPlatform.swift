@@ -9,7 +9,7 @@ import PaymentSandbox
 @testable import DomainDonations
 @testable import DomainPayments
 
-/// The services of money with the sandbox as their gateway, and short ways to have them do things.
+/// The money services with the sandbox gateway, and shortcuts for common requests.
 struct CardPlatform: Sendable {
     let model: ModelBackend
     let world: SandboxWorld
@@ -23,7 +23,7 @@ struct CardPlatform: Sendable {
     let money: TestPlatform
     let workers: JobWorkers
 
-    /// How the next requests to the gateway fare; all others are answered.
+    /// The behaviors of the next gateway requests. Later requests are healthy.
     final class BehaviorQueue: Sendable {
         private let next = NIOLockedValueBox<[SandboxClient.Behavior]>([])
 
@@ -35,8 +35,8 @@ struct CardPlatform: Sendable {
     }
 
     /// - Parameters:
-    ///   - backend: How this node sees the store of `money`; nil for one that does not fail.
-    ///   - more: Purposes besides top-ups and gifts.
+    ///   - backend: This node's view of the store of `money`; nil to use the model directly.
+    ///   - more: Purposes besides top-ups and donations.
     init(
         _ money: TestPlatform = TestPlatform(),
         world: SandboxWorld = SandboxWorld(),
@@ -70,7 +70,7 @@ struct CardPlatform: Sendable {
         workers = JobWorkers(services, JobHandlers(payments.handlers + refunds.handlers), .init(sleep: { _ in }))
     }
 
-    /// Lets time pass, and jobs be done, a second at a time.
+    /// Advances the clock a second at a time, and runs due jobs.
     func pass(_ seconds: Int) async throws {
         for _ in 0..<seconds {
             model.advance(by: .seconds(1))
@@ -160,7 +160,7 @@ struct CardPlatform: Sendable {
 
     func raised(by event: EventID) async throws -> Int64 { try await money.causes.totals(of: event).raised.amount }
 
-    /// What is wrong with the accounts, and where they and the gateway disagree.
+    /// Returns invariant violations, and differences between the ledger and the gateway.
     func breaches() async throws -> [String] {
         var breaches = try await money.breaches()
         let snapshot = try await services.database.snapshot()
@@ -177,7 +177,7 @@ struct CardPlatform: Sendable {
         return breaches
     }
 
-    /// What wallets were filled with through the built-in gateway, which has books of its own.
+    /// The sum of top-ups through the built-in gateway, which the sandbox's balance does not include.
     private func takenWithoutCards(_ snapshot: Snapshot) async throws -> Int64 {
         var sum: Int64 = 0
         var range = DomainKey.everything

@@ -9,12 +9,12 @@ import Testing
 @testable import DomainEvents
 @testable import DomainPayments
 
-/// Ways in which payments from cards have gone wrong elsewhere. The table in ``PaymentTrapTests`` lists all traps.
+/// Known pitfalls of card payments. ``PaymentTrapTests`` lists them all.
 @Suite struct CardTrapTests {
     private let platform = CardPlatform()
 
-    /// The callback overtakes the answer to the request that has caused it.
-    @Test func aCallbackBeforeTheAnswerSettlesOnce() async throws {
+    /// The callback overtakes the response to the request that caused it.
+    @Test func aCallbackBeforeTheResponseSettlesOnce() async throws {
         let cause = try await platform.money.cause()
         #expect(try await platform.give([(cause, 500)], from: "tok_early", key: "g").status == 201)
         try await platform.callBack()
@@ -22,9 +22,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Callbacks come twice, and in the wrong order: each only says where to look.
+    /// A callback only identifies the object to fetch.
     @Test(arguments: ["tok_twice", "tok_reordered", "tok_late", "tok_timeout"])
-    func callbacksComeTwiceAndInAnyOrder(source: String) async throws {
+    func duplicateAndReorderedCallbacksSettleOnce(source: String) async throws {
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 500)], from: source, key: "g")
         platform.model.advance(by: .seconds(3))
@@ -40,8 +40,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// An error that is answered with 200 would stop the gateway's retries: where nobody can tell, the callback fails.
-    @Test func aCallbackThatCannotBeDealtWithFails() async throws {
+    /// A 200 would stop the gateway's retries, so the callback must fail while the outcome is unknown.
+    @Test func anUnprocessedCallbackFails() async throws {
         let cause = try await platform.money.cause()
         try await platform.give([(cause, 500)], from: "tok_timeout", key: "g")
         let intent = "pi_x1"
@@ -58,9 +58,9 @@ import Testing
         #expect(try await platform.raised(by: cause) == 500)
     }
 
-    /// A node knows a payment from before another one charged the card. It is told that the card was used, which says nothing about
-    /// the other charge.
-    @Test func aNodeThatComesTooLateEndsNoPayment() async throws {
+    /// One node read the payment before another charged the card. The gateway reports the card as used, which implies
+    /// nothing about that charge's outcome.
+    @Test func aNodeWithAStaleRecordDoesNotDeclineThePayment() async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set([.requestLost])
         let given = try await platform.give([(cause, 500)], from: "tok_late", key: "g")
@@ -84,13 +84,12 @@ import Testing
         try await platform.pass(8)
         #expect(try await platform.status(of: given.ids[0]) == .succeeded)
         #expect(try await platform.raised(by: cause) == 500)
-        // Its organizer can give the money back.
+        // The organizer can still refund it.
         #expect(try await platform.refund(given.ids[0], key: "r").status == 201)
         #expect(try await platform.breaches() == [])
     }
 
-    /// No time-out ends a payment of which nobody can tell.
-    @Test func aPaymentOfWhichNobodyCanTellStaysOpen() async throws {
+    @Test func aPaymentWithAnUnknownOutcomeNeverTimesOut() async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set([.healthy, .responseLost])
         let given = try await platform.give([(cause, 500)], key: "g")
@@ -103,8 +102,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Money for this cluster of which the store knows nothing, as after a restored backup, is booked once.
-    @Test func moneyThatBelongsToNoPaymentIsBookedOnce() async throws {
+    /// A charge of this cluster has no record in the store, as after a restore.
+    @Test func anUnmatchedChargeIsBookedOnce() async throws {
         let now = Int64(platform.model.estimatedNow.milliseconds)
         let ledger = try #require(try await platform.payments.ledger.id())
         let made = platform.world.with { book in
@@ -118,9 +117,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// The money comes when nobody wants it any more: all of it goes back to the card.
+    /// The payment succeeds after its purpose has expired.
     @Test(arguments: ["tok_late", "tok_refund_fails"])
-    func moneyThatComesTooLateGoesBack(source: String) async throws {
+    func aLatePaymentIsRefundedInFull(source: String) async throws {
         let platform = CardPlatform(more: [ExpiredPurpose()])
         let id = TransferID(64)
         let order = CardOrder(
@@ -145,7 +144,7 @@ import Testing
         #expect(breaches.count == 1 && breaches[0].contains("the order of payment \(payment)"), "\(breaches)")
     }
 
-    /// A purpose that never has any use for the money.
+    /// Rejects every payment as too late.
     private struct ExpiredPurpose: PaymentPurpose {
         let kind = Payment.Purpose.Kind.order
 

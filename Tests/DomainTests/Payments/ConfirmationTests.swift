@@ -17,7 +17,7 @@ import Testing
         try #require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
     }
 
-    @Test func nobodyConfirmsWhileAConfirmationMayBeInFlight() async throws {
+    @Test func aConfirmationIsNotRepeatedWhileItMayBeInFlight() async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set([.healthy, .requestLost])
         let given = try await platform.give([(cause, 500)], key: "g")

@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test(arguments: [("tok_dispute_won", 1_000), ("tok_dispute_lost", 0)])
-    func eventsGiveTheirPartsAndGetThemAgain(source: String, raised: Int64) async throws {
+    func aDisputeDebitsEachEventsShareUntilItIsWon(source: String, raised: Int64) async throws {
         let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
         let given = try await platform.give([(a, 667), (b, 333)], from: source, key: "g")
         platform.model.advance(by: .seconds(3))
@@ -40,7 +40,7 @@ import Testing
 
     /// Debts belong to feature level 3.
     @Test(arguments: ["tok_dispute_won", "tok_dispute_lost"])
-    func beforeTheUpgradeThePlatformBearsWhatIsGone(source: String) async throws {
+    func thePlatformBearsShortfallsBeforeTheUpgrade(source: String) async throws {
         platform.model.level = 2
         let cause = try await platform.money.cause()
         try await platform.take(1_000, from: source, key: "t")
@@ -53,7 +53,7 @@ import Testing
         }
     }
 
-    @Test func aWalletGivesWhatItHas() async throws {
+    @Test func aDisputedTopUpDebitsTheWallet() async throws {
         try await platform.take(1_000, from: "tok_dispute_lost", key: "t")
         platform.model.advance(by: .seconds(3))
         try await callBack()
@@ -61,9 +61,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// The bank takes a payment back, and a part of it is refunded before anybody knows. The gateway refuses that refund, so
+    /// A disputed payment is partly refunded before the dispute's callback arrives. The gateway refuses that refund, so
     /// its money goes towards the chargeback.
-    @Test func anEventGivesNoMoreThanItHasOfTheGift() async throws {
+    @Test func aDisputeDebitsAtMostTheRestOfTheDonation() async throws {
         let cause = try await platform.money.cause()
         try await platform.give([(cause, 1_000)], key: "a")
         let given = try await platform.give([(cause, 1_000)], from: "tok_dispute_lost", key: "b")
@@ -79,7 +79,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: splitting loses a cent.
+    /// Rounding must not lose a cent.
     @Test func partsAddUpToTheWhole() {
         #expect(LargestRemainder.divide(100, by: [1, 1, 1]) == [34, 33, 33])
         #expect(LargestRemainder.divide(10, by: [0, 5, 1]) == [0, 8, 2])

@@ -17,7 +17,6 @@ import Testing
         return (cause, try await platform.give([(cause, 10_000)], from: source, key: "g").ids[0])
     }
 
-    /// What has gone back to the card by refunds.
     private func refundedToCard() async throws -> Int64 {
         try await platform.gatewayRefunds().filter { $0.status == .succeeded }.reduce(0) {
             $0 + ($1.money?.amount ?? 0)
@@ -77,7 +76,7 @@ import Testing
         try await expectSettled(cause, at: 0)
     }
 
-    @Test func whatADashboardRefundLeavesOfARefusedRefundIsSentAgain() async throws {
+    @Test func theRestOfARefusedRefundIsResentAfterADashboardRefund() async throws {
         let (cause, donation) = try await gift()
         let id = try await platform.refundInDashboard(3_000)
         try await platform.refund(donation, key: "r")
@@ -115,7 +114,7 @@ import Testing
         try await expectSettled(cause, at: 0)
     }
 
-    @Test func whatALostDisputeLeavesOfARefusedRefundGoesToTheWallet() async throws {
+    @Test func theRestOfARefusedRefundGoesToTheWalletAfterALostDispute() async throws {
         let (cause, donation) = try await gift()
         let dispute = try await platform.dispute(4_000)
         try await platform.refund(donation, key: "r")

@@ -6,7 +6,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainPayments
 
-/// Events' money on its way to bank accounts.
+/// Payouts from events to bank accounts.
 @Suite struct PayoutTests {
     private let platform = TestPlatform()
     private var payouts: Payouts { Payouts(platform.services, organizers: TestPlatform.OneOrganizer()) }
@@ -36,7 +36,7 @@ import Testing
         return try await payouts.decide(PayoutID(id), .init(step, by: user, isPrivileged: isPrivileged)).status
     }
 
-    @Test func moneyIsHeldFromTheRequestAndGoesOnceItIsPaid() async throws {
+    @Test func aPayoutIsHeldOnRequestAndPostedWhenPaid() async throws {
         let cause = try await cause(with: 1_000)
         let asked = try await ask(700, of: cause, key: "a")
         #expect(asked.status == 201)
@@ -50,13 +50,13 @@ import Testing
         #expect(try await decide(asked.ids[0], .pay) == .paid)
         #expect(try await decide(asked.ids[0], .pay) == .paid)
         await #expect(throws: DomainError.self) { try await decide(asked.ids[0], .fail) }
-        // What was paid out was raised all the same.
+        // A payout does not reduce the amount raised.
         #expect(try await platform.causes.totals(of: cause).raised.amount == 1_000)
         #expect(try await platform.breaches() == [])
     }
 
     @Test(arguments: [Payout.Step.reject, .cancel, .fail])
-    func whatIsNotPaidComesBack(step: Payout.Step) async throws {
+    func anUnpaidPayoutReleasesItsHold(step: Payout.Step) async throws {
         let cause = try await cause(with: 1_000)
         let id = try await ask(1_000, of: cause, key: "a").ids[0]
         if step == .fail { _ = try await decide(id, .approve) }
@@ -66,7 +66,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func nobodyDecidesAboutHisOwnRequest() async throws {
+    @Test func requestersCannotDecideTheirOwnPayouts() async throws {
         let cause = try await cause(with: 10)
         let id = try await ask(10, of: cause, key: "a").ids[0]
         for step in [Payout.Step.approve, .reject] {
@@ -76,7 +76,7 @@ import Testing
         await #expect(throws: DomainError.notFound) { try await decide(id, .cancel, by: UserID(8)) }
     }
 
-    @Test func whatWasSoldIsPaidOutAfterTheEvent() async throws {
+    @Test func salesArePaidOutOnlyAfterTheEvent() async throws {
         let cause = try await cause(with: 10)
         #expect(try await ask(1, of: cause, .sales, key: "a").refusal == "event-not-over")
         try await platform.bring(cause, to: .closed)
@@ -86,8 +86,8 @@ import Testing
         #expect(try await ask(1, of: cause, key: "d").status == 201)
     }
 
-    /// The refusal is not kept as the outcome of the request.
-    @Test func payoutsBeginOnceTheUpgradeIsFinished() async throws {
+    /// The refusal is not recorded as the request's result.
+    @Test func payoutsRequireAFinishedUpgrade() async throws {
         let cause = try await cause(with: 10)
         platform.model.level = 1
         await #expect(throws: DomainError.upgradeNotFinished) { try await ask(10, of: cause, key: "a") }
@@ -95,7 +95,7 @@ import Testing
         #expect(try await ask(10, of: cause, key: "a").status == 201)
     }
 
-    /// A refund and a payout want the same money: the later one is refused.
+    /// Both compete for the same money, and the later one is refused.
     @Test func oneOfARefundAndAPayoutGetsTheMoney() async throws {
         let cards = CardPlatform(platform)
         let cause = try await platform.cause()

@@ -8,7 +8,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainPayments
 
-/// Money that goes back, to cards and to wallets.
+/// Refunds to cards and wallets.
 @Suite struct RefundTests {
     private let platform = CardPlatform()
 
@@ -21,7 +21,7 @@ import Testing
         try await platform.refunds.balance(of: event, for: TestPlatform.organizer, isPrivileged: false)
     }
 
-    @Test func aGiftFromACardGoesBackToTheCard() async throws {
+    @Test func aCardDonationIsRefundedToTheCard() async throws {
         let (cause, donation) = try await gift()
         let refunded = try await platform.refund(donation, key: "r")
         #expect(refunded.status == 201)
@@ -36,7 +36,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aGiftFromAWalletGoesBackToTheWallet() async throws {
+    @Test func aWalletDonationIsRefundedToTheWallet() async throws {
         let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
         try await platform.take(1_000, key: "t")
         let given = try await platform.money.give([(a, 600), (b, 400)], key: "g")
@@ -69,23 +69,22 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: organizers see the refund of an anonymous gift, and its id tells them a part of the donor's hash.
-    @Test func theIDOfARefundSaysNothingOfTheDonor() async throws {
+    /// Organizers see refunds of anonymous donations, so the id must not leak part of the donor's hash.
+    @Test func aRefundIDRevealsNothingAboutTheDonor() async throws {
         let (cause, donation) = try await gift()
         let refunded = try await platform.refund(donation, key: "r")
         #expect(Home(namedBy: RefundID(refunded.ids[0])) == Home(of: cause))
     }
 
-    /// A trap: whoever asks for a few of an event's gifts finds none, because as many refunds came since.
-    @Test func refundsDoNotHideTheGiftsBehindThem() async throws {
+    /// There are more new refunds than fit on the page.
+    @Test func refundsDoNotHideOlderDonations() async throws {
         let (cause, donation) = try await gift()
         for number in 0..<5 { try await platform.refund(donation, [(cause, 10)], key: "\(number)") }
         let page = try await platform.money.causes.history(of: cause, PageRequest(limit: 2)).page
         #expect(page.items.map(\.entry.money.amount) == [1_000] && page.next == nil)
     }
 
-    /// A trap: the second refund of a part is refused although there is money left.
-    @Test func partsGoBackUntilNothingIsLeft() async throws {
+    @Test func partialRefundsSucceedUpToTheTotal() async throws {
         let (cause, donation) = try await gift()
         #expect(try await platform.refund(donation, [(cause, 300)], key: "1").status == 201)
         #expect(try await platform.refund(donation, [(cause, 300)], key: "2").status == 201)
@@ -96,8 +95,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: refunds at the same time exceed what was captured.
-    @Test func refundsAtTheSameTimeNeverExceedThePayment() async throws {
+    @Test func concurrentRefundsNeverExceedThePayment() async throws {
         let (cause, donation) = try await gift()
         let outcomes = try await withThrowingTaskGroup(of: String.self) { group in
             for number in 0..<10 {
@@ -111,7 +109,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aRefundThatTheGatewayDecidesLateIsOpenUntilThen() async throws {
+    @Test func aRefundStaysOpenUntilTheGatewayDecides() async throws {
         let (cause, donation) = try await gift(from: "tok_refund_late")
         #expect(try await platform.refund(donation, key: "r").status == 202)
         #expect(try await balance(of: cause).openRefunds == 1)
@@ -121,8 +119,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: the compensation itself fails. The card does not take the money after all, so the wallet gets it.
-    @Test func whatACardDoesNotTakeGoesToTheWallet() async throws {
+    /// The compensation itself fails, after the gateway has accepted it.
+    @Test func aFailedCardRefundCreditsTheWallet() async throws {
         let (_, donation) = try await gift(from: "tok_refund_fails")
         let refunded = try await platform.refund(donation, key: "r")
         #expect(refunded.status == 201)
@@ -137,13 +135,13 @@ import Testing
     }
 
     @Test(arguments: [SandboxClient.Behavior.requestLost, .responseLost])
-    func aLostAnswerDoesNotRefundTwice(behavior: SandboxClient.Behavior) async throws {
+    func aLostResponseDoesNotRefundTwice(behavior: SandboxClient.Behavior) async throws {
         let (_, donation) = try await gift()
         platform.behaviors.set([behavior, behavior])
         #expect(try await platform.refund(donation, key: "r").status == 202)
         try await platform.pass(30)
         let now = Int64(platform.model.estimatedNow.milliseconds)
-        // The fee is gone.
+        // The gateway keeps its fee.
         #expect(platform.world.with { $0.balance(at: now) }.map(\.amount) == [-10])
         #expect(try await platform.breaches() == [])
     }
@@ -176,7 +174,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whatIsNotPaidCannotGoBack() async throws {
+    @Test func anUnpaidDonationCannotBeRefunded() async throws {
         let (cause, donation) = try await gift(from: "tok_late")
         #expect(try await platform.refund(donation, key: "r").refusal == "not-paid")
         #expect(try await platform.refund(donation, key: "r").isReplay)

@@ -6,7 +6,7 @@ import PaymentSandbox
 import Testing
 
 @Suite struct QueryTableTests {
-    @Test func ordersShowOnlyWhatWasBilled() async throws {
+    @Test func ordersShowOnlyBilledAmounts() async throws {
         let world = try await QueryWorld()
         try await world.hire(for: world.event("Gala"))
         let query =

@@ -8,7 +8,7 @@ import Testing
 @Suite struct GiftIntervalTests {
     private static func moment(_ text: String) throws -> Instant { try #require(Instant(rfc3339: text)) }
 
-    /// The dates that follow, each found from the one before.
+    /// Returns the following dates, each computed from the previous one.
     private static func dates(_ interval: GiftInterval, from first: String, _ count: Int) throws -> [String] {
         var date = try moment(first)
         let day = date.dayOfMonth
@@ -37,9 +37,9 @@ import Testing
         )
     }
 
-    /// However long nobody looked, only the last date is found, and the next one lies in the future.
+    /// After a gap of any length, only the latest due date is returned, and the next is in the future.
     @Test(arguments: GiftInterval.allCases, [0, 1, 6, 7, 8, 30, 31, 59, 365, 366, 367, 10_000, 1_000_000])
-    func datesThatWereMissedArePassedOver(interval: GiftInterval, days: Int) throws {
+    func missedDatesAreSkipped(interval: GiftInterval, days: Int) throws {
         let first = try Self.moment("2027-01-31T12:00:00Z")
         let now = first.advanced(by: .seconds(days * 86_400 + 5))
         var date = first
@@ -50,7 +50,7 @@ import Testing
         #expect(found.last <= now && now < found.next)
     }
 
-    @Test func theCalendarEnds() throws {
+    @Test func datesSaturateAtTheEndOfTheCalendar() throws {
         let last = try Self.moment("9999-12-15T00:00:00Z")
         #expect(GiftInterval.monthly.dates(until: last, from: last, day: 15).next == .latest)
         #expect(GiftInterval.yearly.dates(until: .latest, from: last, day: 15).last == last)

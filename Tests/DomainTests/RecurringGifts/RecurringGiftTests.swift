@@ -11,15 +11,14 @@ import Testing
 @testable import DomainPayments
 @testable import DomainRecurringGifts
 
-/// Gifts that are made again and again.
 @Suite struct RecurringGiftTests {
     private let platform = RecurringPlatform()
 
     private func cause() async throws -> EventID { try await platform.money.cause() }
 
-    // MARK: Making
+    // MARK: Creation
 
-    @Test func aGiftFromTheWalletIsMadeAtOnceAndEachMonth() async throws {
+    @Test func aWalletIsChargedImmediatelyAndThenMonthly() async throws {
         let (a, b) = (try await cause(), try await cause())
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(a, 60), (b, 40)])
@@ -28,7 +27,7 @@ import Testing
         #expect(try await platform.cards.raised(by: a) == 60)
         let next = try #require(try await platform.gift(made).next)
         #expect(next.description.hasPrefix("2025-07-15T15:06:4"))
-        // Nothing happens before the date, and all of it within seconds.
+        // Nothing is charged before the date, and everything within seconds after it.
         model.advance(by: next.duration(since: platform.now()) - .seconds(5))
         try await platform.workers.drain()
         #expect(try await platform.outcomes().count == 1)
@@ -43,7 +42,7 @@ import Testing
 
     private var model: ModelBackend { platform.model }
 
-    @Test func aCardIsKeptAndChargedWithoutItsOwner() async throws {
+    @Test func aSavedCardIsChargedOffSession() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_ok")
         #expect(made.status == 201)
@@ -55,11 +54,11 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// All cards that pay once are charged again, however the gateway answers.
+    /// Every card that succeeds once can be charged again.
     @Test(arguments: [
         "tok_late", "tok_timeout", "tok_twice", "tok_early", "tok_reordered", "tok_refund_late", "pm_card_visa",
     ])
-    func whateverTheGatewayDoesEachDateIsChargedOnce(card: String) async throws {
+    func eachDateIsChargedOnceUnderEveryGatewayBehavior(card: String) async throws {
         let event = try await cause()
         try await platform.make([(event, 500)], .weekly, from: card)
         try await platform.pass(30, steps: 10)
@@ -70,7 +69,7 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    @Test func whereTheFirstGiftIsRefusedNothingIsMade() async throws {
+    @Test func aRefusedFirstPaymentCreatesNothing() async throws {
         let event = try await cause()
         #expect(try await platform.make([(event, 500)], from: "tok_declined", key: "a").refusal == "payment-declined")
         #expect(try await platform.make([(event, 500)], key: "b").refusal == "insufficient-funds")
@@ -83,7 +82,7 @@ import Testing
     }
 
     @Test(arguments: [("tok_late", RecurringGift.Status.active), ("tok_late_declined", .declined)])
-    func aFirstGiftOfWhichNobodyCanTellDecidesLater(card: String, end: RecurringGift.Status) async throws {
+    func anUndecidedFirstPaymentSetsTheStatusLater(card: String, end: RecurringGift.Status) async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: card)
         #expect(made.status == 202)
@@ -101,8 +100,7 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// Who has agreed at his bank once need not do so again.
-    @Test func theBankAsksOnce() async throws {
+    @Test func onlyTheFirstPaymentNeedsBankAuthentication() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_action", returnURL: "https://a.example")
         #expect(made.status == 202)
@@ -116,7 +114,7 @@ import Testing
         #expect(try await platform.outcomes() == [.succeeded, .succeeded])
     }
 
-    @Test func theyBeginOnceTheUpgradeIsFinished() async throws {
+    @Test func recurringGiftsRequireAFinishedUpgrade() async throws {
         let event = try await cause()
         try await platform.money.take(100, key: "t")
         model.level = 1
@@ -127,7 +125,7 @@ import Testing
 
     // MARK: Failures
 
-    @Test func aCardThatIsDeclinedIsTriedAgainAndThenPaused() async throws {
+    @Test func aDeclinedCardIsRetriedAndThenPaused() async throws {
         try await platform.createDonor()
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_chargeCustomerFail")
@@ -140,7 +138,7 @@ import Testing
             if try await platform.outcomes().count > before { tries.append(hour) }
             model.advance(by: .seconds(3_600))
         }
-        // A clock that goes on a little with each call puts each try into the next hour.
+        // The clock advances slightly with each call, which moves each retry into the next hour.
         #expect(tries.count == 4 && zip(tries, [0, 24, 72, 168]).allSatisfy { (0...3).contains($0 - $1) }, "\(tries)")
         let gift = try await platform.gift(made)
         #expect(gift.status == .paused && gift.pauseReason == .notPaid && gift.next == nil)
@@ -150,7 +148,7 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    @Test func aWalletThatIsFilledPaysTheDateThatItMissed() async throws {
+    @Test func aRefilledWalletPaysTheMissedDate() async throws {
         let event = try await cause()
         try await platform.money.take(150, key: "t")
         let made = try await platform.make([(event, 100)])
@@ -165,8 +163,8 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// The third try would fall on the next date, which is charged instead.
-    @Test func aWeeklyGiftIsTriedUntilItsNextDate() async throws {
+    /// The third retry would fall on the next date, which is charged instead.
+    @Test func aWeeklyGiftIsRetriedUntilItsNextDate() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], .weekly, from: "tok_chargeCustomerFail")
         try await platform.passDays(20)
@@ -178,7 +176,7 @@ import Testing
     // MARK: Events that end
 
     @Test(arguments: [Event.Status.closed, .cancelled], [nil, "tok_ok"])
-    func aClosedEventPausesAtOnce(end: Event.Status, card: String?) async throws {
+    func closingAnEventPausesItsGiftsImmediately(end: Event.Status, card: String?) async throws {
         try await platform.createDonor()
         let (a, b) = (try await cause(), try await cause())
         try await platform.money.take(1_000, key: "t")
@@ -194,7 +192,7 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    @Test func anEventThatIsClosedDuringTheFirstPaymentPausesTheRest() async throws {
+    @Test func closingAnEventDuringTheFirstPaymentPausesTheGift() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_late")
         try await platform.money.bring(event, to: .closed)
@@ -221,7 +219,7 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
         try await platform.passDays(40)
         #expect(try await platform.outcomes().count == 1)
-        // It goes on with the dates that it had.
+        // It resumes on its original schedule.
         let resumed = try await platform.change(made, .init(isActive: true))
         #expect(resumed.next?.description.hasPrefix("2025-08-15") == true)
         let chosen = try #require(Instant(rfc3339: "2025-08-31T20:00:00+02:00"))
@@ -235,7 +233,7 @@ import Testing
     }
 
     @Test(arguments: [-1, 0, 367 * 86_400])
-    func theNextDateLiesWithinAYear(seconds: Int) async throws {
+    func theNextDateMustBeWithinAYear(seconds: Int) async throws {
         let event = try await cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)])
@@ -248,7 +246,7 @@ import Testing
         #expect(try await platform.gift(made).status == .paused)
     }
 
-    @Test func aGiftThatWasEndedIsOverAndItsCardForgotten() async throws {
+    @Test func endingAGiftStopsChargesAndDetachesItsCard() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_ok")
         let id = RecurringGiftID(made.ids[0])
@@ -264,8 +262,8 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// The donor ends a gift while his card is being charged: the charge is not declined for want of the card.
-    @Test func aPaymentThatHasBegunKeepsItsCardUntilItIsDecided() async throws {
+    /// The donor ends a gift during a charge, which must not be declined for a detached card.
+    @Test func aPaymentInFlightKeepsItsCardUntilDecided() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_ok")
         let card = try #require(try await platform.gift(made).card)
@@ -282,8 +280,7 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// The donor ends a gift while the gateway has not decided about the first payment: that counts, and none follows.
-    @Test func aGiftThatIsEndedTooEarlyIsGivenOnce() async throws {
+    @Test func aGiftEndedDuringItsFirstPaymentIsChargedOnce() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_late")
         try await platform.gifts.end(RecurringGiftID(made.ids[0]), by: TestPlatform.donor)

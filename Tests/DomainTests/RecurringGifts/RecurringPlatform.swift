@@ -8,7 +8,7 @@ import ModelStore
 @testable import DomainNotifications
 @testable import DomainRecurringGifts
 
-/// The services of money with recurring gifts, and short ways to have them do things.
+/// The money services with recurring gifts, and shortcuts for common requests.
 struct RecurringPlatform: Sendable {
     let cards: CardPlatform
     let gifts: RecurringGifts
@@ -21,14 +21,14 @@ struct RecurringPlatform: Sendable {
     var model: ModelBackend { cards.model }
 
     /// - Parameters:
-    ///   - start: The time at which it begins.
-    ///   - cluster: Whose switch for effects is looked at; nil for none.
+    ///   - start: The initial cluster time.
+    ///   - cluster: The cluster name for the effects setting; nil to ignore the setting.
     init(start: Instant? = nil, cluster: String? = nil) {
         let model = start.map { ModelBackend(startMilliseconds: $0.milliseconds) } ?? ModelBackend()
         self.init(CardPlatform(TestPlatform(model)), cluster: cluster)
     }
 
-    /// - Parameter sleep: Returns after that long; throws on a node that is dead.
+    /// - Parameter sleep: Throws if the node has crashed.
     init(
         _ cards: CardPlatform,
         cluster: String? = nil,
@@ -54,12 +54,12 @@ struct RecurringPlatform: Sendable {
         )
     }
 
-    /// Makes the donor, so that he can be told of something.
+    /// Notifications need a user record.
     func createDonor() async throws {
         try await MoneyNode(model, cards.services.ids).createUser(TestPlatform.donor)
     }
 
-    /// Lets time pass, and jobs be done at each step.
+    /// Advances the clock in steps, and runs due jobs after each.
     func pass(_ seconds: Int, steps: Int = 1) async throws {
         for _ in 0..<steps {
             model.advance(by: .seconds(seconds / steps))
@@ -104,7 +104,7 @@ struct RecurringPlatform: Sendable {
         return try await gifts.change(id, change, seen: version, by: TestPlatform.donor).record
     }
 
-    /// How the donor's gifts have ended, the oldest first.
+    /// The statuses of the donor's donations, oldest first.
     func outcomes() async throws -> [Donation.Status] {
         let history = try await MoneyNode.everything {
             try await cards.donations.history(of: TestPlatform.donor, $0)
@@ -112,7 +112,7 @@ struct RecurringPlatform: Sendable {
         return history.reversed().map(\.record.status)
     }
 
-    /// What the donor was told, the oldest first, without receipts.
+    /// The kinds of the donor's notifications, oldest first, without receipts.
     func notices() async throws -> [String] {
         let all = try await MoneyNode.everything { try await notifications.inbox.list(of: TestPlatform.donor, $0) }
         return all.reversed().map(\.kind).filter { $0 != "donation-receipt" }

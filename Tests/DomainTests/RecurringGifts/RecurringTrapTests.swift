@@ -10,12 +10,12 @@ import Testing
 @testable import DomainPayments
 @testable import DomainRecurringGifts
 
-/// Ways in which a date is charged twice, or called failed although nobody knows.
+/// Pitfalls that charge a date twice, or report an unknown outcome as a failure.
 @Suite struct RecurringTrapTests {
     private let platform = RecurringPlatform()
     private var model: ModelBackend { platform.model }
 
-    /// Nobody was there for months: the dates in between are not made up for.
+    /// Dates missed during months of downtime are not caught up.
     @Test(arguments: [nil, "tok_ok"])
     func afterAnOutageOnlyTheLatestDateIsCharged(card: String?) async throws {
         let event = try await platform.money.cause()
@@ -29,9 +29,9 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// A node's estimate of the time may be seconds behind that of commits.
+    /// A node's time estimate may lag commit timestamps by seconds.
     @Test(arguments: [nil, "tok_ok"])
-    func noGiftIsOlderThanItsDate(card: String?) async throws {
+    func noDonationPrecedesItsDueDate(card: String?) async throws {
         let money = TestPlatform()
         let slow = DegradedBackend(money.model, behindBy: .seconds(3))
         let platform = RecurringPlatform(CardPlatform(money, backend: slow))
@@ -49,9 +49,9 @@ import Testing
         }
     }
 
-    /// Requests that do not arrive, and answers that get lost, at each step of a charge.
+    /// Loses requests or responses at each step of a charge.
     @Test(arguments: 0..<3, [SandboxClient.Behavior.requestLost, .responseLost])
-    func whateverGetsLostADateIsChargedOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
+    func lostMessagesChargeADateOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_ok")
         let next = try #require(try await platform.gift(made).next)
@@ -66,7 +66,7 @@ import Testing
     }
 
     /// The gateway is away for weeks after a confirmation. One payment waits for it, and not one for each date.
-    @Test func whileAPaymentIsUndecidedNoOtherIsBegun() async throws {
+    @Test func noPaymentStartsWhileAnotherIsUndecided() async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], .weekly, from: "tok_ok")
         platform.cards.behaviors.set([.healthy, .responseLost] + Array(repeating: .requestLost, count: 100_000))
@@ -79,9 +79,9 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// A node that dies while it begins a gift leaves a job, which another one does.
+    /// A node that crashes while it starts a donation leaves a job for another node.
     @Test(arguments: 1...16, [nil, "tok_ok"])
-    func whereverANodeDiesADateIsChargedOnce(calls: Int, card: String?) async throws {
+    func aCrashAtAnyStepChargesADateOnce(calls: Int, card: String?) async throws {
         let event = try await platform.money.cause()
         try await platform.money.take(10_000, key: "t")
         let made = try await platform.make([(event, 1_000)], from: card)
@@ -98,9 +98,9 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// A donor changes the gift at the moment at which it is due: whoever is later finds another revision.
+    /// The donor changes the gift just as it is due. The later transaction finds another revision.
     @Test(arguments: [nil, "tok_ok"])
-    func aTimerThatWasReplacedDoesNothing(card: String?) async throws {
+    func aReplacedTimerHasNoEffect(card: String?) async throws {
         let event = try await platform.money.cause()
         try await platform.money.take(10_000, key: "t")
         let made = try await platform.make([(event, 1_000)], from: card)
@@ -108,7 +108,7 @@ import Testing
         let next = try #require(gift.next)
         let chosen = next.advanced(by: .seconds(3 * RecurringPlatform.day))
         try await platform.change(made, .init(next: chosen))
-        // As if a worker still had the job in his hands.
+        // Simulates a worker that still holds the old job.
         _ = try await platform.cards.services.database.transact { txn in
             if card == nil {
                 try txn.schedule(Renewal<WalletPayer>(gift), at: Home(of: TestPlatform.donor), due: next)
@@ -124,8 +124,8 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// The donor pauses the gift while the gateway decides: what it decides does not begin it again.
-    @Test func aPausedGiftStaysPausedWhateverBecomesOfTheLastPayment() async throws {
+    /// The donor pauses the gift during a payment, whose result must not resume it.
+    @Test func aPausedGiftStaysPausedAfterItsLastPayment() async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_chargeCustomerFail")
         let next = try #require(try await platform.gift(made).next)
@@ -140,9 +140,9 @@ import Testing
         #expect(try await platform.cards.breaches() == [])
     }
 
-    /// The data are a copy, as after a restored backup. What was due before its calls were let go the first cluster may have
-    /// charged.
-    @Test func aCopyDoesNotChargeWhatTheFirstClusterMayHaveCharged() async throws {
+    /// After a restore, the original cluster may have charged every date that was due before the copy's effects were
+    /// released.
+    @Test func aRestoredCopySkipsDatesThatTheOriginalMayHaveCharged() async throws {
         let first = RecurringPlatform(cluster: "one")
         let event = try await first.money.cause()
         let made = try await first.make([(event, 1_000)], .weekly, from: "tok_ok")
@@ -160,8 +160,7 @@ import Testing
         #expect(try await copy.cards.breaches() == [])
     }
 
-    /// What `galactl verify` says where a gift has lost its timer, or a date was charged twice.
-    @Test func damageIsFound() async throws {
+    @Test func verificationFindsMissingTimersAndDuplicateCharges() async throws {
         let event = try await platform.money.cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)], .weekly)
@@ -199,7 +198,7 @@ import Testing
     }
 }
 
-/// Tries to charge a card that was kept.
+/// Tries to charge a saved card.
 struct SandboxCharge {
     private let card: KeptCard
 

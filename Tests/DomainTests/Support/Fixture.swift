@@ -5,7 +5,7 @@ import ModelStore
 import NIOConcurrencyHelpers
 import Raft
 
-/// An empty store and what services stand on.
+/// An empty store and the services' dependencies.
 struct Fixture {
     let backend: ModelBackend
     let services: Services
@@ -19,7 +19,7 @@ struct Fixture {
     var accounts: Accounts { Accounts(services, secrets: secrets) }
     var organizations: Organizations { Organizations(services) }
 
-    /// A user with a name and a password.
+    /// Signs up a user.
     func user(_ name: String, roles: Roles = .donor) async throws -> Stored<User> {
         guard let username = Username(name) else { throw RecordError("\(name) is no user name") }
         let profile = Profile(name: name, email: "\(name)@example.org")
@@ -28,13 +28,12 @@ struct Fixture {
         )
     }
 
-    /// The user who has a name; nil where nobody has it.
     func find(_ name: String) async throws -> Stored<User>? {
         guard let username = Username(name) else { return nil }
         return try await accounts.user(named: username)
     }
 
-    /// An organization whose owner is who asks.
+    /// Creates an organization that `actor` owns.
     func organization(_ name: String, _ actor: Actor) async throws -> Stored<Organization> {
         var made: OrganizationID?
         let answer = { (organization: Organization) in
@@ -46,7 +45,7 @@ struct Fixture {
         return try await organizations.organization(made, actor)
     }
 
-    /// A session of a user who is there.
+    /// Opens a session for an existing user.
     func session(_ name: String) async throws -> Accounts.SessionGrant {
         guard let username = Username(name), let candidate = try await accounts.loginCandidate(named: username) else {
             throw DomainError.notFound
@@ -59,7 +58,7 @@ extension Stored where Value == User {
     var actor: Actor { Actor(user: record.id, roles: record.roles) }
 }
 
-/// Secrets that anybody can guess, and a digest that nobody should rely on: enough to see who knows what.
+/// Predictable secrets and a non-cryptographic digest, which suffice to test the possession of a secret.
 struct SeededSecrets: SecretMaker {
     private let generator = NIOLockedValueBox(SeededGenerator(seed: 99))
 

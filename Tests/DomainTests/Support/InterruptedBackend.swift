@@ -3,10 +3,10 @@ import NIOConcurrencyHelpers
 
 @testable import KVStore
 
-/// A store in which something else happens right before the first transaction of some kind commits.
+/// Runs `interruption` just before the first matching transaction commits.
 struct InterruptedBackend: TransactionBackend {
     let model: ModelBackend
-    /// Whether the transaction that writes these keys is the one.
+    /// Selects the transaction by the keys that it writes.
     let isAwaited: @Sendable ([[UInt8]]) -> Bool
     let interruption: @Sendable () async -> Void
     /// Whether only transactions that may use the disk reserve are committed.
@@ -39,7 +39,7 @@ struct InterruptedBackend: TransactionBackend {
         return try await model.commit(draft, attempt, patience: patience)
     }
 
-    // MARK: Everything else is the model's
+    // MARK: Forwarded to the model
 
     var now: MonotonicTime { model.now }
     var level: FeatureLevel { model.level }

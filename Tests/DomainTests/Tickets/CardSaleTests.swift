@@ -8,7 +8,7 @@ import Testing
 @testable import DomainHarness
 @testable import DomainTickets
 
-/// Places that are paid by card, whatever the gateway does and however long it takes.
+/// Ticket sales by card, under every gateway behavior and delay.
 @Suite struct CardSaleTests {
     private let platform = TicketPlatform(ModelBackend(), TicketSettings(holdSeconds: 10, paymentSeconds: 5))
     private let buyer = TicketPlatform.buyer
@@ -32,7 +32,7 @@ import Testing
         ("tok_twice", 202, .paid), ("tok_early", 200, .paid), ("tok_reordered", 200, .paid),
         ("tok_late_declined", 202, .held),
     ])
-    func everyCardComesToItsEndByItself(card: String, first: Int, end: Reservation.Status) async throws {
+    func everyCardReachesAFinalStatusWithoutPolling(card: String, first: Int, end: Reservation.Status) async throws {
         let (event, _, held) = try await sale()
         let paid = try await platform.pay(held, from: card, key: "p")
         #expect(paid.status == first && paid.codes.count == (first == 200 ? 1 : 0))
@@ -44,14 +44,14 @@ import Testing
         let again = try await platform.pay(held, from: card, key: "p")
         #expect(again.isReplay && again.conclusion == paid.conclusion)
         #expect(platform.charged() == (end == .paid ? 99 : 0))
-        // A hold that was paid has no end any more; the other one has.
+        // Only an unpaid hold expires.
         try await platform.pass(seconds: 8)
         #expect(try await platform.status(of: held) == (end == .paid ? .paid : .expired))
         #expect(try await platform.tickets.types.availability(of: event).capacity.held == 0)
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: the idempotency key names the attempt, not the reservation.
+    /// The idempotency key identifies the attempt, not the reservation.
     @Test func afterADeclinedCardThePlacesCanStillBePaid() async throws {
         let (_, _, held) = try await sale()
         #expect(try await platform.pay(held, from: "tok_declined", key: "a").refusal == "payment-declined")
@@ -73,8 +73,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: a retry under a new key after a time-out pays twice.
-    @Test func whileAPaymentIsUnderWayNothingElsePaysAndNobodyElseHasThePlaces() async throws {
+    /// A retry with a new key after a timeout must not pay twice.
+    @Test func aPaymentInFlightBlocksOtherPaymentsAndKeepsThePlaces() async throws {
         let (event, type, held) = try await sale()
         #expect(try await platform.pay(held, from: "tok_action", key: "a").status == 202)
         #expect(try await shown(held).payment?.nextAction != nil)
@@ -98,11 +98,11 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: the hold expires while the card is charged. The places are taken again, or the money goes back.
+    /// The hold expires while the card is charged.
     @Test(arguments: [false, true], ["tok_late", "tok_refund_fails"])
-    func moneyThatComesAfterTheHoldHasPlacesOrGoesBack(isSoldToOthers: Bool, card: String) async throws {
+    func aLatePaymentRetakesThePlacesOrIsRefunded(isSoldToOthers: Bool, card: String) async throws {
         let (event, type, held) = try await sale()
-        // The first request to the gateway gets no answer, and no node asks again before the time is over.
+        // The gateway's response is lost, and no retry gets through before the hold expires.
         platform.behaviors.set([.healthy, .responseLost])
         #expect(try await platform.pay(held, from: card, key: "p").status == 202)
         platform.behaviors.set(Array(repeating: .requestLost, count: 1_000))
@@ -122,8 +122,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: an event is cancelled with payments in flight.
-    @Test func aCancelledEventGivesEverythingBack() async throws {
+    /// The event is cancelled with payments in flight.
+    @Test func aCancelledEventRefundsEveryPayment() async throws {
         let event = try await platform.event(capacity: 12)
         let type = try await platform.type(of: event, price: 100)
         let free = try await platform.type(of: event)
@@ -168,7 +168,7 @@ import Testing
         return try #require(found, "\(concluded.conclusion)")
     }
 
-    @Test func moneyGoesBackToTheCardThatHasPaid() async throws {
+    @Test func refundsGoToTheOriginalCard() async throws {
         let event = try await platform.event(capacity: 3)
         let type = try await platform.type(of: event, price: 100)
         let bought = try await platform.reserve([(type, 3)], at: event, key: "r")
@@ -178,7 +178,7 @@ import Testing
         #expect(one.money?.target == .card && one.money?.status == .succeeded && one.part.tickets == [ticket])
         let part = try await refund(bought, RefundDraft(amount: 50), key: "b")
         #expect(part.money?.target == .card && part.part.tickets == [])
-        // Only who has paid may have it in the wallet instead.
+        // Only the payer may redirect a refund to the wallet.
         await #expect(throws: DomainError.self) { try await refund(bought, RefundDraft(isForWallet: true), key: "c") }
         let rest = try await refund(bought, key: "d")
         #expect(rest.part.amount == 150 && rest.part.tickets.count == 2)
@@ -191,7 +191,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func buyersMayHaveTheirMoneyInTheWallet() async throws {
+    @Test func buyersMayChooseARefundToTheWallet() async throws {
         let event = try await platform.event(capacity: 3)
         let type = try await platform.type(of: event, price: 100) { $0.refundableUntil = .latest }
         let bought = try await platform.reserve([(type, 1)], at: event, key: "r")
@@ -202,7 +202,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aRefundWhoseAnswerIsLostHappensOnce() async throws {
+    @Test func aRefundWithALostResponseHappensOnce() async throws {
         let (_, _, bought) = try await sale()
         _ = try await platform.pay(bought, from: "tok_refund_late", key: "p")
         platform.behaviors.set([.responseLost])
@@ -214,9 +214,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A node dies while it gives money back. Who sends the request again is told of the refund that was begun, and of no other.
+    /// A node crashes during a refund.
     @Test(arguments: 1...30)
-    func aRefundThatIsSentAgainIsTheSame(calls: Int) async throws {
+    func aRetryReturnsTheOriginalRefund(calls: Int) async throws {
         let (_, _, bought) = try await sale()
         _ = try await platform.pay(bought, from: "tok_ok", key: "p")
         let model = platform.model
@@ -243,9 +243,9 @@ import Testing
 
     // MARK: Disputes
 
-    /// A trap: a payment that is refunded elsewhere kills a valid ticket, or leaves one that nobody has paid.
+    /// A chargeback must neither cancel a paid ticket nor leave an unpaid one valid.
     @Test(arguments: ["tok_dispute_won", "tok_dispute_lost"])
-    func ticketsOfADisputedPaymentOpenNoDoor(card: String) async throws {
+    func ticketsOfADisputedPaymentAreNotAdmitted(card: String) async throws {
         let event = try await platform.event(capacity: 2)
         let type = try await platform.type(of: event, price: 100)
         let bought = try await platform.reserve([(type, 2)], at: event, key: "r")
@@ -269,7 +269,7 @@ import Testing
                 == (isWon ? [.used, .valid] : [.cancelled, .cancelled])
         )
         #expect(try await platform.scan(paid.codes[1], nonce: "c").brief == (isWon ? "valid" : "cancelled: disputed"))
-        // The place of who is in does not come back.
+        // The place of a guest who has checked in is not released.
         let places = try await platform.tickets.types.availability(of: event).capacity
         #expect(places.sold == (isWon ? 2 : 1) && places.available == (isWon ? 0 : 1))
         #expect(try await platform.status(of: bought) == (isWon ? .paid : .refunded))
@@ -285,7 +285,7 @@ import Testing
         try await platform.pass(seconds: 8)
         let seen = try await shown(bought)
         #expect(seen.status == .refunded)
-        // Money that the bank has returned is the payer's, and goes to his card.
+        // The money of a won dispute belongs to the payer, and is refunded to their card.
         #expect(seen.payment?.refunded == (card == "tok_dispute_won" ? 100 : 0))
         #expect(try await platform.tickets.types.availability(of: event).capacity.sold == 0)
         #expect(try await platform.breaches() == [])

@@ -29,7 +29,7 @@ import Testing
         }
     }
 
-    @Test func blockedPlacesGoFirst() async throws {
+    @Test func blockedPlacesAreUsedFirst() async throws {
         let event = try await platform.event(capacity: 6)
         let type = try await platform.type(of: event, price: 100, quantity: 5) { details in
             details.blocked = 2
@@ -46,8 +46,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// What was given away does not count among the places that a user may buy, and can be taken back.
-    @Test func theyDoNotCountForTheirHolder() async throws {
+    /// They can also be revoked by a refund.
+    @Test func complimentaryPlacesDoNotCountTowardsTheUserLimit() async throws {
         let event = try await platform.event(capacity: 6)
         let type = try await platform.type(of: event, price: 100) { $0.placesPerUser = 1 }
         let given = try await give([(type, 2)], at: event, key: "a")
@@ -66,7 +66,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func onlyOrganizersGiveAndOnlyToUsers() async throws {
+    @Test func onlyOrganizersIssueThemAndOnlyToExistingUsers() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 100)
         let refused = await #expect(throws: DomainError.self) {
@@ -81,7 +81,7 @@ import Testing
         let profile = Profile(name: "A guest", email: "guest@example.org")
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let ada = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
-        // The codes are for the guest, who finds them among his tickets.
+        // Only the guest gets the codes, in their ticket list.
         #expect(try await give([(type, 1)], at: event, to: ada, key: "d").codes == [])
         #expect(try await platform.tickets.holders.list(of: ada, PageRequest()).items.first?.code != nil)
         let other = await #expect(throws: DomainError.self) { try await give([(type, 1)], at: EventID(5), key: "c") }

@@ -7,7 +7,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainTickets
 
-/// A ticket lets one person in, once, at whichever door; and every scan has one answer.
+/// A ticket admits one person once, at any door, and every scan has one result.
 @Suite struct DoorTests {
     private let platform = TicketPlatform()
     private let buyer = TicketPlatform.buyer
@@ -18,7 +18,7 @@ import Testing
         return (event, try #require(try await platform.buy([(type, 1)], at: event, key: "\(event)").codes.first))
     }
 
-    @Test func ofManyDoorsAtOnceOneLetsItsHolderIn() async throws {
+    @Test func oneConcurrentScanAdmitsTheHolder() async throws {
         let code = try await code().code
         let results = try await withThrowingTaskGroup(of: String.self) { group in
             for gate in 0..<20 {
@@ -32,7 +32,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func theSameScanHasTheSameAnswerHoweverOftenItComes() async throws {
+    @Test func aRepeatedScanReturnsTheSameResult() async throws {
         let code = try await code().code
         let results = try await withThrowingTaskGroup(of: ScanResult.self) { group in
             for _ in 0..<20 { group.addTask { try await platform.scan(code, nonce: "a") } }
@@ -44,7 +44,7 @@ import Testing
         #expect(try await platform.scan(" \(code)\n", nonce: "a").brief == "valid")
     }
 
-    @Test func codesThatNobodyHasSignedAndTicketsOfOthersOpenNothing() async throws {
+    @Test func forgedCodesAndTicketsOfOtherEventsAreRejected() async throws {
         let (event, code) = try await code()
         let (other, _) = try await self.code()
         var forged = Array(code.utf8)
@@ -57,7 +57,7 @@ import Testing
         #expect(try await platform.scan(code, nonce: "a") { $0.event = event }.brief == "valid")
     }
 
-    /// Members of the organization work at its doors, whatever else they may do.
+    /// Members of any role may scan tickets.
     @Test func staffAreTheMembersOfTheOrganization() async throws {
         let organizations = Organizations(platform.services)
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
@@ -79,7 +79,7 @@ import Testing
         #expect(try await platform.tickets.doors.list(of: event, for: helper, PageRequest()).tickets.items.count == 1)
     }
 
-    @Test func aTicketThatWasGivenAwayHasANewCode() async throws {
+    @Test func aTransferredTicketHasANewCode() async throws {
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let name = try #require(Username("Grace"))
         let profile = Profile(name: "Grace", email: "grace@example.org")
@@ -119,14 +119,14 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A door without a connection lets people in by the list, and uploads its scans later.
-    @Test func whoCameInTwiceIsFlaggedWhenScansAreUploaded() async throws {
+    /// An offline door admits guests from its list, and uploads its scans later.
+    @Test func duplicateAdmissionsAreFlaggedOnUpload() async throws {
         let (event, code) = try await code()
         let earlier = Instant(milliseconds: 1_000)
         #expect(try await platform.scan(code, gate: "North", nonce: "n") { $0.scannedAt = earlier }.brief == "valid")
         let second = try await platform.scan(code, gate: "South", nonce: "s") { $0.scannedAt = earlier }
         #expect(second.brief == "already-redeemed at North")
-        // One that was told at once let nobody in.
+        // An online scan is rejected immediately, so it is not flagged.
         _ = try await platform.scan(code, gate: "West", nonce: "w")
         let staff = TicketPlatform.organizer
         let all = try await platform.tickets.doors.checkIns(at: event, isFlagged: false, for: staff, PageRequest())
@@ -138,7 +138,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func noCodeOfACancelledEventOpensADoor() async throws {
+    @Test func ticketsOfACancelledEventAreNotAdmitted() async throws {
         let (event, code) = try await code()
         try await platform.bring(event, to: .cancelled)
         #expect(try await platform.scan(code, nonce: "a").brief == "cancelled: event-cancelled")

@@ -6,12 +6,12 @@ import Testing
 @testable import DomainCore
 @testable import DomainTickets
 
-/// People who wait keep their turn, and refusals name their cause.
+/// Waitlisted users keep their turn, and refusals give their reason.
 @Suite struct TicketAvailabilityTests {
     private let platform = TicketPlatform()
     private let waiter = UserID(11)
 
-    /// An event whose one place is held, and for which somebody waits.
+    /// An event whose only place is held, with one user on the waitlist.
     private func soldOut() async throws -> (EventID, TicketTypeID) {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 100, quantity: 1)

@@ -14,7 +14,7 @@ import Testing
 @testable import DomainPayments
 @testable import DomainTickets
 
-/// The services of tickets over a model store, with workers for their jobs, and short ways to have them do things.
+/// The ticket services and job workers on a model store, with shortcuts for common requests.
 struct TicketPlatform: Sendable {
     let model: ModelBackend
     let services: Services
@@ -24,9 +24,7 @@ struct TicketPlatform: Sendable {
     let notifications: Notifications
     let workers: JobWorkers
     let outside = TestTransport()
-    /// What takes money from cards.
     let sandbox = SandboxWorld()
-    /// How its next answers fare.
     let behaviors = CardPlatform.BehaviorQueue()
     let payments: Payments
     let refunds: Refunds
@@ -82,7 +80,7 @@ struct TicketPlatform: Sendable {
         topUps = TopUps(services, gateway: SandboxGateway())
     }
 
-    // MARK: What organizers do
+    // MARK: Organizers
 
     func event(capacity: Int64? = nil, organization: OrganizationID? = nil) async throws -> EventID {
         var details = EventDetails(name: "Run for the well")
@@ -144,7 +142,7 @@ struct TicketPlatform: Sendable {
         }
     }
 
-    // MARK: What buyers do
+    // MARK: Buyers
 
     func fund(_ user: UserID = buyer, _ amount: Int64 = 100_000, key: String = "fund") async throws {
         let key = TestPlatform.key(key, user, route: "POST /v1/wallet/top-ups")
@@ -213,7 +211,7 @@ struct TicketPlatform: Sendable {
         try await wallets.balances(of: user).first?.available.amount ?? 0
     }
 
-    // MARK: What becomes of it
+    // MARK: Doors, jobs and checks
 
     func scan(
         _ code: String,
@@ -227,14 +225,14 @@ struct TicketPlatform: Sendable {
         return try await tickets.doors.scan(scan, by: user)
     }
 
-    /// Does all jobs that are due, then lets time pass and does those that are due then.
+    /// Runs due jobs before and after advancing the clock.
     func pass(_ duration: Duration) async throws {
         try await workers.drain()
         model.advance(by: duration)
         try await workers.drain()
     }
 
-    /// The same a second at a time, in which the gateway's callbacks arrive, each twice.
+    /// Advances a second at a time, and delivers each gateway callback twice.
     func pass(seconds: Int) async throws {
         for _ in 0..<seconds {
             try await pass(.seconds(1))
@@ -255,7 +253,7 @@ struct TicketPlatform: Sendable {
         }
     }
 
-    /// What is wrong with the records, and where the accounts and the gateway disagree.
+    /// Returns invariant violations, and differences between the ledger and the gateway.
     func breaches() async throws -> [String] {
         var breaches = try await Verification(services.database).run().breaches.map { "\($0.rule): \($0.detail)" }
         // Wallets are funded through another gateway, which takes no fee.
@@ -267,7 +265,7 @@ struct TicketPlatform: Sendable {
         return breaches
     }
 
-    /// What the gateway has, in minor units, without its fees.
+    /// The gateway's balance in minor units, net of fees.
     func charged() -> Int64 {
         let now = Int64(model.estimatedNow.milliseconds)
         return sandbox.with { $0.balance(at: now) }.reduce(0) { $0 + $1.amount }
@@ -275,7 +273,7 @@ struct TicketPlatform: Sendable {
 }
 
 extension IdempotentResult {
-    /// The codes of tickets in an answer.
+    /// The ticket codes in the response.
     var codes: [String] {
         guard case .answered(let answer) = conclusion else { return [] }
         return String(decoding: answer.content, as: UTF8.self).split(separator: " ").dropFirst(2).map { String($0) }
@@ -283,7 +281,6 @@ extension IdempotentResult {
 }
 
 extension ScanResult {
-    /// What the door is told, in short.
     var brief: String {
         switch self {
         case .unknown: "unknown"

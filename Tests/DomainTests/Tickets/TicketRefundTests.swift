@@ -6,7 +6,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainTickets
 
-/// Money and places come back together, once.
+/// A refund returns money and places together, exactly once.
 @Suite struct TicketRefundTests {
     private let platform = TicketPlatform()
     private let buyer = TicketPlatform.buyer
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    /// Three tickets at 100 each, which buyers may give back for a day.
+    /// Three tickets at 100 each, refundable for a day.
     private func sale() async throws -> (
         event: EventID, type: TicketTypeID, bought: IdempotentResult, tickets: [TicketID]
     ) {
@@ -38,7 +38,7 @@ import Testing
         return (event, type, bought, shown.reservation.tickets)
     }
 
-    @Test func whatIsGivenBackIsPaidBackAndOnSaleAgain() async throws {
+    @Test func returnedTicketsAreRefundedAndOnSaleAgain() async throws {
         let (event, _, bought, tickets) = try await sale()
         let one = RefundDraft(tickets: [tickets[0]])
         #expect(try await refund(bought, one, by: buyer, key: "a").ids == [100, 1])
@@ -49,7 +49,7 @@ import Testing
         #expect(try await platform.scan(bought.codes[1], nonce: "b").brief == "valid")
         #expect(try await platform.tickets.types.availability(of: event).capacity.available == 3)
         #expect(try await platform.breaches() == [])
-        // The one that was used is the organizer's to refund, and its place does not come back.
+        // Only the organizer can refund a used ticket, and its place is not released.
         #expect(try await refund(bought, by: buyer, key: "c").refusal == "not-refundable")
         #expect(try await refund(bought, by: organizer, key: "d").ids == [200, 2])
         #expect(try await platform.available() == 1_000)
@@ -59,7 +59,7 @@ import Testing
         try await platform.workers.drain()
     }
 
-    @Test func ofManyRefundsAtOnceOneCounts() async throws {
+    @Test func oneConcurrentRefundSucceeds() async throws {
         let (_, _, bought, _) = try await sale()
         let outcomes = try await withThrowingTaskGroup(of: String.self) { group in
             for number in 0..<20 {
@@ -72,7 +72,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func refundAgainstScanIsDecidedOnce() async throws {
+    @Test func aRaceOfRefundAndScanHasOneWinner() async throws {
         let (_, _, bought, tickets) = try await sale()
         for (number, code) in bought.codes.enumerated() {
             let draft = RefundDraft(tickets: [tickets[number]])
@@ -84,7 +84,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func organizersGiveBackMoneyWhileTicketsStayValid() async throws {
+    @Test func organizersRefundAmountsWithoutCancellingTickets() async throws {
         let (_, _, bought, _) = try await sale()
         #expect(try await refund(bought, RefundDraft(amount: 50), by: organizer, key: "a").ids == [50, 0])
         #expect(
@@ -100,7 +100,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func buyersAreOnlyInTimeUntilTheTypeSaysSo() async throws {
+    @Test func buyersCanRefundOnlyUntilTheDeadline() async throws {
         let (event, type, bought, _) = try await sale()
         platform.model.advance(by: .seconds(86_400))
         #expect(try await refund(bought, by: buyer, key: "a").refusal == "not-refundable")
@@ -110,8 +110,8 @@ import Testing
 
     // MARK: Cancelled events
 
-    /// More reservations than a job meets in one commit.
-    @Test func cancellingAnEventRefundsEverybodyOnce() async throws {
+    /// More reservations than a job handles in one commit.
+    @Test func cancellingAnEventRefundsEveryBuyerOnce() async throws {
         let event = try await platform.event()
         let (paid, free) = (try await platform.type(of: event, price: 10), try await platform.type(of: event))
         for number in 1...130 as ClosedRange<UInt64> {
@@ -137,8 +137,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Two jobs end a hold then. They lie with its holder, and share a commit where they are due together.
-    @Test func aHoldIsGivenBackOnceIfItsEventIsCancelledWhenItsTimeIsOver() async throws {
+    /// Two jobs then end the hold. Both are in the holder's home, and share a commit if they are due together.
+    @Test func aHoldIsReleasedOnceIfCancellationAndExpiryCoincide() async throws {
         let event = try await platform.event(capacity: 100)
         let type = try await platform.type(of: event, price: 10)
         for number in 1...50 as ClosedRange<UInt64> {
@@ -153,7 +153,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func manyRefundsInPartLeaveRoomForTheLast() async throws {
+    @Test func theLimitOnPartialRefundsAllowsAFinalRefund() async throws {
         let (event, _, bought, _) = try await sale()
         let part = RefundDraft(amount: 1)
         for number in 0..<200 {
@@ -182,7 +182,7 @@ import Testing
         #expect(made.status == 201)
     }
 
-    @Test func aPromoCodeIsUsedAsFarAsItsBudgetGoes() async throws {
+    @Test func aPromoCodeIsLimitedByItsBudget() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 333)
         try await platform.fund(buyer, 10_000)
@@ -196,7 +196,7 @@ import Testing
         #expect(try await reserve(2, "b").refusal == "promo-exhausted")
         #expect(try await reserve(1, "c").status == 201)
         #expect(try await reserve(1, "d").refusal == "promo-exhausted")
-        // What was not paid is to be had again.
+        // An expired hold returns its share of the budget.
         try await platform.pass(.seconds(700))
         #expect(try await reserve(1, "e").status == 201)
         let used = try await platform.tickets.promoCodes.list(of: event, for: organizer, PageRequest()).items[0]
@@ -204,7 +204,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aCodeThatDoesNotHoldIsUnknown() async throws {
+    @Test func anInvalidCodeIsReportedAsUnknown() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 333)
         try await promo(event, .amount(1_000), tickets: 2)

@@ -6,7 +6,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainTickets
 
-/// Places are held and sold as many as there are, and money and tickets are never there without each other.
+/// Places are never oversold, and money and tickets are written atomically.
 @Suite struct TicketSaleTests {
     private let platform = TicketPlatform()
     private let buyer = TicketPlatform.buyer
@@ -63,7 +63,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aRequestHoldsPlacesOnceHoweverOftenItComes() async throws {
+    @Test func duplicateRequestsHoldPlacesOnce() async throws {
         let event = try await platform.event(capacity: 100)
         let type = try await platform.type(of: event, price: 5)
         let concluded = try await withThrowingTaskGroup(of: IdempotentResult.self) { group in
@@ -72,12 +72,11 @@ import Testing
         }
         #expect(Set(concluded.map(\.conclusion)).count == 1 && concluded.filter { !$0.isReplay }.count == 1)
         #expect(try await platform.tickets.types.availability(of: event).capacity.held == 3)
-        // Whoever was told that something is sold out is told so again.
         #expect(try await platform.reserve([(type, 97)], at: event, by: UserID(8), key: "b").refusal == "limit-reached")
     }
 
-    /// A node remembers what an event sells, and refuses nobody by that.
-    @Test func whatWasChangedCanBeBoughtAtOnce() async throws {
+    /// A node caches an event's ticket types, but never refuses on the cache alone.
+    @Test func ticketTypeChangesApplyImmediately() async throws {
         let event = try await platform.event()
         let first = try await platform.type(of: event)
         #expect(try await platform.reserve([(first, 1)], at: event, key: "a").status == 201)
@@ -90,9 +89,9 @@ import Testing
         #expect(try await platform.reserve([(second, 10)], at: event, key: "e").status == 201)
     }
 
-    // MARK: The end of a hold
+    // MARK: Hold expiry
 
-    @Test func aHoldThatIsNotPaidEndsByItself() async throws {
+    @Test func anUnpaidHoldExpires() async throws {
         let event = try await platform.event(capacity: 2)
         let type = try await platform.type(of: event, price: 5)
         try await platform.fund()
@@ -109,7 +108,7 @@ import Testing
     }
 
     /// The timer may be late: the places are still held then, but cannot be paid any more.
-    @Test func aHoldIsOverOnTimeEvenIfItsTimerIsLate() async throws {
+    @Test func aHoldExpiresOnTimeEvenIfItsTimerIsLate() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 5)
         try await platform.fund()
@@ -120,7 +119,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func paymentReleaseAndExpiryAtOnceLeaveOneOutcome() async throws {
+    @Test func concurrentPaymentReleaseAndExpiryHaveOneOutcome() async throws {
         let event = try await platform.event(capacity: 40)
         let type = try await platform.type(of: event, price: 5) { $0.placesPerUser = 100 }
         try await platform.fund()
@@ -144,7 +143,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whatWasGivenBackCanBeGivenBackAgainAndNotPaid() async throws {
+    @Test func releasingAHoldIsIdempotent() async throws {
         let event = try await platform.event(capacity: 1)
         let type = try await platform.type(of: event, price: 5)
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
@@ -162,7 +161,7 @@ import Testing
 
     // MARK: Paying
 
-    @Test func whoLacksMoneyKeepsThePlacesAndPaysLater() async throws {
+    @Test func insufficientFundsKeepTheHoldPayable() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 500)
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
@@ -174,7 +173,7 @@ import Testing
         #expect(try await platform.available() == 0)
     }
 
-    @Test func aReservationIsPaidOnceWhateverKeysComeAlong() async throws {
+    @Test func aReservationIsPaidOnceUnderDifferentKeys() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 500)
         try await platform.fund()
@@ -190,7 +189,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func freePlacesHaveTicketsAtOnceAndNeedNoMoney() async throws {
+    @Test func freeTicketsAreIssuedWithoutPayment() async throws {
         let event = try await platform.event(capacity: 3)
         let type = try await platform.type(of: event)
         let reserved = try await platform.reserve([(type, 3)], at: event, key: "a")
@@ -200,8 +199,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Prices are those of the moment of the reservation; a node that remembers old ones does not use them.
-    @Test func aPriceChangeLeavesHoldsAloneAndCountsFromThen() async throws {
+    /// Prices are fixed when the reservation is made, and stale cached prices are not used.
+    @Test func aPriceChangeAffectsOnlyNewReservations() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 500)
         try await platform.fund()
@@ -216,7 +215,7 @@ import Testing
 
     // MARK: Rules
 
-    @Test func nothingIsSoldOutsideItsTimeOrOfAnEventThatIsOver() async throws {
+    @Test func nothingIsSoldOutsideTheSalePeriodOrAfterClosing() async throws {
         let event = try await platform.event()
         let now = try await platform.services.database.snapshot().timestamp.instant
         let early = try await platform.type(of: event) { $0.saleStarts = now.advanced(by: .seconds(60)) }
@@ -240,7 +239,7 @@ import Testing
         #expect(try await platform.pay(reserved, key: "a").status == 200)
     }
 
-    @Test func oneUserHasOnlySoManyPlaces() async throws {
+    @Test func placesPerUserAreLimited() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event) { $0.placesPerUser = 3 }
         #expect(try await platform.reserve([(type, 2)], at: event, key: "a").status == 201)
@@ -249,7 +248,7 @@ import Testing
         #expect(try await platform.reserve([(type, 3)], at: event, by: UserID(8), key: "a").status == 201)
     }
 
-    @Test func placesThatAreSoldHeldOrBlockedCannotBeTakenAway() async throws {
+    @Test func capacityCannotDropBelowSoldHeldAndBlockedPlaces() async throws {
         let event = try await platform.event(capacity: 10)
         let type = try await platform.type(of: event, price: 5, quantity: 8) { $0.blocked = 2 }
         _ = try await platform.reserve([(type, 4)], at: event, key: "a")
@@ -269,7 +268,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whatIsWrongWithADraftIsToldWithItsPlace() async throws {
+    @Test func validationErrorsNameTheirField() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event)
         let drafts: [(EventID, [(TicketTypeID, Int64)], String)] = [
@@ -290,9 +289,9 @@ import Testing
 
     // MARK: Failures
 
-    /// Buyers who ask again as long as nobody can tell, over a store that fails in every way.
+    /// Buyers retry until the outcome is known, while the store fails in every way.
     @Test(arguments: 1...12 as ClosedRange<UInt64>)
-    func placesAndMoneyAddUpWhateverFails(seed: UInt64) async throws {
+    func placesAndMoneyAddUpDespiteFailures(seed: UInt64) async throws {
         let platform = TicketPlatform(ModelBackend(seed: seed))
         let event = try await platform.event(capacity: 12)
         let type = try await platform.type(of: event, price: 10)

@@ -9,25 +9,25 @@ import Testing
 @testable import DomainHarness
 @testable import DomainTickets
 
-/// Ways in which ticket shops have gone wrong, each a test. ``PaymentTrapTests`` has the same table for gifts and top-ups.
+/// Known pitfalls of ticket shops, and their tests. ``PaymentTrapTests`` has the same table for gifts and top-ups.
 ///
 /// | trap | test |
 /// | --- | --- |
-/// | retry with a new key after a time-out | `CardSaleTests.whileAPaymentIsUnderWayNothingElsePaysAndNobodyElseHasThePlaces` |
+/// | retry with a new key after a timeout | `CardSaleTests.aPaymentInFlightBlocksOtherPaymentsAndKeepsThePlaces` |
 /// | key bound to the reservation, not the attempt | `CardSaleTests.afterADeclinedCardThePlacesCanStillBePaid` |
 /// | ids minted inside a handler break replay, check-then-record race | ``fiftyCopiesOfAPaymentAreOneCharge()`` |
-/// | callback before the answer, twice, or in the wrong order | `CardSaleTests.everyCardComesToItsEndByItself` |
+/// | callback before the response, twice, or in the wrong order | `CardSaleTests.everyCardReachesAFinalStatusWithoutPolling` |
 /// | lock skipped "for speed" oversells | `TicketSaleTests.twoHundredBuyersGetFiftyPlacesAndNoMore` |
-/// | hold expires during capture | `CardSaleTests.moneyThatComesAfterTheHoldHasPlacesOrGoesBack` |
-/// | promo budget race | ``aPromoBudgetIsUsedOnceHoweverManyWantIt()``, ``lateMoneyDoesNotUseAPromoCodeThatIsUsedUp()`` |
-/// | refund of a duplicate payment kills a valid ticket | ``whatIsPaidTwiceGoesBackAndTheTicketStays()`` |
-/// | second partial refund refused | `CardSaleTests.moneyGoesBackToTheCardThatHasPaid` |
-/// | concurrent refunds exceed the capture | ``refundsAtTheSameTimeNeverExceedThePayment()`` |
-/// | event cancelled with payments in flight | `CardSaleTests.aCancelledEventGivesEverythingBack` |
-/// | two thank-yous for one purchase | ``whoHasPaidIsToldOnce()`` |
-/// | timer fires after the state moved on | ``theTimerOfAnEarlierHoldEndsNothing()`` |
-/// | compensation itself fails | `CardSaleTests.moneyThatComesAfterTheHoldHasPlacesOrGoesBack` |
-/// | currency mismatch | API: `aTicketTypeIsChangedByWhoHasSeenIt` |
+/// | hold expires during capture | `CardSaleTests.aLatePaymentRetakesThePlacesOrIsRefunded` |
+/// | promo budget race | ``concurrentReservationsRespectThePromoBudget()``, ``aLatePaymentCannotUseAnExhaustedPromoCode()`` |
+/// | refund of a duplicate payment kills a valid ticket | ``aDuplicatePaymentIsRefundedAndTheTicketStaysValid()`` |
+/// | second partial refund refused | `CardSaleTests.refundsGoToTheOriginalCard` |
+/// | concurrent refunds exceed the capture | ``concurrentRefundsNeverExceedThePayment()`` |
+/// | event cancelled with payments in flight | `CardSaleTests.aCancelledEventRefundsEveryPayment` |
+/// | two thank-yous for one purchase | ``aBuyerIsNotifiedOnce()`` |
+/// | timer fires after the state moved on | ``aStaleHoldTimerHasNoEffect()`` |
+/// | compensation itself fails | `CardSaleTests.aLatePaymentRetakesThePlacesOrIsRefunded` |
+/// | currency mismatch | API: `aTicketTypeUpdateRequiresTheCurrentVersion` |
 /// | totals drifting from lists | `TicketVerificationTests`; every test here compares them |
 @Suite struct TicketTrapTests {
     private let platform = TicketPlatform(ModelBackend(), TicketSettings(holdSeconds: 10, paymentSeconds: 5))
@@ -51,7 +51,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func aPromoBudgetIsUsedOnceHoweverManyWantIt() async throws {
+    @Test func concurrentReservationsRespectThePromoBudget() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 100)
         try await promo(event, budget: 100)
@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    /// A payment by card whose hold ends before the gateway answers.
+    /// Pays by card, and lets the hold expire before the gateway responds.
     private func payTooLate(_ held: IdempotentResult) async throws {
         platform.behaviors.set([.healthy, .responseLost])
         #expect(try await platform.pay(held, from: "tok_ok", key: "late").status == 202)
@@ -88,7 +88,7 @@ import Testing
         platform.behaviors.set([])
     }
 
-    @Test func lateMoneyDoesNotUseAPromoCodeThatIsUsedUp() async throws {
+    @Test func aLatePaymentCannotUseAnExhaustedPromoCode() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 100)
         try await promo(event, budget: 50)
@@ -105,7 +105,7 @@ import Testing
     }
 
     /// A buyer believes that the first payment was lost, and pays for the last place again.
-    @Test func whatIsPaidTwiceGoesBackAndTheTicketStays() async throws {
+    @Test func aDuplicatePaymentIsRefundedAndTheTicketStaysValid() async throws {
         let event = try await platform.event(capacity: 1)
         let type = try await platform.type(of: event, price: 100)
         let first = try await platform.reserve([(type, 1)], at: event, key: "a")
@@ -121,7 +121,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func refundsAtTheSameTimeNeverExceedThePayment() async throws {
+    @Test func concurrentRefundsNeverExceedThePayment() async throws {
         let event = try await platform.event(capacity: 4)
         let type = try await platform.type(of: event, price: 250)
         let held = try await platform.reserve([(type, 4)], at: event, key: "r")
@@ -132,7 +132,7 @@ import Testing
                 group.addTask {
                     let key = TestPlatform.key("\(number)", TicketPlatform.organizer)
                     let reservations = platform.tickets.reservations
-                    // A refund that others have overtaken again and again is refused for now, and sent again.
+                    // A refund that keeps losing conflicts is rejected as overloaded, and retried.
                     for _ in 0..<20 {
                         do {
                             let back = try await reservations.refund(id, RefundDraft(amount: 300), once: key) { _ in
@@ -151,7 +151,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whoHasPaidIsToldOnce() async throws {
+    @Test func aBuyerIsNotifiedOnce() async throws {
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let name = try #require(Username("ada"))
         let profile = Profile(name: "Ada", email: "ada@example.org")
@@ -176,7 +176,7 @@ import Testing
     }
 
     /// The hold's first timer is due while a payment is under way, and again after it was declined.
-    @Test func theTimerOfAnEarlierHoldEndsNothing() async throws {
+    @Test func aStaleHoldTimerHasNoEffect() async throws {
         let event = try await platform.event(capacity: 1)
         let type = try await platform.type(of: event, price: 100)
         let held = try await platform.reserve([(type, 1)], at: event, key: "r") { $0.holdSeconds = 4 }

@@ -6,7 +6,6 @@ import Testing
 @testable import DomainCore
 @testable import DomainTickets
 
-/// Places that come back go to those who wait, in the order of joining.
 @Suite struct WaitlistTests {
     private let platform = TicketPlatform()
     private let buyer = TicketPlatform.buyer
@@ -39,7 +38,7 @@ import Testing
         return (event, type, ReservationID(held.ids[0]))
     }
 
-    @Test func placesThatComeBackAreOfferedInTheOrderOfJoining() async throws {
+    @Test func releasedPlacesAreOfferedInWaitlistOrder() async throws {
         let (event, type, held) = try await soldOut()
         let (first, second, third) = (UserID(11), UserID(12), UserID(13))
         for user in [first, second, third] {
@@ -47,7 +46,7 @@ import Testing
         }
         #expect(await code { try await join(event, type, by: second) } == "already-waiting")
         try await platform.tickets.reservations.release(held, by: buyer)
-        // Nobody else gets them in between.
+        // No other buyer gets them in between.
         #expect(try await platform.reserve([(type, 1)], at: event, key: "b").refusal == "sold-out")
         try await platform.workers.drain()
         #expect(try await statuses(first) == [.waiting])
@@ -62,7 +61,7 @@ import Testing
         }
         #expect(try await statuses(second) == [.accepted])
         #expect(try await platform.breaches() == [])
-        // What is not taken fits nobody, and goes on sale.
+        // The place of the expired offer fits no entry, and goes on sale.
         try await platform.pass(.seconds(86_401))
         #expect(try await statuses(third) == [.ended])
         let places = try await platform.tickets.types.availability(of: event).capacity
@@ -70,7 +69,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func whoLeavesMakesRoomForTheNext() async throws {
+    @Test func leavingPassesTheOfferToTheNextEntry() async throws {
         let (event, type, held) = try await soldOut()
         let entry = WaitlistEntryID(try await join(event, type, 2, by: UserID(11)).ids[0])
         _ = try await join(event, type, 2, by: UserID(12))
@@ -87,8 +86,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A trap: who was told that he has left is charged all the same.
-    @Test func nobodyLeavesWhileTheOfferIsBeingPaid() async throws {
+    /// Otherwise a user could leave successfully and still be charged.
+    @Test func leavingIsRefusedWhileTheOfferIsBeingPaid() async throws {
         let (event, type, held) = try await soldOut()
         let user = UserID(11)
         let entry = WaitlistEntryID(try await join(event, type, by: user).ids[0])
@@ -111,7 +110,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func addedPlacesAreForThoseWhoWaitToo() async throws {
+    @Test func addedPlacesGoToTheWaitlistFirst() async throws {
         let (event, type, _) = try await soldOut()
         _ = try await join(event, type, 2, by: UserID(11))
         try await platform.changeCapacity(of: event, to: 5)
@@ -122,8 +121,8 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// A commit looks at a thousand entries.
-    @Test func whoWaitsBehindAThousandOthersIsOfferedWhatFitsNoneOfThem() async throws {
+    /// One commit scans a thousand entries.
+    @Test func anEntryAfterAThousandUnmatchedOnesGetsAnOffer() async throws {
         let event = try await platform.event()
         let soldOut = try await platform.type(of: event, quantity: 0)
         let type = try await platform.type(of: event, price: 5, quantity: 1)
@@ -138,7 +137,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func freePlacesAreTakenWithoutMoney() async throws {
+    @Test func freeOffersAreAcceptedWithoutPayment() async throws {
         let event = try await platform.event(capacity: 1)
         let type = try await platform.type(of: event)
         let bought = try await platform.buy([(type, 1)], at: event)
@@ -162,7 +161,7 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    @Test func nobodyWaitsForAnEventThatIsOver() async throws {
+    @Test func closingAnEventEndsItsWaitlist() async throws {
         let (event, type, _) = try await soldOut()
         for number in 1...50 as ClosedRange<UInt64> { _ = try await join(event, type, by: UserID(100 + number)) }
         try await platform.bring(event, to: .closed)
@@ -172,9 +171,9 @@ import Testing
         #expect(try await platform.breaches() == [])
     }
 
-    /// Many come and go while places are offered, over a store that fails.
+    /// Users join and leave while places are offered and the store fails.
     @Test(arguments: 1...8 as ClosedRange<UInt64>)
-    func placesAddUpWhateverFails(seed: UInt64) async throws {
+    func placesAddUpDespiteFailures(seed: UInt64) async throws {
         let platform = TicketPlatform(ModelBackend(seed: seed), TicketSettings(holdSeconds: 5, offerSeconds: 20))
         let event = try await platform.event(capacity: 6)
         let types = [try await platform.type(of: event, price: 1), try await platform.type(of: event, quantity: 4)]
