@@ -4,7 +4,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Every route of accounts against those who may not ask for it.
+/// Checks every account route against unauthorized callers.
 @Suite struct AccountAuthorizationTests {
     static let own: [(method: String, uri: String)] = [
         ("GET", "/v1/users/me"), ("PATCH", "/v1/users/me"), ("PUT", "/v1/users/me/password"),
@@ -16,7 +16,7 @@ import Testing
         ("GET", "/v1/users"), ("GET", "/v1/users/5"), ("PUT", "/v1/users/5/roles"),
     ]
 
-    @Test func nobodyComesInWithoutAToken() async throws {
+    @Test func accountRoutesRequireAToken() async throws {
         try await TestServer().test { client async throws in
             for (method, uri) in Self.own + Self.admins {
                 let method = try #require(HTTPRequest.Method(method))
@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test func tokensOfAnotherClusterDoNotHold() async throws {
+    @Test func tokensOfAnotherClusterAreRejected() async throws {
         let server = try await TestServer()
         let other = try await TestServer()
         let foreign = try await other.test { client async throws in try await client.user("amelie") }
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test func whatIsForAdminsIsForNobodyElse() async throws {
+    @Test func adminRoutesRejectOtherUsers() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    @Test func adminsListUsersAndGiveRoles() async throws {
+    @Test func adminsListUsersAndAssignRoles() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -86,7 +86,7 @@ import Testing
             let changed = try await client.send(.put, uri + "/roles", headers, body: body)
             #expect(changed.json["roles"] == .array([.string("donor"), .string("admin")]))
             #expect(try await client.send(.put, uri + "/roles", headers, body: body).status == 412)
-            // The token of before says too little; it does not hold any more.
+            // The old token lacks the new role, and is revoked.
             #expect(try await client.send(.get, "/v1/users", as: user).status == 401)
             let token = try #require(try await client.refresh(user.refreshToken).json["accessToken"].string)
             #expect(try await client.send(.get, "/v1/users", [.authorization: "Bearer \(token)"]).status == 200)
@@ -134,7 +134,7 @@ import Testing
 }
 
 @Suite struct RateLimitTests {
-    @Test func aUserHasSoManyRequestsASecondAndIsTold() async throws {
+    @Test func userRequestsAreRateLimitedWithHeaders() async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 3
         let server = try await TestServer(options)
@@ -158,7 +158,7 @@ import Testing
         }
     }
 
-    @Test func anAddressHasSoManySignUpsAMinute() async throws {
+    @Test func signUpsAreRateLimitedByAddress() async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.signUpsPerMinute = 2
         try await TestServer(options).test { client async throws in
@@ -182,7 +182,7 @@ import Testing
         #expect((0..<6).map { _ in take() } == [true, true, true, true, false, false])
     }
 
-    @Test func whatIsGivenBackCanBeTakenAgain() {
+    @Test func returnedTokensCanBeTakenAgain() {
         let clock = TestClock()
         clock.advance(10_000_000_000)
         let limiter = RateLimiter(.init(name: "a", quota: 2, windowSeconds: 2), now: { clock.nanoseconds })
@@ -205,7 +205,7 @@ import Testing
         #expect(ClientNetwork.name(of: address) == name)
     }
 
-    @Test func namesThatAreMadeUpTakeBoundedMemory() {
+    @Test func manyDistinctNamesUseBoundedMemory() {
         let clock = TestClock()
         let limiter = RateLimiter(.init(name: "a", quota: 4, windowSeconds: 2), now: { clock.nanoseconds })
         for number in 0..<250_000 {

@@ -6,7 +6,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Every guarded route against everybody who might knock.
+/// Checks every protected route against every bad credential.
 @Suite struct AuthorizationTests {
     static let guarded: [(method: String, uri: String)] = [
         ("GET", "/v1/kv/a"), ("HEAD", "/v1/kv/a"), ("PUT", "/v1/kv/a"), ("DELETE", "/v1/kv/a"), ("GET", "/v1/kv"),
@@ -16,7 +16,7 @@ import Testing
     ]
 
     @Test(arguments: BadCredential.allCases)
-    func onlyAdministratorsComeIn(credential: BadCredential) async throws {
+    func onlyAdministratorsAreAuthorized(credential: BadCredential) async throws {
         let server = try await TestServer()
         server.store.set([97], [1])
         let authorization = try await credential.header(server)
@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func keysCanBeChangedWhileOldTokensHold() async throws {
+    @Test func oldTokensStayValidDuringKeyRotation() async throws {
         let server = try await TestServer()
         let old = try #require(ReadJSON([UInt8](server.keys.text))["keys"].array?.first)
         let new = try #require(ReadJSON([UInt8](TokenKeys.generate().text))["keys"].array?.first)

@@ -9,6 +9,6 @@ import Testing
         ("Bearer ", nil), ("Bearera", nil), ("Bearer a b", nil), ("Basic a", nil), ("\"earer a", nil), ("", nil),
     ] as [(String, String?)]
 )
-func aTokenStandsBehindItsScheme(header: String, token: String?) {
+func theTokenIsParsedAfterItsScheme(header: String, token: String?) {
     #expect(Authentication.bearerToken(in: header.utf8).map { String(Substring($0)) } == token)
 }

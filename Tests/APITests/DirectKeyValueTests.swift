@@ -8,9 +8,9 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Some requests are answered on their connection's thread, the others by routes: nobody may be able to tell.
+/// The fast path responds on the connection's thread. Its responses must be indistinguishable from the router's.
 @Suite(.timeLimit(.minutes(1))) struct DirectKeyValueTests {
-    /// What differs from request to request.
+    /// Headers that differ between requests.
     private static let volatileHeaders: Set<HTTPField.Name> = [.requestID, .date, .rateLimit]
 
     private func withServer(
@@ -18,13 +18,13 @@ import Testing
     ) async throws {
         let server = try await TestServer()
         try await server.test(.live) { client async throws in
-            // Whoever is not known yet goes the long way.
+            // A token's first request goes through the router.
             _ = try await client.send(.get, "/v1/kv/first")
             try await script(server, client)
         }
     }
 
-    /// Asks both ways, and returns the answer that both are.
+    /// Checks that both paths respond alike, and returns the response.
     private func sendOnBothPaths(
         _ server: TestServer,
         _ client: TestServer.Client,
@@ -36,7 +36,7 @@ import Testing
         let before = server.store.directRequests
         let direct = try await client.send(method, path, body: body)
         #expect(server.store.directRequests == before + (isDirect ? 1 : 0))
-        // Whoever names his request goes the long way.
+        // An explicit request id bypasses the fast path.
         let routed = try await client.send(method, path, [.requestID: "named"], body: body)
         #expect(server.store.directRequests == before + (isDirect ? 1 : 0))
         #expect(direct.status == routed.status)
@@ -45,7 +45,7 @@ import Testing
         return direct
     }
 
-    /// Header fields that answers to the same question share, whatever their order; versions count up.
+    /// The headers that must match, in any order. Versions of writes increase, so they are masked.
     private static func common(_ answer: APIResponse) -> [String: String] {
         var fields: [String: String] = [:]
         for field in answer.headers where !volatileHeaders.contains(field.name) {
@@ -55,7 +55,7 @@ import Testing
         return answer.status < 400 ? fields : fields.filter { $0.key != "content-length" }
     }
 
-    @Test func answersAreTheSameBothWays() async throws {
+    @Test func responsesMatchOnBothPaths() async throws {
         try await withServer { server, client async throws in
             server.store.set(Array("a/b".utf8), Array("value".utf8))
             let found = try await sendOnBothPaths(server, client, .get, "/v1/kv/a%2Fb")
@@ -79,12 +79,12 @@ import Testing
         KeyValueError.noLeader, .overloaded, .diskFull, .stopping, .outcomeUnknown, .wrongType, .unreadable("it"),
         .invalid(field: "key", rule: "must be another one"),
     ])
-    func refusalsAreTheSameBothWays(error: KeyValueError) async throws {
+    func errorsMatchOnBothPaths(error: KeyValueError) async throws {
         try await withServer { server, client async throws in
             var client = client
             client.contract = nil
             server.store.fail(with: error)
-            // Some end the connection, and a client may be slow to notice.
+            // `stopping` closes the connection, which the client may notice late.
             for method in [HTTPRequest.Method.get, .put] where error != .stopping {
                 let answer = try await sendOnBothPaths(
                     server,
@@ -99,7 +99,7 @@ import Testing
         }
     }
 
-    @Test func whatIsOutOfTheOrdinaryGoesTheLongWay() async throws {
+    @Test func unusualRequestsBypassTheFastPath() async throws {
         try await withServer { server, client async throws in
             server.store.set([97], [1])
             #expect(try await client.send(.get, "/v1/kv/a?consistency=stale").status == 200)
@@ -112,7 +112,7 @@ import Testing
         }
     }
 
-    @Test func requestsAreMeasuredBothWays() async throws {
+    @Test func bothPathsRecordMetrics() async throws {
         try await withServer { _, client async throws in
             for _ in 0..<3 { _ = try await client.send(.put, "/v1/kv/a", body: [1]) }
             let text = try await client.send(.get, "/metrics").text
@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func answersKeepTheOrderOfRequests() async throws {
+    @Test func responsesKeepTheOrderOfRequests() async throws {
         try await withServer { server, client async throws in
             server.store.hold()
             let port = try #require(client.port)
@@ -142,8 +142,7 @@ import Testing
         }
     }
 
-    /// Whoever was promised an answer gets it, though the server is ending.
-    @Test func whatIsUnderWayIsAnsweredWhenTheServerEnds() async throws {
+    @Test func requestsInFlightCompleteDuringShutdown() async throws {
         let (ports, port) = AsyncStream.makeStream(of: Int.self)
         let server = try await TestServer { port.yield($0) }
         let token = try await server.adminToken()
@@ -173,11 +172,11 @@ import Testing
         }
     }
 
-    /// More than sockets hold at once: the rest waits for a client that is slow to take it.
+    /// Exceeds the socket buffers, so the rest waits for the slow client.
     private static let large = [UInt8](repeating: UInt8(ascii: "#"), count: 16 << 20)
 
     @Test(arguments: [true, false])
-    func largeAnswersEndWhole(isDirect: Bool) async throws {
+    func largeResponsesAreNotTruncatedOnClose(isDirect: Bool) async throws {
         let (ports, port) = AsyncStream.makeStream(of: Int.self)
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.usesFastPath = isDirect
@@ -192,7 +191,7 @@ import Testing
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
             let port = try #require(await arrived.next())
-            // One client says that it asks nothing more; at the other's time the server is told to end.
+            // First the client half-closes, then the server shuts down during a response.
             for isEnding in [false, true] {
                 let received = try await RawConnection.with(port: port) { connection in
                     try await connection.send("GET /v1/kv/b\(head)")
@@ -212,7 +211,7 @@ import Testing
 }
 
 @Suite struct HTTPDateTests {
-    @Test func datesAreThoseOfTheStandard() {
+    @Test func datesUseTheStandardFormat() {
         #expect(HTTPDate.text(784_111_777) == "Sun, 06 Nov 1994 08:49:37 GMT")
     }
 }

@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test func theClusterIsShown() async throws {
+    @Test func theClusterStatusIsReturned() async throws {
         let server = try await TestServer()
         server.cluster.state.withLockedValue { $0.leaders = [nil, 2] }
         try await server.test { client async throws in
@@ -131,7 +131,7 @@ import Testing
         (.refused("It is the last."), 409, "refused"),
         (.noLeader, 503, "no-leader"), (.outcomeUnknown, 504, "outcome-unknown"),
     ])
-    func refusalsOfTheClusterAreTold(error: ClusterOperationError, status: Int, code: String) async throws {
+    func clusterErrorsMapToProblems(error: ClusterOperationError, status: Int, code: String) async throws {
         let server = try await TestServer()
         server.cluster.state.withLockedValue { $0.failure = error }
         try await server.test { client async throws in

@@ -7,7 +7,7 @@ import Testing
 @testable import API
 
 @Suite struct KeyValueTests {
-    @Test func aValueIsReadAsItWasWritten() async throws {
+    @Test func valuesRoundTrip() async throws {
         let server = try await TestServer()
         let bytes = [UInt8](0...255)
         try await server.test { client async throws in
@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test func largeValuesComeWhole() async throws {
+    @Test func largeValuesRoundTrip() async throws {
         let server = try await TestServer()
         let bytes = (0..<KeyValueLimits.valueBytes).map { UInt8(truncatingIfNeeded: $0 &* 31 >> 3) }
         try await server.test(.live) { client async throws in
@@ -47,7 +47,7 @@ import Testing
         ("/v1/kv/a:b@c", "a:b@c"), ("/v1/kv/transactions", "transactions"), ("/v1/kv/transactions/", "transactions/"),
         ("/v1/kv//transactions", "/transactions"), ("/v1/kv/transactions/a", "transactions/a"),
     ])
-    func keysAreAllThatFollowsInThePath(path: String, key: String) async throws {
+    func theKeyIsTheRestOfThePath(path: String, key: String) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             #expect(try await client.send(.put, path, body: "value").status == 204)
@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test func theKeyTransactionsIsAsAnyOther() async throws {
+    @Test func transactionsIsAnOrdinaryKey() async throws {
         let server = try await TestServer()
         let uri = "/v1/kv/transactions"
         try await server.test { client async throws in
@@ -67,7 +67,7 @@ import Testing
             let head = try await client.send(.head, uri)
             #expect(head.status == 200 && head.bytes.isEmpty && head.headers[.eTag] == put.headers[.eTag])
             #expect(head.headers[.contentLength] == "5")
-            // Transactions run beside it.
+            // A POST to the same path still runs a transaction.
             let committed = try await client.send(.post, uri, body: #"{"reads": ["a"]}"#)
             #expect(committed.status == 200 && committed.json["outcome"].string == "committed")
             #expect(server.store.bytes("transactions") == Array("value".utf8))
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test func emptyValuesAreValues() async throws {
+    @Test func emptyValuesAreStored() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             #expect(try await client.send(.put, "/v1/kv/a", body: "").status == 204)
@@ -95,7 +95,7 @@ import Testing
         }
     }
 
-    @Test func conditionsDecideWrites() async throws {
+    @Test func writesHonourPreconditions() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let created = try await client.send(.put, "/v1/kv/a", [.ifNoneMatch: "*"], body: "1")
@@ -119,7 +119,7 @@ import Testing
     @Test(arguments: [
         "\"abc\"", "W/\"1\"", "\"01\"", "\"+1\"", "\"-1\"", "\"999999999999999999999999999999999999999999\"",
     ])
-    func tagsThatWereNeverGivenMatchNothing(tag: String) async throws {
+    func unknownETagsMatchNothing(tag: String) async throws {
         let server = try await TestServer()
         server.store.set([97], [1])
         try await server.test { client async throws in
@@ -134,7 +134,7 @@ import Testing
         [HTTPField(name: .ifNoneMatch, value: "\"1\"")],
         [HTTPField(name: .ifMatch, value: "\"1\""), HTTPField(name: .ifNoneMatch, value: "*")],
     ])
-    func conditionsThatCannotBeKeptAreRefused(fields: [HTTPField]) async throws {
+    func unsupportedPreconditionsAreRefused(fields: [HTTPField]) async throws {
         let server = try await TestServer()
         server.store.set([97], [1])
         try await server.test { client async throws in
@@ -145,7 +145,7 @@ import Testing
         }
     }
 
-    @Test func readersWhoHaveTheVersionGetNoBody() async throws {
+    @Test func aMatchingETagReturnsNotModified() async throws {
         let server = try await TestServer()
         server.store.set([97], [1])
         try await server.test { client async throws in
@@ -159,7 +159,7 @@ import Testing
         }
     }
 
-    @Test func readsAreLinearizableUnlessStaleOnesAreAskedFor() async throws {
+    @Test func readsAreLinearizableByDefault() async throws {
         let server = try await TestServer()
         server.store.set([97], [1])
         try await server.test { client async throws in
@@ -178,7 +178,7 @@ import Testing
         }
     }
 
-    @Test func limitsAreKept() async throws {
+    @Test func sizeLimitsAreEnforced() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let longest = String(repeating: "k", count: KeyValueLimits.keyBytes)
@@ -198,7 +198,7 @@ import Testing
         }
     }
 
-    @Test func bodiesThatHaveNoRoomAreRefused() async throws {
+    @Test func bodiesBeyondTheMemoryBudgetAreRefused() async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.heldBytesLimit = 1_000
         let server = try await TestServer(options)
@@ -210,7 +210,7 @@ import Testing
             #expect(refused.code == "overloaded")
             #expect(refused.headers[.retryAfter] == "1")
             #expect(try await client.send(.get, "/v1/kv/large").code == "overloaded")
-            // Whatever was reserved has come back.
+            // All reserved memory has been released.
             #expect(try await client.send(.put, "/v1/kv/a", body: [UInt8](repeating: 0, count: 1_000)).status == 204)
         }
     }
@@ -232,7 +232,7 @@ import Testing
     ]
 
     @Test(arguments: refusals)
-    func refusalsOfTheStoreAreTold(error: KeyValueError, status: Int, code: String, retryAfter: String?) async throws {
+    func storeErrorsMapToProblems(error: KeyValueError, status: Int, code: String, retryAfter: String?) async throws {
         let server = try await TestServer()
         server.store.fail(with: error)
         try await server.test { client async throws in

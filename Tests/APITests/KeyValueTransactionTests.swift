@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 
-/// `POST /v1/kv/transactions`: what takes place, what does not, and what is told of it.
+/// Effects and responses of `POST /v1/kv/transactions`.
 @Suite struct KeyValueTransactionTests {
     private static let uri = "/v1/kv/transactions"
 
@@ -14,7 +14,7 @@ import Testing
         String(decoding: Base64.encode(Array(text.utf8)), as: UTF8.self)
     }
 
-    @Test func everyKindOfOperationTakesPlaceAtOnce() async throws {
+    @Test func allKindsOfOperationsCommitTogether() async throws {
         try await TestServer().test { client async throws in
             let first = try await client.send(
                 .post,
@@ -27,7 +27,7 @@ import Testing
             #expect(first.status == 200)
             #expect(first.json["outcome"].string == "committed" && first.json["id"] == .null)
             #expect(first.json["timestamp"].string.flatMap { UInt64($0) } != nil)
-            // Reads precede the own writes.
+            // Reads do not see the transaction's own writes.
             #expect(first.json["reads"].array?.map { $0["value"] } == [.null, .null])
             let second = try await client.send(
                 .post,
@@ -138,7 +138,7 @@ import Testing
     ]
 
     @Test(arguments: bad)
-    func aBodyThatBreaksARuleIsRefusedWithItsPlace(body: String, pointer: String) async throws {
+    func validationErrorsNameTheirField(body: String, pointer: String) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, Self.uri, body: body)
@@ -148,7 +148,7 @@ import Testing
         }
     }
 
-    @Test func nullIsAsIfItWereNotThere() async throws {
+    @Test func nullMeansAbsent() async throws {
         try await TestServer().test { client async throws in
             let put = try await client.send(
                 .post,
@@ -180,7 +180,7 @@ import Testing
         }
     }
 
-    @Test func limitsAreToldWithTheirPlace() async throws {
+    @Test func limitErrorsNameTheirField() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let tooMuch = [UInt8](repeating: 0, count: KeyValueLimits.valueBytes + 1)
@@ -203,7 +203,7 @@ import Testing
             #expect(server.backend.contents.isEmpty)
             let most = (0..<1_000).map { #"{"key": "n\#($0)", "delta": 1}"# }.joined(separator: ",")
             #expect(try await client.send(.post, Self.uri, body: #"{"adds": [\#(most)]}"#).status == 200)
-            // The record of an id comes on top.
+            // The id's record does not count towards the limit.
             for _ in 0..<2 {
                 let withID = try await client.send(.post, Self.uri, body: #"{"id": "t", "adds": [\#(most)]}"#)
                 #expect(withID.status == 200)
@@ -213,7 +213,7 @@ import Testing
     }
 
     @Test(arguments: ["", "{", #"{"reads": ["a"]} x"#, #"{"reads": ["\ud800"]}"#])
-    func whatIsNoJSONIsMalformed(body: String) async throws {
+    func malformedJSONIsRefused(body: String) async throws {
         try await TestServer().test { client async throws in
             #expect(try await client.send(.post, Self.uri, body: body).code == "malformed-json")
             let latin = Array(#"{"reads": [""#.utf8) + [0xE4] + Array(#""]}"#.utf8)
@@ -225,7 +225,7 @@ import Testing
 
     // MARK: Ids
 
-    @Test func anIDHappensOnceAndItsReplayHasNoReads() async throws {
+    @Test func anIDCommitsOnceAndItsReplayHasNoReads() async throws {
         try await TestServer().test { client async throws in
             let body = #"{"id": "t-1", "reads": ["n"], "adds": [{"key": "n", "delta": 5}]}"#
             let first = try await client.send(.post, Self.uri, body: body)
@@ -251,7 +251,7 @@ import Testing
             #expect(other.status == 422 && other.code == "id-reused")
             #expect(other.json["errors"].array?.first?["pointer"].string == "/id")
             #expect(server.backend.contents == before)
-            // The same, written otherwise, is the same.
+            // An equivalent encoding counts as the same body.
             let same = #"{ "adds": [{"delta": 5, "key": "\u006e"}], "id": "t" }"#
             #expect(try await client.send(.post, Self.uri, body: same).status == 200)
             #expect(server.backend.contents == before)
@@ -270,7 +270,7 @@ import Testing
         }
     }
 
-    @Test func anUnknownOutcomeIsLearntByTheID() async throws {
+    @Test func anUnknownOutcomeIsResolvedByID() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let body = #"{"id": "t", "adds": [{"key": "n", "delta": 5}]}"#
@@ -287,7 +287,7 @@ import Testing
         }
     }
 
-    @Test func anUnknownOutcomeWithoutAnIDIsLearntAtItsLocation() async throws {
+    @Test func anUnknownOutcomeWithoutAnIDIsResolvedAtItsLocation() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let body = #"{"adds": [{"key": "n", "delta": 5}]}"#
@@ -304,7 +304,7 @@ import Testing
         }
     }
 
-    // MARK: What is read
+    // MARK: Read limits
 
     private static func reading(_ count: Int, of key: String, _ more: String = "") -> String {
         let keys = [String](repeating: #""\#(key)""#, count: count).joined(separator: ",")
@@ -314,9 +314,9 @@ import Testing
     private static let big = OperatorKeys.stored(Array("big".utf8))
     private static let bigValue = [UInt8](repeating: 7, count: KeyValueLimits.valueBytes)
 
-    /// However often one key is read: the answer counts.
+    /// The limit is on the response size, even if all reads are of one key.
     @Test(arguments: [4, 999])
-    func whoReadsTooMuchChangesNothing(count: Int) async throws {
+    func exceedingTheReadLimitChangesNothing(count: Int) async throws {
         let server = try await TestServer()
         server.backend.damage(Self.big, .bytes(Self.bigValue))
         try await server.test { client async throws in
@@ -333,7 +333,7 @@ import Testing
         }
     }
 
-    @Test func whoReadsTooMuchUnderAnIDIsRefusedForGood() async throws {
+    @Test func exceedingTheReadLimitIsFinalForAnID() async throws {
         let server = try await TestServer()
         let body = Self.reading(5, of: "big", #""id": "t", "#)
         let earlier = Self.reading(5, of: "big", #""id": "earlier", "#)
@@ -341,7 +341,7 @@ import Testing
             #expect(try await client.send(.post, Self.uri, body: earlier).status == 200)
             server.backend.damage(Self.big, .bytes(Self.bigValue))
             #expect(try await client.send(.post, Self.uri, body: body).status == 422)
-            // What has happened stays so, whatever it would read by now.
+            // A committed transaction is replayed, even if its reads would now exceed the limit.
             let again = try await client.send(.post, Self.uri, body: earlier)
             #expect(again.status == 200 && again.json["outcome"].string == "committed")
             server.backend.damage(Self.big, nil)
@@ -356,7 +356,7 @@ import Testing
     }
 
     @Test(arguments: ["", #""id": "t", "#])
-    func whoseAnswerHasNoRoomChangesNothing(id: String) async throws {
+    func aResponseBeyondTheMemoryBudgetChangesNothing(id: String) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.heldBytesLimit = 100_000
         let server = try await TestServer(options)
@@ -369,7 +369,7 @@ import Testing
             #expect(server.backend.contents == before)
             server.backend.damage(Self.big, .bytes([UInt8](repeating: 7, count: 60_000)))
             #expect(try await client.send(.post, Self.uri, body: body).status == 200)
-            // Whatever was reserved has come back.
+            // All reserved memory has been released.
             #expect(try await client.send(.post, Self.uri, body: Self.reading(1, of: "big")).status == 200)
         }
     }

@@ -15,7 +15,7 @@ struct LineWriterTests {
 
     private func write(_ text: String) { writer.write(ByteBuffer(string: text + "\n")) }
 
-    /// What the pipe holds now.
+    /// Drains the pipe.
     private func read() throws -> [String] {
         let descriptor = pipe.fileHandleForReading.fileDescriptor
         var bytes = [UInt8](repeating: 0, count: 1 << 20)
@@ -24,10 +24,10 @@ struct LineWriterTests {
         return String(decoding: bytes[..<count], as: UTF8.self).split(separator: "\n").map(String.init)
     }
 
-    @Test("Where nobody reads, lines are dropped, and the next that gets through says how many")
-    func nobodyReads() throws {
+    @Test("A full pipe drops lines, and the next write reports their number")
+    func fullPipe() throws {
         let line = String(repeating: "x", count: 999)
-        // A pipe holds 64 KiB; whoever waited for the reader would wait for ever.
+        // A pipe holds 64 KiB, so a blocking writer would hang here.
         for _ in 0..<200 { write(line) }
         let taken = try read()
         #expect(taken.count < 200 && taken.dropLast().allSatisfy { $0 == line })
@@ -38,8 +38,8 @@ struct LineWriterTests {
         #expect(later.last == "again")
     }
 
-    @Test("A long line that is cut does not run into the next")
-    func cutLine() throws {
+    @Test("A truncated line does not run into the next")
+    func truncatedLine() throws {
         write(String(repeating: "y", count: 100_000))
         let taken = try read()
         #expect(taken.count == 1 && taken[0].count < 100_000)

@@ -7,7 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// What only a real connection shows: limits and times of those who do not keep to them.
+/// Limits and timeouts for misbehaving clients, over real connections.
 @Suite(.timeLimit(.minutes(1))) struct LiveTests {
     private func withServer(
         transferSeconds: Int64 = 30,
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    @Test func bodiesThatTrickleEndInATimeOut() async throws {
+    @Test func slowBodiesTimeOut() async throws {
         try await withServer(transferSeconds: 1) { port, token in
             let received = try await RawConnection.with(port: port) { connection in
                 try await connection.send(
@@ -37,8 +37,8 @@ import Testing
         }
     }
 
-    /// Nobody may hold up the end of a node by sending slowly.
-    @Test func bodiesThatAreNotWholeAreTurnedAwayWhenTheServerEnds() async throws {
+    /// A slow client must not delay a shutdown.
+    @Test func incompleteBodiesAreRejectedOnShutdown() async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.shutdownSeconds = 1
         let (ports, port) = AsyncStream.makeStream(of: Int.self)
@@ -67,7 +67,7 @@ import Testing
         #expect(received.hasSuffix(#""code":"stopping"}"#))
     }
 
-    @Test func headsThatNeverEndAreCutOff() async throws {
+    @Test func incompleteHeadsTimeOut() async throws {
         try await withServer(idleSeconds: 1) { port, _ in
             let received = try await RawConnection.with(port: port, sending: "GET /livez HTTP/1.1\r\nHost:") {
                 try await $0.receive()
@@ -86,7 +86,7 @@ import Testing
         }
     }
 
-    @Test func connectionsBeyondTheLimitAreToldSo() async throws {
+    @Test func connectionsBeyondTheLimitGet503() async throws {
         try await withServer(connectionsLimit: 2) { port, _ in
             let last = "GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
             // The test's own connection may be one of the two.
@@ -115,7 +115,7 @@ import Testing
         "PUT /v1/kv/a HTTP/1.1\r\nContent-Length: -1\r\n\r\n",
         "PUT /v1/kv/a HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab",
     ])
-    func whatIsNotHTTPIsAnsweredAndTheServerLives(garbage: String) async throws {
+    func malformedHTTPIsRejectedAndTheServerSurvives(garbage: String) async throws {
         try await withServer { port, _ in
             let received = try await RawConnection.with(port: port) { connection in
                 try await connection.send(garbage)
@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    @Test func whatIsNotHTTPIsAProblemToo() async throws {
+    @Test func malformedHTTPGetsAProblemResponse() async throws {
         try await withServer { port, _ in
             let received = try await RawConnection.with(port: port) { connection in
                 try await connection.send("GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nbad header\r\n\r\n")
@@ -141,7 +141,7 @@ import Testing
         }
     }
 
-    @Test func bodiesThatStopBeingHTTPAreTheClientsFault() async throws {
+    @Test func malformedChunksAreAClientError() async throws {
         try await withServer { port, token in
             let received = try await RawConnection.with(port: port) { connection in
                 try await connection.send(
@@ -155,7 +155,7 @@ import Testing
         }
     }
 
-    @Test func clientsThatWaitForPermissionToSendGetIt() async throws {
+    @Test func expectContinueIsHonoured() async throws {
         try await withServer { port, token in
             try await RawConnection.with(port: port) { connection in
                 try await connection.send(
@@ -169,7 +169,7 @@ import Testing
         }
     }
 
-    @Test func requestsThatFollowEachOtherAreAnsweredInTurn() async throws {
+    @Test func pipelinedRequestsGetResponsesInOrder() async throws {
         try await withServer { port, token in
             let received = try await RawConnection.with(port: port) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n"

@@ -9,9 +9,9 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// What nodes do by themselves, as clients see it.
+/// The effects of background maintenance, observed through the API.
 @Suite struct MaintenanceRouteTests {
-    @Test func aLatePaymentIsInTheWalletThoughNobodyHasLookedAtIt() async throws {
+    @Test func aLateTopUpIsCreditedWithoutPolling() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let first = try await client.topUp(5, "tok_late", key: "a")
@@ -33,7 +33,7 @@ import Testing
         }
     }
 
-    @Test func whatIsLateIsFoundAfterManyRounds() async throws {
+    @Test func aLateTopUpIsFoundAfterManyRounds() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             _ = try await client.topUp(5, "tok_ok", key: "a")
@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func aNodeWithoutTheLeaseLeavesTheChoresToWhoHasIt() async throws {
+    @Test func onlyTheLeaseHolderRunsMaintenance() async throws {
         let server = try await MoneyServer()
         #expect(try await MaintenanceLease(Database(server.model), holder: 1).hold())
         try await server.test { client async throws in
@@ -55,14 +55,14 @@ import Testing
             server.model.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             #expect(server.platform.maintenance.counts == MaintenanceCounts())
-            // Its holder has died.
+            // The lease holder has crashed.
             server.model.advance(by: MaintenanceLease.length)
             await server.platform.maintenance.round()
             #expect(server.platform.maintenance.counts.topUpsSettled == 1)
         }
     }
 
-    @Test func aStoreThatIsAwayIsMetAgain() async throws {
+    @Test func maintenanceResumesAfterAStoreOutage() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             _ = try await client.topUp(5, "tok_late", key: "a")
@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    @Test func aHomeThatCannotBeReadDoesNotKeepOthersWaiting() async throws {
+    @Test func anUnavailableHomeBlocksNoOthers() async throws {
         let server = try await MoneyServer()
         let (donor, stranger) = (MoneyServer.Person.donor, MoneyServer.Person.stranger)
         #expect(Home(of: donor.id) < Home(of: stranger.id))
@@ -93,14 +93,14 @@ import Testing
             await maintenance.round()
             #expect(maintenance.counts.topUpsSettled == 1)
         }
-        // Everybody hears again.
+        // All homes are available again.
         await server.platform.maintenance.round()
         server.model.advance(by: MaintenanceLease.length)
         await server.platform.maintenance.round()
         #expect(server.platform.maintenance.counts.topUpsSettled == 1)
     }
 
-    @Test func recordsOfRequestsGoWhenTheirTimeIsOver() async throws {
+    @Test func expiredRequestRecordsAreRemoved() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let event = try await client.event()
@@ -113,7 +113,7 @@ import Testing
             #expect(try await client.give([(event, 4)], key: "g").headers[.idempotentReplayed] == "true")
             server.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
             server.model.damage(TransactionRecord.key(of: "young"), .bytes(record.encoded))
-            // A rest lies between two passes.
+            // There is a pause between two passes.
             for _ in 0..<200 { await server.platform.maintenance.round() }
             #expect(server.platform.maintenance.counts.recordsRemoved == 3)
             let left = server.model.contents.filter { $0.key.first == 0x02 }.map(\.key)
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test(arguments: ["tok_ok", "tok_declined"])
-    func theOutcomeOfARequestWhoseNodeHasDiedIsThatOfItsTopUp(source: String) async throws {
+    func anInterruptedRequestReportsItsTopUpsOutcome(source: String) async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let key = RequestKey(
@@ -152,7 +152,7 @@ import Testing
         }
     }
 
-    /// The sandbox, which takes the store down when it is asked.
+    /// Wraps the sandbox, and makes the store unavailable on each charge.
     private struct StoreFailingGateway: BuiltInGateway {
         let model: ModelBackend
         let sandbox = SandboxGateway()

@@ -63,7 +63,7 @@ import Testing
         )
     }
 
-    @Test func numbersAreWrittenAsPrometheusReadsThem() {
+    @Test func numbersUseThePrometheusFormat() {
         let numbers: [(Double, String)] = [
             (0, "0"), (-1, "-1"), (0.25, "0.25"), (1e20, "1e+20"), (.infinity, "+Inf"), (-.infinity, "-Inf"),
             (.nan, "NaN"), (9_007_199_254_740_991, "9007199254740991.0"),
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test func theNodesOwnMeasuresAreThere() async throws {
+    @Test func nodeMetricsAreIncluded() async throws {
         let server = try await TestServer()
         server.cluster.state.withLockedValue {
             $0.metrics = [.init("gala_raft_term", .gauge, help: "A term.", value: 7)]

@@ -6,9 +6,9 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Whoever is told that nobody knows is told where to look.
+/// Every unknown outcome comes with a `Location` that resolves it.
 @Suite struct OutcomeLocationTests {
-    @Test func aLostAnswerLeadsToWhereItsOutcomeCanBeSeen() async throws {
+    @Test func anUnknownOutcomeHasALocationToPoll() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func whoLeavesAnOrganizationCanSeeWhetherHeHas() async throws {
+    @Test func anUnknownMemberRemovalHasAReadableLocation() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let owner = try await client.user("olga")
@@ -78,7 +78,7 @@ import Testing
         }
     }
 
-    @Test func aKeyHasOneScopeHoweverItsPathIsWritten() async throws {
+    @Test func equivalentPathsShareAnIdempotencyScope() async throws {
         try await MoneyServer().test { client async throws in
             let body = #"{"amount": 5, "currency": "USD", "source": "tok_ok"}"#
             let first = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
@@ -92,7 +92,7 @@ import Testing
     }
 
     @Test(arguments: [513, 5_000])
-    func anAddressThatNobodyWasGivenLeadsNowhere(routeBytes: Int) async throws {
+    func anOversizedOutcomeTokenIsNotFound(routeBytes: Int) async throws {
         try await MoneyServer().test { client async throws in
             func lookUp(_ routeBytes: Int) async throws -> APIResponse {
                 let route = [UInt8](repeating: UInt8(ascii: "r"), count: routeBytes)
@@ -101,12 +101,12 @@ import Testing
             }
             let answer = try await lookUp(routeBytes)
             #expect(answer.status == 404 && answer.code == "not-found")
-            // What may have been given is looked up.
+            // A token that could have been issued is looked up.
             #expect(try await lookUp(100).json["status"].string == "absent")
         }
     }
 
-    @Test func aCursorLeadsOnInItsOwnListOnly() async throws {
+    @Test func aCursorIsValidOnlyForItsOwnList() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             for number in 1...3 { _ = try await client.topUp(number, key: "\(number)") }

@@ -5,7 +5,7 @@ import Testing
 @testable import API
 
 @Suite struct PageTests {
-    @Test func pagesFollowEachOther() async throws {
+    @Test func pagingReturnsEveryKey() async throws {
         let server = try await TestServer()
         for number in 0..<25 { server.store.set(Array("k/\(number)".utf8), [UInt8(number)]) }
         server.store.set(Array("other".utf8), [1])
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func itemsTellKeyValueAndVersion() async throws {
+    @Test func itemsHaveKeyValueAndVersion() async throws {
         let server = try await TestServer()
         server.store.set(Array("ä\"\\\n".utf8), [0, 255, 16])
         server.store.set([0xFF, 0x00], [])

@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct PasswordTests {
     /// The vectors of RFC 7914, section 12, that fit into the limits.
-    @Test func keysAreThoseOfTheSpecification() throws {
+    @Test func derivedKeysMatchTheRFCVectors() throws {
         let first = try #require(
             Scrypt.derive(
                 Array("password".utf8),
@@ -51,9 +51,9 @@ import Testing
         "$scrypt$ln=17,r=8,p=-1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
         "$scrypt$ln=17,r=8,p=1$AAAAAAAAAAAAAAAAAAAAAB$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
     ])
-    func otherTextsAreNoHashes(text: String) { #expect(PasswordHash(text) == nil) }
+    func malformedHashesAreRejected(text: String) { #expect(PasswordHash(text) == nil) }
 
-    @Test func waitsGrowAndEnd() {
+    @Test func loginBackoffGrowsAndExpires() {
         var backoff = LoginBackoff()
         let source = LoginBackoff.Source(username: "a", address: "b")
         var waits: [Int64] = []
@@ -71,7 +71,7 @@ import Testing
         #expect(backoff.wait(source, now: now) == 0)
     }
 
-    @Test func sourcesThatAreMadeUpTakeBoundedMemory() {
+    @Test func manyDistinctSourcesUseBoundedMemory() {
         var backoff = LoginBackoff()
         for number in 0..<50_000 {
             backoff.attemptBegins(.init(username: "\(number)", address: ""), now: Int64(number / 100))

@@ -9,7 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Every method of every resource, as the router itself lists them, against everybody who may not ask for it.
+/// Checks every route that the router lists against unauthorized callers.
 @Suite struct RouteAccessTests {
     /// One method of one resource.
     struct Route: Hashable, CustomStringConvertible {
@@ -23,14 +23,14 @@ import Testing
         var body: String { RouteAccess.bodies[description] ?? "{}" }
     }
 
-    /// A server with all routes, and limits that nobody meets.
+    /// A server with all routes, and rate limits that the tests do not reach.
     private static func server() async throws -> TestServer {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         return try await TestServer(options, sandbox: SandboxWorld())
     }
 
-    /// Everything that the router has, but for methods that it answers with 405.
+    /// All routes, except methods that return 405.
     private static func routes(_ server: TestServer) async throws -> [Route] {
         let all = server.service.routes.map { method, path in
             Route(method: method, pattern: path.replacing("{", with: ":").replacing("}", with: ""))
@@ -49,7 +49,7 @@ import Testing
         }
     }
 
-    /// Something of somebody's of every kind, by the part of a path that stands before its id.
+    /// The id of one resource of each kind, by the preceding path segment.
     struct Resources {
         var ids: [String: String] = ["nodes": "1", "partitions": "1", "kv": "a", "kv-transactions": "t"]
 
@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    /// What a user has.
+    /// Creates one resource of each kind for a user.
     private static func resources(of user: TestUser, _ client: TestServer.Client) async throws -> Resources {
         var resources = Resources()
         func post(_ uri: String, _ body: String) async throws -> ReadJSON {
@@ -99,7 +99,7 @@ import Testing
         resources.ids["refunds"] = refund["id"].string
         let payments = try await client.send(.get, "/v1/users/me/payments", as: user)
         resources.ids["payments"] = payments.json["items"].array?.first?["id"].string
-        // One that is another's to see, too, would not tell anything: a top-up's has one side only.
+        // A transaction that another user may also see would prove nothing. A top-up has only one party.
         resources.ids["transactions"] = resources.ids["top-ups"]
         resources.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
         let webhooks = "/v1/organizations/\(resources.ids["organizations"] ?? "")/webhooks"
@@ -122,7 +122,7 @@ import Testing
         return resources
     }
 
-    @Test func everyRouteSaysWhoMayAskForIt() async throws {
+    @Test func everyRouteHasAnAccessRule() async throws {
         let server = try await Self.server()
         let routes = try await Self.routes(server)
         let known = Set(RouteAccess.table.keys)
@@ -133,7 +133,7 @@ import Testing
     }
 
     @Test(arguments: ["", "Bearer", "Bearer a.b.c", "Basic YTpi"])
-    func withoutATokenThatHoldsNothingThatIsGuardedIsAnswered(authorization: String) async throws {
+    func protectedRoutesRequireAValidToken(authorization: String) async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let resources = try await Self.resources(of: client.user("amelie"), client)
@@ -159,9 +159,9 @@ import Testing
         }
     }
 
-    /// Tokens that name the owner of everything that is asked for, and an administrator: all is right but one thing.
+    /// Each token names the resource's owner or an administrator, and has exactly one defect.
     @Test(arguments: BadCredential.forged)
-    func aForgedTokenOpensNothing(credential: BadCredential) async throws {
+    func forgedTokensAreRejectedEverywhere(credential: BadCredential) async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -188,7 +188,7 @@ import Testing
         }
     }
 
-    @Test func whoeverHasEndedHisSessionIsNobodyEverywhere() async throws {
+    @Test func anEndedSessionIsRejectedEverywhere() async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -204,7 +204,7 @@ import Testing
         }
     }
 
-    @Test func whatIsForAdministratorsIsForNobodyElse() async throws {
+    @Test func adminRoutesRejectOtherUsers() async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -212,7 +212,7 @@ import Testing
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 guard case .admins = route.access else { continue }
-                // Not even for whoever it is about.
+                // Even the user whom the resource concerns is rejected.
                 let answer = try await client.send(
                     route.method,
                     resources.uri(route),
@@ -227,7 +227,7 @@ import Testing
         }
     }
 
-    @Test func whatIsAnothersIsNotToBeHad() async throws {
+    @Test func otherUsersResourcesAreInaccessible() async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let owner = try await client.user("amelie")
@@ -251,7 +251,7 @@ import Testing
                 case 404: #expect(answer.code == "not-found", "\(route)")
                 default: break
                 }
-                // What the test asks for does exist.
+                // Confirms that the resource exists.
                 if RouteAccess.parts.contains(where: { $0.hiddenFromOwners.contains(route.description) }) {
                     #expect(try await client.send(.get, uri, as: owner).status == 404, "\(route)")
                     #expect(try await client.send(.get, uri).status == 200, "\(route)")
@@ -268,7 +268,7 @@ import Testing
         }
     }
 
-    @Test func aHeadIsAnsweredAsItsGet() async throws {
+    @Test func headMatchesGet() async throws {
         let server = try await Self.server()
         try await server.test { client async throws in
             let resources = try await Self.resources(of: client.user("amelie"), client)

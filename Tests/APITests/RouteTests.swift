@@ -23,7 +23,7 @@ import Testing
         ("GET", "/v1/sessions", "POST"), ("DELETE", "/livez", "GET, HEAD"), ("POST", "/metrics", "GET, HEAD"),
         ("OPTIONS", "/v1/cluster", "GET, HEAD"), ("GET", "/v1/cluster/nodes/1/drain", "POST"),
     ])
-    func methodsThatAResourceLacksAreNamed(method: String, uri: String, allowed: String) async throws {
+    func unsupportedMethodsListTheAllowedOnes(method: String, uri: String, allowed: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(try #require(HTTPRequest.Method(method)), uri)
             #expect(answer.status == 405)
@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    @Test func methodsThatNobodyKnowsAreNotImplemented() async throws {
+    @Test func unknownMethodsAreNotImplemented() async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(try #require(HTTPRequest.Method("BREW")), "/v1/kv/a")
             #expect(answer.status == 501)
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func requestsHaveIdsThatTravel() async throws {
+    @Test func requestIDsArePropagated() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let own = try await client.send(.get, "/v1/kv/a", [.requestID: "my-request.1"])
@@ -57,7 +57,7 @@ import Testing
         }
     }
 
-    @Test func logsNameTheRequestAsItsAnswerDoes() async throws {
+    @Test func logsCarryTheRequestID() async throws {
         let lines = NIOLockedValueBox<[String]>([])
         let logger = Logger(label: "test") { label in
             JSONLogHandler(label: label, level: .debug) { line in
@@ -71,7 +71,7 @@ import Testing
         #expect(told?.contains(#""requestId":"my-request.2""#) == true)
     }
 
-    @Test func tracesAreEchoedWhereTheyAreWellFormed() async throws {
+    @Test func wellFormedTraceHeadersAreEchoed() async throws {
         try await TestServer().test { client async throws in
             let trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
             #expect(try await client.send(.get, "/livez", [.traceParent: trace]).headers[.traceParent] == trace)

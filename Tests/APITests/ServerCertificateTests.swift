@@ -9,9 +9,9 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Certificates for HTTP that are replaced while the server runs.
+/// Reloading of the HTTP certificate while the server runs.
 @Suite(.timeLimit(.minutes(1))) struct ServerCertificateTests {
-    @Test func filesThatHaveChangedAreShownToWhoConnectsAfterwards() async throws {
+    @Test func newConnectionsGetTheReplacedCertificate() async throws {
         try await Files.with { files in
             let (first, second) = (try files.issue(1), try files.issue(2))
             try files.put(first)
@@ -23,7 +23,7 @@ import Testing
         }
     }
 
-    @Test func filesThatCannotBeUsedLeaveTheLastGoodOnesInUse() async throws {
+    @Test func invalidFilesKeepTheLastValidCertificate() async throws {
         try await Files.with { files in
             let (first, second) = (try files.issue(1), try files.issue(2))
             try files.put(first)
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test func aServerDoesNotStartWithFilesThatCannotBeUsed() async throws {
+    @Test func invalidFilesPreventStartup() async throws {
         try await Files.with { files in
             let (first, second) = (try files.issue(1), try files.issue(2))
             #expect(throws: (any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }
@@ -54,7 +54,7 @@ import Testing
 
     private static let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
 
-    /// Runs a server that speaks TLS for as long as the script.
+    /// Runs `script` against a TLS server.
     private func withServer(
         _ tls: HTTPOptions.TLSFiles,
         _ script: @Sendable (Int) async throws -> Void
@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    /// The node that the certificate names which a new connection is shown.
+    /// Returns the node name in the certificate that a new connection receives.
     private func shown(_ port: Int) async throws -> String? {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.certificateVerification = .noHostnameVerification
@@ -98,7 +98,7 @@ import Testing
     }
 }
 
-/// A directory with an authority, and the two files of a server.
+/// A directory with a certificate authority, and a server's certificate and key.
 private struct Files {
     struct Issued {
         let node: String

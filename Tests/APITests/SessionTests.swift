@@ -6,7 +6,7 @@ import Testing
 @testable import APIKit
 
 @Suite struct SessionTests {
-    @Test func whoKnowsThePasswordGetsATokenThatOpensTheStore() async throws {
+    @Test func aLoginReturnsATokenForTheStore() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let session = try await client.login("admin", "secret")
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    @Test func anAccessTokenIsShortLivedAndItsSessionGoesOn() async throws {
+    @Test func aSessionOutlivesItsAccessToken() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test(arguments: [("admin", "Secret"), ("admin", "secret "), ("nobody", "secret"), ("Admin", "secret")])
-    func wrongCredentialsAreAllAnsweredTheSame(username: String, password: String) async throws {
+    func allWrongCredentialsGetTheSameResponse(username: String, password: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.login(username, password)
             #expect(answer.status == 401)
@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func whoKeepsFailingHasToWait() async throws {
+    @Test func repeatedLoginFailuresBackOff() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             for _ in 0..<5 { #expect(try await client.login("eve", "wrong").status == 401) }
@@ -61,13 +61,13 @@ import Testing
             #expect(try await client.login("eve", "public").headers[.retryAfter] == "2")
             server.advance(seconds: 2)
             #expect(try await client.login("eve", "public").status == 201)
-            // A success forgives.
+            // A success resets the backoff.
             #expect(try await client.login("eve", "wrong").status == 401)
             #expect(try await client.login("eve", "public").status == 201)
         }
     }
 
-    @Test func anAddressThatFailsByManyNamesHasToWait() async throws {
+    @Test func loginFailuresAreLimitedByAddress() async throws {
         try await TestServer(failuresPerMinute: 3).test { client async throws in
             #expect(try await client.login("admin", "secret").status == 201)
             for name in ["admin", "eve", "admin"] { #expect(try await client.login(name, "wrong").status == 401) }
@@ -95,7 +95,7 @@ import Testing
     ]
 
     @Test(arguments: malformed)
-    func malformedBodiesAreToldWhatIsWrong(body: String, status: Int, pointer: String?) async throws {
+    func malformedBodiesGetSpecificErrors(body: String, status: Int, pointer: String?) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(.post, "/v1/sessions", body: body)
             #expect(answer.status == status)
@@ -104,7 +104,7 @@ import Testing
         }
     }
 
-    @Test func bytesThatAreNoTextAreMalformed() async throws {
+    @Test func invalidUTF8IsRefused() async throws {
         try await TestServer().test { client async throws in
             let body = Array(#"{"username": ""#.utf8) + [0xFF] + Array(#"", "password": "a"}"#.utf8)
             #expect(try await client.send(.post, "/v1/sessions", body: body).code == "malformed-json")
@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func tooManyLoginsAtOnceAreRefused() async throws {
+    @Test func tooManyConcurrentLoginsAreRefused() async throws {
         let checks = PasswordChecks(concurrent: 1, waitingLimit: 0)
         let hash = try #require(PasswordHash.of("a", cost: TestServer.cost))
         await #expect(throws: Problem.self) { try await checks.isRight("a", for: hash) }

@@ -9,7 +9,7 @@ import Testing
 @testable import APIKit
 
 @Suite struct UserTests {
-    @Test func whoSignsUpCanLogInAndSeeHimself() async throws {
+    @Test func aNewUserLogsInAndReadsTheirProfile() async throws {
         try await TestServer().test { client async throws in
             let body = """
                 {"username": "Amelie", "password": "long enough", "name": "Amélie", "email": "a@example.org",
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func ofManyWhoWantOneNameOneGetsIt() async throws {
+    @Test func oneConcurrentSignUpWinsTheUsername() async throws {
         try await TestServer().test { client async throws in
             let answers = try await withThrowingTaskGroup(of: APIResponse.self) { group in
                 for _ in 0..<20 { group.addTask { try await client.signUp("amelie") } }
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test(arguments: ["admin", "Admin"])
-    func nobodySignsUpByTheNameOfAnOperator(name: String) async throws {
+    func operatorNamesAreReserved(name: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.signUp(name)
             #expect(answer.status == 409 && answer.code == "username-taken")
@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    @Test func aSignUpWithAKeyHappensOnceAndIsAnsweredAlike() async throws {
+    @Test func aSignUpWithAKeyIsIdempotent() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let headers: HTTPFields = [.authorization: "", .idempotencyKey: "k-1"]
@@ -84,7 +84,7 @@ import Testing
                 #expect(taken.code == "username-taken")
                 #expect((taken.headers[.idempotentReplayed] == "true") == isReplay)
             }
-            // Neither the password nor a digest of it that is quick to make.
+            // Neither the password nor a fast digest of it is stored.
             let secret = Array("password of amelie".utf8)
             for entry in server.backend.contents {
                 guard case .bytes(let bytes) = entry.entry.content else { continue }
@@ -93,8 +93,8 @@ import Testing
         }
     }
 
-    /// Who sends the sign-up again with another password is told nothing of the user that there is.
-    @Test func aRepeatWithAnotherPasswordIsAnotherRequest() async throws {
+    /// The response must reveal nothing about the existing user.
+    @Test func aRetryWithAnotherPasswordIsNotReplayed() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let headers: HTTPFields = [.authorization: "", .idempotencyKey: "k-1"]
@@ -107,7 +107,7 @@ import Testing
                 #expect(answer.status == 422 && answer.code == "idempotency-key-reused")
                 #expect(!answer.text.contains(try #require(first.json["id"].string)))
             }
-            // Guesses count as at the login, which has the same patience left: none.
+            // These guesses share the login's failure limit, which is now exhausted.
             #expect(try await client.send(.post, "/v1/users", headers, body: other).status == 429)
             #expect(try await client.login("amelie", "password of amelie").status == 429)
             server.advance(seconds: 1)
@@ -157,7 +157,7 @@ import Testing
     ]
 
     @Test(arguments: bad)
-    func whatIsWrongWithASignUpIsTold(body: String, status: Int, code: String, pointer: String?) async throws {
+    func signUpErrorsNameTheirField(body: String, status: Int, code: String, pointer: String?) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
@@ -168,14 +168,14 @@ import Testing
         }
     }
 
-    @Test func bytesThatAreNoTextAreMalformed() async throws {
+    @Test func invalidUTF8IsRefused() async throws {
         try await TestServer().test { client async throws in
             let body = Array(#"{"username": ""#.utf8) + [0xC3, 0x28] + Array(#""}"#.utf8)
             #expect(try await client.send(.post, "/v1/users", body: body).code == "malformed-json")
         }
     }
 
-    @Test func aChangeNamesTheVersionThatItIsAbout() async throws {
+    @Test func anUpdateRequiresIfMatch() async throws {
         try await TestServer().test { client async throws in
             let user = try await client.user("amelie")
             let tag = try await client.send(.get, "/v1/users/me", as: user).headers[.eTag]
@@ -201,7 +201,7 @@ import Testing
         }
     }
 
-    @Test func aStoreThatCannotBeReachedIsNotTheUsersFault() async throws {
+    @Test func aStoreOutageIsAServerError() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -210,7 +210,7 @@ import Testing
             #expect(answer.status == 503)
             #expect(answer.code == "no-leader")
             #expect(answer.headers[.retryAfter] != nil)
-            // Operators log in all the same.
+            // Operators can still log in.
             #expect(try await client.login("admin", "secret").status == 201)
             server.backend.failures = FailureOdds(unknownWithoutEffect: 1_000)
             let unknown = try await client.signUp("berta")
@@ -225,7 +225,7 @@ import Testing
 }
 
 @Suite struct UserSessionTests {
-    @Test func refreshTokensAreGoodForOneUse() async throws {
+    @Test func refreshTokensAreSingleUse() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -235,7 +235,7 @@ import Testing
             #expect(answer.json["expiresIn"] == .int(600))
             #expect(answer.headers[.cacheControl] == "no-store")
             let next = try #require(answer.json["refreshToken"].string)
-            // The answer may have got lost.
+            // A retry succeeds, because the response may have been lost.
             #expect(try await client.refresh(user.refreshToken).json["refreshToken"].string == next)
             server.advance(seconds: 11)
             try await server.readRevocations()
@@ -247,14 +247,14 @@ import Testing
     }
 
     @Test(arguments: ["", "a", "!!!", String(repeating: "A", count: 87), String(repeating: "a", count: 257)])
-    func textsThatAreNoRefreshTokensAreRefused(_ text: String) async throws {
+    func malformedRefreshTokensAreRefused(_ text: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.refresh(text)
             #expect(answer.status == (1...256 ~= text.utf8.count ? 401 : 422))
         }
     }
 
-    @Test func anAccessTokenIsNoRefreshTokenAndTheOtherWayRound() async throws {
+    @Test func accessAndRefreshTokensAreNotInterchangeable() async throws {
         try await TestServer().test { client async throws in
             let user = try await client.user("amelie")
             #expect(try await client.refresh(user.accessToken).status != 201)
@@ -302,7 +302,7 @@ import Testing
         }
     }
 
-    /// The node that was asked notes the revocation itself; this one learns of it from the log.
+    /// The node that handles the request applies the revocation directly. This one reads it from the log.
     @Test func anotherNodeLearnsThatAnAdminEndedAllSessions() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
@@ -336,7 +336,7 @@ import Testing
         }
     }
 
-    @Test func unknownUsersAndWrongPasswordsAreAnsweredAlike() async throws {
+    @Test func unknownUsersAndWrongPasswordsGetTheSameResponse() async throws {
         try await TestServer().test { client async throws in
             _ = try await client.user("amelie")
             let wrong = try await client.login("amelie", "wrong")
@@ -347,8 +347,8 @@ import Testing
         }
     }
 
-    /// A node that ended nothing itself learns of it by reading along; when it cannot, it asks of each token.
-    @Test func anotherNodeReadsOfWhatHasEnded() async throws {
+    /// Other nodes poll the revocation log. If they cannot, they check each token in the store.
+    @Test func revocationsReachOtherNodes() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let one = try await client.user("amelie")
@@ -359,7 +359,7 @@ import Testing
             try await server.readRevocations()
             #expect(try await client.send(.get, "/v1/users/me", as: one).status == 401)
             #expect(try await client.send(.get, "/v1/users/me", as: other).status == 200)
-            // It does not go by what it read two seconds ago.
+            // A view that is two seconds old is not trusted.
             let third = try await client.user("carla")
             server.advance(seconds: 2)
             let ended = try #require(await server.tokens.caller(third.accessToken)?.session)
@@ -376,8 +376,8 @@ import Testing
         }
     }
 
-    /// What is known to be revoked stays so while the log cannot be read.
-    @Test func aRoleThatWasTakenIsGoneOnANodeThatCannotReadAlong() async throws {
+    /// Revocations still apply while the log cannot be read.
+    @Test func aRoleChangeAppliesOnANodeWithAStaleView() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -389,7 +389,7 @@ import Testing
         }
     }
 
-    @Test func whatIsAboutExpiredTokensIsRemovedFromTheLog() async throws {
+    @Test func revocationsOfExpiredTokensAreGarbageCollected() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -406,8 +406,8 @@ import Testing
         }
     }
 
-    /// An operator's token has no session: it ends with the account, its role, or its epoch of tokens.
-    @Test func anOperatorsTokensEndWithWhatTheFileSays() async throws {
+    /// An operator's token has no session. It is valid while the account, its role and its token epoch are unchanged.
+    @Test func theAccountFileRevokesOperatorTokens() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             func status() async throws -> Int { try await client.send(.get, "/v1/kv").status }
@@ -417,7 +417,7 @@ import Testing
             #expect(try await status() == 401)
             let token = try #require(try await client.login("admin", "secret").json["accessToken"].string)
             #expect(try await client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status == 200)
-            // What the file says outlives the process.
+            // The epoch is stored in the file, so it survives a restart.
             let again = try AccountFile(text: try #require(file.endingTokens(of: "admin")).text)
             server.operators.replace(again)
             #expect(try await client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status == 200)
@@ -437,7 +437,7 @@ import Testing
         }
     }
 
-    @Test func theWorldMayKnowThePublicKeys() async throws {
+    @Test func publicKeysNeedNoToken() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.get, "/.well-known/jwks.json", [.authorization: ""])

@@ -4,7 +4,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Tokens are found by a few of their letters; a token holds only if all are the same.
+/// The cache is keyed by part of a token, but a hit requires the whole token to match.
 @Suite struct VerifiedTokensTests {
     private let tokens = VerifiedTokens()
     private let caller = Caller(id: "7", roles: .donor)
@@ -16,7 +16,7 @@ import Testing
         return field.withUTF8 { tokens.known(field: UnsafeRawBufferPointer($0)) } != nil
     }
 
-    @Test func onlyTheSameTokenIsKnown() {
+    @Test func onlyAnIdenticalTokenHitsTheCache() {
         tokens.remember("header.claims.signature", caller, until: 10, now: 0)
         #expect(isKnown("header.claims.signature"))
         for other in [
@@ -30,13 +30,13 @@ import Testing
         }
     }
 
-    @Test func tokensAreForgottenWhenTheyExpire() {
+    @Test func expiredTokensMissTheCache() {
         tokens.remember("header.claims.signature", caller, until: 10, now: 0)
         #expect(tokens.known("header.claims.signature", now: 9)?.caller == caller)
         #expect(tokens.known("header.claims.signature", now: 10) == nil)
     }
 
-    @Test func theLastOfTwoIsKnownThatEndAlike() {
+    @Test func aCollidingTokenReplacesTheEarlierOne() {
         tokens.remember("first.claims.signature", caller, until: 10, now: 0)
         tokens.remember("other.claims.signature", caller, until: 10, now: 0)
         #expect(!isKnown("first.claims.signature") && isKnown("other.claims.signature"))

@@ -318,7 +318,7 @@ extension TestServer.Client {
         }
     }
 
-    @Test func theOwnerIsToldEvenIfTheirLimitIsUsedUpButAStrangerIsNotFlooded() async throws {
+    @Test func theOwnerIsNotifiedBeyondTheLimitButAStrangerIsNotFlooded() async throws {
         var policy = SecurityPolicy()
         policy.unconfirmedPerDay = 1
         let site = try await MailedSite(policy)

@@ -5,19 +5,20 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Requests and the answers that they get, as a text that people can read:
+/// Requests and their expected responses, as readable text:
 ///
 ///     amelie: POST /v1/organizations
 ///     Idempotency-Key: k1
 ///     {"name": "Clean Water"}
-///     --- 201
+///     ---
+///     201
 ///     ETag: "v1"
 ///     Location: /v1/organizations/#3
 ///     {"id":"#3","name":"Clean Water","createdAt":"TIME","updatedAt":"TIME"}
 ///
-/// Blocks are parted by empty lines; a line that begins with `%` is a comment. Before the colon stands who asks: `nobody`, `admin` or `eve` (accounts
-/// of operators), or anybody else, who signs up on first sight. Ids are `#1`, `#2` … and versions `v1`, `v2` … in the order in
-/// which they are first seen, in requests as in answers; `\u{…}` in a request is that character.
+/// Empty lines separate blocks, and `%` starts a comment line. The caller precedes the colon: `nobody`, the operator
+/// accounts `admin` and `eve`, or any other name, which is signed up on first use. In requests and responses, ids are
+/// `#1`, `#2` … and versions `v1`, `v2` … in order of first appearance. `\u{…}` in a request is that character.
 struct ResponseScript {
     private static let headers: [HTTPField.Name] = [
         .contentType, .cacheControl, .eTag, .location, .allow, .wwwAuthenticate, .retryAfter, .idempotentReplayed,
@@ -42,7 +43,7 @@ struct ResponseScript {
         }
     }
 
-    /// Sends every request, and writes the whole text again with the answers that came.
+    /// Sends every request, and returns the script with the actual responses.
     func run(_ client: TestServer.Client) async throws -> String {
         var people: [String: String] = ["nobody": "", "admin": "Bearer \(client.token)"]
         var names = Names()
@@ -80,7 +81,7 @@ struct ResponseScript {
         return text
     }
 
-    /// Characters that an editor would not show, or would change.
+    /// Expands the escapes of characters that an editor would hide or change.
     private static func unescaped(_ text: String) -> String {
         text.replacing(/\\u\{([0-9A-F]+)\}/) { match in
             UInt32(match.output.1, radix: 16).flatMap { Unicode.Scalar($0) }.map { String(Character($0)) } ?? ""
@@ -88,12 +89,12 @@ struct ResponseScript {
     }
 }
 
-/// What differs from run to run, by the order in which it was seen.
+/// Numbers the values that differ between runs, in order of appearance.
 private struct Names {
     private var ids: [String] = []
     private var versions: [String] = []
 
-    /// A text of the script with the ids and versions that are meant.
+    /// Replaces placeholders with the actual ids and versions.
     func known(_ text: String) -> String {
         text.replacing(/#([0-9]+)/) { match in
             let index = (Int(match.output.1) ?? 0) - 1
@@ -104,7 +105,7 @@ private struct Names {
         }
     }
 
-    /// An answer as the script has it.
+    /// Replaces a response's variable parts with placeholders.
     mutating func hidden(_ text: String, isTag: Bool = false) -> String {
         if isTag { return "\"v\(Self.index(of: String(text.dropFirst().dropLast()), in: &versions))\"" }
         var text = text
@@ -132,7 +133,7 @@ private struct Names {
 }
 
 extension TestServer.Client {
-    /// Somebody's token; whoever is not known signs up first.
+    /// Returns a caller's `Authorization` header. Signs up a new name first.
     fileprivate func authorization(of person: String) async throws -> String {
         if person == "eve" {
             return "Bearer " + (try #require(try await login("eve", "public").json["accessToken"].string))

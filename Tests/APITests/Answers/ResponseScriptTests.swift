@@ -3,10 +3,10 @@ import Testing
 
 @testable import API
 
-/// What clients rely on, answer by answer: every script under `Scripts` is run, and must read as it did before.
+/// Golden tests of the responses that clients rely on: each script in `Scripts` must reproduce its recorded text.
 ///
-/// `GALA_REWRITE_SCRIPTS=1 swift test --filter AnswerTests` writes the answers into the scripts; read the difference
-/// before you commit it.
+/// `GALA_REWRITE_SCRIPTS=1 swift test --filter ResponseScriptTests` records new responses. Review the diff before you
+/// commit it.
 @Suite struct ResponseScriptTests {
     private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scripts")
     private static let isRewriting = ProcessInfo.processInfo.environment["GALA_REWRITE_SCRIPTS"] == "1"
@@ -16,7 +16,7 @@ import Testing
         return files.filter { $0.hasSuffix(".txt") }.sorted()
     }()
 
-    @Test(arguments: scripts) func everyAnswerIsAsRecorded(name: String) async throws {
+    @Test(arguments: scripts) func responsesMatchTheRecording(name: String) async throws {
         let file = Self.folder.appending(path: name)
         let expected = String(decoding: try Data(contentsOf: file), as: UTF8.self)
         let actual = try await TestServer().test { client async throws in try await ResponseScript(expected).run(client)

@@ -20,7 +20,7 @@ import Testing
         return Array((texts + uploads + ["------Boundary7--\r\n"]).joined().utf8)
     }
 
-    @Test func readsWhatBrowsersSend() throws {
+    @Test func parsesBrowserMultipartForms() throws {
         let files = [("a; b=%22ü%22.txt", "\r\n--\r\n\r\n"), ("", ""), ("empty", "")]
         let form = try MultipartForm(
             Self.body(["text": "a\r\nb", "none": ""], files: files),

@@ -118,7 +118,7 @@ import Testing
         }
     }
 
-    @Test func whatDoesNotFitIsAttachedOrNamed() async throws {
+    @Test func oversizedContentIsAttachedOrNamed() async throws {
         try await FileWorld.run { world async throws in
             world.settings.set(.attachmentBytes, to: 30_000)
             let text = String(repeating: "a", count: 21_000)

@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func everyPageOfAttendeesIsToldOnceAndARemovedOneNoMore() async throws {
+    @Test func attendeesOfEveryPageAreNotifiedOnceUnlessRemoved() async throws {
         try await InvitationSite.test { world in
             try await world.invite((1...101).map { #"{"email": "g\#($0)@a.org", "name": "G"}"# }.joined(separator: ","))
             let id = try await world.guestRecord()["id"].string ?? ""
@@ -134,7 +134,7 @@ import Testing
         }
     }
 
-    @Test func aCalendarThatAcceptsAFullMeetingIsToldOnce() async throws {
+    @Test func aCalendarThatAcceptsAFullMeetingIsNotifiedOnce() async throws {
         try await InvitationSite.test(#", "capacity": 1"#) { world in
             _ = try await world.client.send(.put, world.path + "/rsvp", as: world.ada, body: #"{"answer": "accepted"}"#)
             let invitation = try await world.newest("invited")

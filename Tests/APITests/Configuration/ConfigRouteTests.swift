@@ -9,9 +9,9 @@ import Testing
 @testable import APIRoutes
 @testable import DomainCore
 
-/// Settings of the whole cluster as administrators see them.
+/// The administrators' routes for cluster-wide settings.
 @Suite struct ConfigRouteTests {
-    @Test func effectsAreHeldBackAndLetGo() async throws {
+    @Test func effectsAreHeldAndReleased() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let path = "/v1/config/effects"
@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test func whatIsRefusedNamesTheRuleAndChangesNothing() async throws {
+    @Test func aRefusalNamesTheRuleAndChangesNothing() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let before = server.backend.contents

@@ -5,7 +5,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Times that only a clock of one's own can tell.
+/// Connection timeouts, on a virtual clock.
 @Suite struct ConnectionGuardTests {
     private let connection = ConnectionGuard(
         count: ConnectionCount(limit: 1),
@@ -22,15 +22,15 @@ import Testing
 
     private func pass(seconds: Int64) { channel.embeddedEventLoop.advanceTime(by: .seconds(seconds)) }
 
-    @Test func connectionsEndWhenNothingHappens() {
+    @Test func idleConnectionsTimeOut() {
         pass(seconds: 59)
         #expect(channel.isActive)
         pass(seconds: 1)
         #expect(!channel.isActive)
     }
 
-    /// Requests that are answered elsewhere keep a connection alive, while they are answered and for the idle time after that.
-    @Test func directAnswersKeepTheirConnectionAlive() {
+    /// A fast-path request keeps its connection open while it runs, and restarts the idle timeout.
+    @Test func fastPathResponsesKeepTheirConnectionAlive() {
         pass(seconds: 50)
         connection.beginDirectResponse()
         #expect(!connection.isFree)

@@ -6,14 +6,14 @@ import Testing
 
 @testable import API
 
-/// Two servers get the same bytes, of which one answers simple requests directly: nobody may be able to tell which.
+/// Sends the same bytes to two servers, with and without the fast path. Their responses must be indistinguishable.
 @Suite(.timeLimit(.minutes(2))) struct FastPathEquivalenceTests {
     private struct ServerPair {
         let direct: TestServer
         let routed: TestServer
         let clients: [TestServer.Client]
 
-        /// What both servers say to some bytes; `TOKEN` in these is the caller's.
+        /// Returns both servers' responses. `TOKEN` in the input is replaced with the caller's token.
         func receive(_ pieces: [[UInt8]]) async throws -> [String] {
             var received: [String] = []
             for client in clients {
@@ -36,7 +36,7 @@ import Testing
             )
         }
 
-        /// An answer without what is new in each.
+        /// Masks request ids and dates.
         private static func common(_ text: String) -> String {
             text.replacing(/\r\n(X-Request-Id|Date): [^\r]*/, with: { "\r\n\($0.output.1): …" })
                 .replacing(/"requestId":"[^"]*"/, with: "…")
@@ -63,7 +63,7 @@ import Testing
         return Array("\(line) HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer TOKEN\r\n\(fields)\(length)\r\n\(body)".utf8)
     }
 
-    @Test func answersAreTheSameToTheByte() async throws {
+    @Test func responsesAreByteIdentical() async throws {
         try await withBoth { both in
             let gift =
                 #"{"allocations": [{"eventId": "1", "amount": 1}], "currency": "USD", "source": {"type": "wallet"}}"#
@@ -90,8 +90,8 @@ import Testing
         }
     }
 
-    /// Requests of all kinds behind each other, some of them damaged, others cut into pieces.
-    @Test(arguments: 0..<6 as Range<UInt64>) func answersAreTheSameToRandomRequests(seed: UInt64) async throws {
+    /// Pipelined requests of all kinds, some corrupted and others fragmented.
+    @Test(arguments: 0..<6 as Range<UInt64>) func responsesToRandomRequestsAreIdentical(seed: UInt64) async throws {
         try await withBoth { both in
             var requests = RandomRequests(seed: seed)
             for _ in 0..<100 {
@@ -99,7 +99,7 @@ import Testing
                 for _ in 0...requests.number(upTo: 4) { bytes += requests.request("Bearer TOKEN") }
                 let isDamaged = requests.happens(oneIn: 3)
                 if isDamaged { requests.damage(&bytes) }
-                // Of what has been closed meanwhile, the rest is lost.
+                // A corrupt request may close the connection, which would lose later fragments.
                 let pieces = isDamaged ? [bytes] : requests.cut(bytes)
                 let received = try await both.receive(pieces)
                 #expect(received[0] == received[1], "\(String(decoding: bytes, as: UTF8.self))")

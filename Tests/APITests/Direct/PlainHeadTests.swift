@@ -15,7 +15,7 @@ import Testing
         return try PlainHead(of: bytes.span, knowing: Array(known.utf8))
     }
 
-    @Test func itSaysWhatMatters() throws {
+    @Test func parsesMethodTargetAuthorizationAndLength() throws {
         let head = try head(Self.put + "abcGET ")
         let bytes = Array(Self.put.utf8)
         #expect(head.method == .put && head.isSimple && !head.isCallerKnown)
@@ -33,7 +33,7 @@ import Testing
         }
     }
 
-    @Test func everyBeginningIsIncomplete() {
+    @Test func everyPrefixIsIncomplete() {
         for count in 0..<Self.put.utf8.count {
             let beginning = String(decoding: Array(Self.put.utf8.prefix(count)), as: UTF8.self)
             #expect(throws: PlainHead.Obstacle.incomplete) { try head(beginning) }
@@ -48,7 +48,7 @@ import Testing
         "X-A: \u{E4}", "X-A: a\nX-B: b", "X-A: a\rX-B: b", "X-A: \(String(repeating: "a", count: 20_000))",
         String(repeating: "X-A: a\r\n", count: 70) + "X-A: a",
     ])
-    func whatHasTwoReadingsIsLeft(line: String) {
+    func ambiguousHeadersFallBackToTheFullParser(line: String) {
         let text = Self.put.replacing("\r\n\r\n", with: "\r\n\(line)\r\n\r\n")
         #expect(throws: PlainHead.Obstacle.unclear) { try head(text) }
     }
@@ -59,11 +59,11 @@ import Testing
         "GET / HTTP/1.1\n\n", "CONNECT /a HTTP/1.1\r\n\r\n", "\u{16}\u{3}\u{1}",
         "GET /\(String(repeating: "a", count: 20_000))",
     ])
-    func otherFirstLinesAreLeft(text: String) {
+    func unusualRequestLinesFallBackToTheFullParser(text: String) {
         #expect(throws: PlainHead.Obstacle.unclear) { try head(text) }
     }
 
-    @Test(arguments: ["+3", "03", "3,3", "0x3", "3 3", "1234567890"]) func lengthsAreNumbers(length: String) {
+    @Test(arguments: ["+3", "03", "3,3", "0x3", "3 3", "1234567890"]) func contentLengthMustBeNumeric(length: String) {
         #expect(throws: PlainHead.Obstacle.unclear) {
             try head("PUT /a HTTP/1.1\r\nContent-Length: \(length)\r\n\r\n")
         }
@@ -73,7 +73,7 @@ import Testing
         "Expect: 100-continue", "If-Match: \"1\"", "IF-NONE-MATCH: *", "X-Request-Id: a", "traceparent: a", "Host: b",
         "Authorization: Bearer y",
     ])
-    func whatAsksForAnotherAnswerIsNotSimple(line: String) throws {
+    func headersThatAffectTheResponseAreNotSimple(line: String) throws {
         let text = Self.put.replacing("\r\n\r\n", with: "\r\n\(line)\r\n\r\n")
         #expect(try !head(text).isSimple)
         #expect(try !head(text, knowing: "Bearer x\r\n").isSimple)
@@ -82,7 +82,7 @@ import Testing
 
     // MARK: Random bytes
 
-    /// What the HTTP parser makes of some bytes.
+    /// Decodes bytes with NIO's HTTP parser.
     private static func parts(_ bytes: [UInt8]) throws -> [HTTPServerRequestPart] {
         let channel = EmbeddedChannel()
         defer { _ = try? channel.finish(acceptAlreadyClosed: true) }
@@ -94,8 +94,8 @@ import Testing
         return parts
     }
 
-    /// Of whatever is taken here, the HTTP parser takes just as much, and reads the same.
-    @Test(arguments: 0..<8 as Range<UInt64>) func theHTTPParserReadsTheSame(seed: UInt64) throws {
+    /// For every accepted head, NIO's parser must consume the same bytes and read the same values.
+    @Test(arguments: 0..<8 as Range<UInt64>) func agreesWithTheFullParser(seed: UInt64) throws {
         var requests = RandomRequests(seed: seed)
         var taken = 0
         for _ in 0..<3_000 {
@@ -131,7 +131,7 @@ import Testing
         #expect(taken > 500)
     }
 
-    @Test(arguments: 0..<4 as Range<UInt64>) func noBytesTrap(seed: UInt64) {
+    @Test(arguments: 0..<4 as Range<UInt64>) func randomBytesNeverTrap(seed: UInt64) {
         var requests = RandomRequests(seed: seed)
         for _ in 0..<20_000 {
             var bytes = (0..<requests.number(upTo: 60)).map { _ in UInt8(requests.number(upTo: 255)) }

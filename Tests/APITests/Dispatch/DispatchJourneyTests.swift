@@ -124,7 +124,7 @@ import Testing
         #expect(closed["releasedAt"] != .null, "step 17")
         #expect(try await api.me(bea)["offer"] != .null, "step 17")
 
-        // Step 18: both parties are told, and asked for feedback.
+        // Step 18: both parties are notified, and asked for feedback.
         for user in [api.rita, bea] { #expect(try await api.notices(of: user).contains("order-closed"), "step 18") }
 
         // Step 19: feedback comes from the app and from a social network, and reaches the profiles.

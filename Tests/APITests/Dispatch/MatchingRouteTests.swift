@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func theServicesAtAPlaceShowTheirZoneAndWhoIsFree() async throws {
+    @Test func servicesAtALocationShowTheirZoneAndAvailability() async throws {
         try await DispatchAPI.run { api in
             let inner = #"{"name": "Inner", "latitude": 47, "longitude": 8, "radiusMeters": 50, "surcharge": 200}"#
             let outer = #"{"name": "Outer", "latitude": 47.0, "longitude": 8.0, "radiusMeters": 5000}"#

@@ -7,17 +7,17 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// For each rule that a body's schema tells, a body that breaks it and nothing else: it must be refused with 422 and the
-/// place, and change nothing.
+/// Sends a body that violates exactly one rule, for each rule of each schema. It must get a 422 that names the field,
+/// and change nothing.
 @Suite struct BodyRuleTests {
-    /// A value that breaks a rule, and where.
+    /// A body that violates one rule, at `pointer`.
     private struct Violation {
         let pointer: String
         let body: ReadJSON
         let rule: String
     }
 
-    @Test func everyRuleThatIsToldIsKept() async throws {
+    @Test func everyDocumentedRuleIsEnforced() async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(options)
@@ -66,7 +66,7 @@ import Testing
 
     // MARK: Breaking rules
 
-    /// All values that break one rule of a schema, given one that breaks none.
+    /// Derives all single-rule violations from a valid example.
     private static func violations(
         _ schema: ReadJSON,
         _ example: ReadJSON,
@@ -121,7 +121,7 @@ import Testing
 }
 
 extension Operation {
-    /// Its address, about things that exist.
+    /// The operation's path, with the ids of existing resources.
     fileprivate func uri(event: String, user: String) -> String {
         var uri = path
         for name in pathNames { uri = uri.replacing("{\(name)}", with: name == "event" ? event : user) }
@@ -138,7 +138,7 @@ extension TestServer.Client {
 }
 
 extension ReadJSON {
-    /// The value as a client sends it.
+    /// The serialized value.
     var text: String { String(buffer: written.text) }
 
     private var written: JSON {

@@ -20,7 +20,7 @@ import Testing
                     path.replacing("{", with: "").replacing("}", with: ""),
                     body: "{}"
                 )
-                // The path of all keys, and keys that are named as routes are.
+                // Handles the wildcard key path, and keys whose names are also routes.
                 let described = path.replacing("**", with: "{key}")
                 guard answer.status != 405, !(path == "/v1/kv" && method != .get) else { continue }
                 guard !(path == "/v1/kv/transactions" && method != .post) else { continue }
@@ -30,8 +30,8 @@ import Testing
         }
     }
 
-    /// What the document says of refusals is checked with each answer.
-    @Test func refusalsBeforeARouteIsRunAreDescribed() async throws {
+    /// ``Contract`` checks each of these responses against the document.
+    @Test func middlewareErrorsAreDocumented() async throws {
         let query = try #require(HTTPRequest.Method("QUERY"))
         try await TestServer().test { client async throws in
             for path in ["/v1/notifications/feed", "/v1/events/5/feed"] {
@@ -40,12 +40,12 @@ import Testing
             }
             #expect(try await client.send(.delete, "/v1/kv/%zz").status == 400)
             #expect(try await client.send(.get, "/readyz?%zz").status == 400)
-            // A method that some servers know is not taken for a fault of this one.
+            // A method that only some servers support is not a server error.
             #expect(try await client.send(query, "/v1/events").status == 405)
         }
     }
 
-    @Test func operationsAndSchemasHaveNamesOfTheirOwn() async throws {
+    @Test func operationAndSchemaNamesAreUnique() async throws {
         let chapters = try await TestServer().service.chapters
         let ids = chapters.flatMap(\.operations).map(\.id)
         #expect(Set(ids).count == ids.count)
@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test func bothDocumentsNeedNoTokenAndCanBeKept() async throws {
+    @Test func bothDocumentsArePublicAndCacheable() async throws {
         try await TestServer().test { client async throws in
             for (path, type) in [("/openapi.json", "application/json"), ("/docs", "text/html; charset=utf-8")] {
                 let first = try await client.send(.get, path, [.authorization: ""])
@@ -70,8 +70,8 @@ import Testing
         }
     }
 
-    /// The page is read as it is: nothing comes from elsewhere, nothing runs, and each link leads somewhere.
-    @Test func thePageStandsByItself() async throws {
+    /// No external resources, no scripts and no broken links.
+    @Test func thePageIsSelfContained() async throws {
         try await TestServer().test { client async throws in
             let page = try await client.send(.get, "/docs", [.authorization: ""]).text
             #expect(!page.contains("<script") && !page.contains("src=") && !page.contains("url("))
@@ -83,7 +83,7 @@ import Testing
         }
     }
 
-    @Test func textStaysText() {
+    @Test func textIsEscaped() {
         var page = HTMLText()
         page.paragraphs("a < b & `<c>` \"d\"")
         #expect(page.text == "<p>a &lt; b &amp; <code>&lt;c&gt;</code> &quot;d&quot;</p>")

@@ -8,7 +8,7 @@ import Testing
 @testable import API
 @testable import APIRoutes
 
-/// Receipts and tickets as their owners get them. What stands on them is tested with the library that prints.
+/// Downloads of receipts and tickets. `PDFTests` checks their content.
 @Suite struct PDFRouteTests {
     private static func id(_ answer: APIResponse) throws -> String {
         #expect(answer.status == 201, "\(answer.text)")
@@ -19,7 +19,7 @@ import Testing
         String(decoding: answer.bytes, as: UTF8.self).contains(text)
     }
 
-    @Test func aDonorGetsTheReceiptInHisLanguage() async throws {
+    @Test func aReceiptUsesTheDonorsLanguage() async throws {
         try await TestServer(sandbox: SandboxWorld()).test { client async throws in
             let (organizer, donor) = (try await client.user("amelie"), try await client.user("berta"))
             func post(_ uri: String, as user: TestUser, _ body: String) async throws -> String {
@@ -49,7 +49,7 @@ import Testing
             #expect(receipt.bytes.starts(with: Array("%PDF-".utf8)))
             #expect(Self.has(receipt, "Receipt for your gift \(donation)") && Self.has(receipt, "/Lang (en)"))
             #expect(try await client.send(.get, uri, as: donor).bytes == receipt.bytes)
-            // Sheets of 595 × 842 points for euros, and of 612 × 792 where asked for.
+            // Pages are 595 × 842 points for euros, and 612 × 792 on request.
             #expect(Self.has(receipt, "595.276"))
             #expect(Self.has(try await client.send(.get, uri + "?size=letter", as: donor), "612 792"))
             #expect(try await client.send(.get, uri + "?size=folio", as: donor).status == 422)
@@ -69,7 +69,7 @@ import Testing
         }
     }
 
-    @Test func aReceiptIsThereOnceTheMoneyIs() async throws {
+    @Test func aReceiptRequiresASettledPayment() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let source = #""source": {"type": "card", "token": "tok_late"}"#

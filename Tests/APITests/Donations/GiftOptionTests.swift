@@ -28,7 +28,7 @@ import Testing
 
     /// Without a step, 2.9% and 30 minor units on top of 4,000 make 4,151.
     @Test(arguments: [("KWD", 10, 4_160), ("MGA", 100, 4_200)])
-    func aCoveredFeeIsRoundedUpToWhatACardCanPay(currency: String, step: Int, total: Int) async throws {
+    func aCoveredFeeIsRoundedUpToAChargeableAmount(currency: String, step: Int, total: Int) async throws {
         try await CheckoutScene.run(currency: currency) { scene in
             scene.world.limits = AmountLimits(step: Int64(step))
             let made = try await scene.donate(4_000, #", "coverFee": true"#, key: "a")
@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func theButtonSaysWhatTheFormWouldCharge() async throws {
+    @Test func theButtonShowsTheAmountToBeCharged() async throws {
         try await GivingPageTests.browse { server, browser, cause in
             let labels = [
                 ("own=0.500", "Give $0.50"), ("own=25,-", "Give $25"), ("own=12%2050", "Give"), ("own=12.345", "Give"),

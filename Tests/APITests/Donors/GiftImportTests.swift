@@ -100,7 +100,7 @@ import Testing
         }
     }
 
-    @Test func whatIsNoTableOrIsAbandonedLeavesNothing() async throws {
+    @Test func invalidAndAbandonedImportsLeaveNothing() async throws {
         try await DonorWorld.run { world in
             for file in ["", "PK\u{3}\u{4}a,b\nc,d", "one column\nonly"] {
                 #expect(try await world.upload(file.utf8).status == 422)

@@ -102,7 +102,7 @@ import Testing
         }
     }
 
-    @Test func onlyApprovedOrganizersAreListedAndOthersAreToldWhy() async throws {
+    @Test func onlyApprovedOrganizersAreListedAndOthersSeeTheReason() async throws {
         try await Site.test(policy: Self.approvedOnly) { site async throws in
             let (visitor, organizer) = (Browser(site.client.client), try await site.browser(site.olga))
             for page in ["/", "/?q=well"] { #expect(try await !visitor.open(page).text.contains("Tamale")) }

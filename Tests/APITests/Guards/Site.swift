@@ -22,7 +22,7 @@ struct Site: Sendable {
 
     static let eventName = "A well for Tamale"
 
-    /// Records what is sent, and replies as a test tells it to.
+    /// Records outbound calls, and returns scripted results.
     final class RecordingTransport: OutboundTransport {
         let mailResult = NIOLockedValueBox(CallResult.done)
         let accepted = NIOLockedValueBox<[OutgoingMail]>([])

@@ -11,7 +11,7 @@ import Testing
 @testable import APIKit
 @testable import APIPages
 
-/// What a token or a link reaches, over every route and page that the router has.
+/// Checks the access of guest tokens and links to every route and page.
 @Suite struct GuestIsolationTests {
     /// Only the owner's records contain these.
     private static let secrets = ["Vera Verity", "For my aunt"]
@@ -146,13 +146,13 @@ import Testing
     @Test func aKnownAddressGetsTheSameResponseAsANewOne() async throws {
         try await GuestScene.run { scene in
             _ = try await scene.history(scene.visit())
-            // A donor's address, an account's, and one that nobody has used.
+            // A donor's address, an account's, and an unused one.
             for address in [GuestScene.address, "olga@example.org", "nemo@example.org"] {
                 let answer = try await scene.send(.post, "/v1/guests", "", #"{"name": "M", "email": "\#(address)"}"#)
                 #expect(answer.status == 201 && answer.json.object?.keys.sorted() == ["accessToken"])
                 let token = try #require(answer.json["accessToken"].string)
                 let pass = try #require(scene.server.tokens.guests.pass(in: token[...]))
-                // A minted id would tell the age of the guest user.
+                // A minted id would reveal the age of the guest user.
                 #expect(pass.user.isGuest && pass.mark.name == "M" && !pass.mark.isConfirmed)
                 let asked = try await scene.send(.post, "/v1/guests/sign-in-links", "", #"{"email": "x\#(address)"}"#)
                 #expect(asked.status == 202)
@@ -160,7 +160,7 @@ import Testing
         }
     }
 
-    @Test func theIDDoesNotTellAfterAWeekWhetherAnAddressHasGiven() async throws {
+    @Test func theIDDoesNotRevealAfterAWeekWhetherAnAddressHasDonated() async throws {
         try await GuestScene.run { scene in
             _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
             func ids() async throws -> [UserID?] {

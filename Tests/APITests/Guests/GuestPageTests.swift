@@ -141,7 +141,7 @@ import Testing
         }
     }
 
-    /// The limiter's clock stands still, so all of them arrive at the same instant.
+    /// The limiter's clock is frozen, so all of them arrive at the same instant.
     @Test func aHallBehindOneAddressIsAdmitted() async throws {
         try await GuestScene.run { scene in
             for _ in 0..<1_200 { _ = try await scene.visit() }

@@ -161,7 +161,7 @@ struct GuestScene: Sendable {
 
     func token(of link: String) async throws -> String { try #require(try await open(link).json["accessToken"].string) }
 
-    /// Asks for a sign-in link, and returns the newest.
+    /// Requests a sign-in link, and returns the newest.
     func signInLink() async throws -> String {
         let asked = try await send(.post, "/v1/guests/sign-in-links", "", #"{"email": "\#(Self.address)"}"#)
         #expect(asked.status == 202)

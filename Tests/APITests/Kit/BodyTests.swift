@@ -5,7 +5,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// How declared bodies are read, and what they say of themselves.
+/// Decoding and schema generation of declared bodies.
 @Suite struct BodyTests {
     private struct Pledge: Equatable {
         let event: EventID
@@ -35,7 +35,7 @@ import Testing
         return (pledge, errors.all)
     }
 
-    @Test func aBodyWithoutFaultsIsRead() throws {
+    @Test func aValidBodyIsDecoded() throws {
         let (pledge, errors) = try read(
             #"{"amount": 5, "eventId": "7", "note": null, "days": ["2028-02-29"], "role": "owner", "public": true}"#
         )
@@ -46,7 +46,7 @@ import Testing
         )
     }
 
-    @Test func allFaultsAreToldAtOnceWithTheirPlaces() throws {
+    @Test func allValidationErrorsAreReportedWithPointers() throws {
         let (pledge, errors) = try read(
             #"{"amount": 0, "note": "a", "days": ["2028-02-29", "2027-02-29", 5], "role": "king", "~/": 1}"#
         )
@@ -59,17 +59,17 @@ import Testing
         #expect(errors.map(\.code) == codes)
     }
 
-    @Test func aRuleAboutSeveralMembersIsLookedAtLast() throws {
+    @Test func crossFieldRulesAreCheckedLast() throws {
         #expect(try read(#"{"amount": 13, "eventId": "7"}"#).1.map(\.code) == ["unlucky"])
         #expect(try read(#"{"amount": 13, "eventId": 7}"#).1.map(\.code) == ["invalid"])
     }
 
-    @Test func manyFaultsAreNotAllTold() throws {
+    @Test func theNumberOfValidationErrorsIsLimited() throws {
         let members = (0..<5_000).map { "\"a\($0)\": 1" }.joined(separator: ",")
         #expect(try read("{\(members)}").1.count == ValidationErrors.limit)
     }
 
-    @Test func aBodyDescribesItself() throws {
+    @Test func aBodyGeneratesItsSchema() throws {
         let (schema, example) = Body.describe(Pledge.read)
         let json = ReadJSON(Array(schema.json.text.readableBytesView))
         #expect(json["required"] == .array([.string("eventId"), .string("amount")]))
@@ -77,12 +77,12 @@ import Testing
         #expect(json["properties"]["amount"]["maximum"].int == 1_000_000_000_000_000)
         #expect(json["properties"]["note"]["type"] == .array([.string("string"), .string("null")]))
         #expect(json["properties"]["days"]["items"]["format"].string == "date")
-        // What it shows as an example, it takes.
+        // The generated example is valid.
         var errors = ValidationErrors()
         #expect(Body.read(example, &errors, Pledge.read) != nil && errors.isEmpty)
     }
 
-    @Test func aChangeTellsAbsentFromNull() throws {
+    @Test func aPatchDistinguishesAbsentFromNull() throws {
         struct Edit {
             let name: String?
             let note: Change<String>

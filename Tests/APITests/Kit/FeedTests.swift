@@ -14,7 +14,7 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct FeedTests {
     private static let number = ResponseSchema<Int64>.integer
 
-    /// A feed that counts on from the last number that was seen, three at a time, and then goes on or ends.
+    /// A feed that sends the three numbers after the last event id, and then stays open or ends.
     private static func router(isEndless: Bool) -> Router<APIContext> {
         let router = Router(context: APIContext.self)
         let route = Route(.get("/feed"), "Counts.", for: .nobody, reply: .events(number)) { call in
@@ -34,7 +34,7 @@ import Testing
         return router
     }
 
-    @Test func aClientGoesOnWhereItWas() async throws {
+    @Test func aClientResumesFromItsLastEventID() async throws {
         try await Application(router: Self.router(isEndless: false)).test(.live) { client in
             let first = try await client.executeRequest(uri: "/feed", method: .get, headers: [:], body: nil)
             #expect(first.headers[.contentType] == "text/event-stream")
@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    @Test func feedsEndAtOnceWhenTheServerDoes() async throws {
+    @Test func feedsEndImmediatelyOnShutdown() async throws {
         let (ports, port) = AsyncStream.makeStream(of: Int.self)
         let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
         let application = Application(

@@ -78,7 +78,7 @@ import Testing
         }
     }
 
-    @Test func thePickerMakesRulesAndNamesWhatDoesNotFit() async throws {
+    @Test func thePickerBuildsRulesAndReportsInvalidChoices() async throws {
         let start = try #require(LocalDateTime("2027-03-30T10:00"))
         let zone = try #require(NamedTimeZone("Europe/Berlin"))
         let rules: [(fields: [String: String], rule: String)] = [

@@ -18,7 +18,7 @@ extension RouteAccess.Part {
             "PUT /v1/meetings/:meeting/rsvp": .users(foreign: 404),
             "GET /v1/meetings/:meeting/feedback": .users(foreign: 404),
             "PUT /v1/meetings/:meeting/feedback": .users(foreign: 404),
-            // The token says who asks.
+            // The token in the path identifies the caller.
             "GET /v1/rsvps/:token": .everybody, "PUT /v1/rsvps/:token": .everybody,
             "PUT /v1/rsvps/:token/feedback": .everybody,
             "GET /v1/rsvps/:token/calendar.ics": .everybody, "GET /v1/calendars/:token": .everybody,

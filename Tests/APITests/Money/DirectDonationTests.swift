@@ -6,15 +6,15 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Gifts are answered on their connection's thread where one commit is enough, the others by the route: nobody may be able to
-/// tell.
+/// A donation that needs only one commit takes the fast path, on the connection's thread. Its responses must be
+/// indistinguishable from the router's.
 @Suite(.timeLimit(.minutes(1))) struct DirectDonationTests {
-    /// What differs from request to request.
+    /// Headers that differ between requests.
     private static let volatileHeaders: Set<HTTPField.Name> = [
         .requestID, .date, .rateLimit, .location, .idempotentReplayed, .contentLength,
     ]
 
-    /// A live server where everybody is known already, an event, and some money.
+    /// A live server with verified tokens, an event and a funded wallet.
     private func withServer(
         _ script: @Sendable (MoneyServer, MoneyServer.Client, _ event: String) async throws -> Void
     ) async throws {
@@ -30,7 +30,7 @@ import Testing
         #"{"allocations": [{"eventId": "\#(event)", "amount": \#(amount)}], "currency": "USD", "source": {"type": "wallet"}}"#
     }
 
-    /// Asks both ways, each under a key of its own, and returns the direct answer.
+    /// Uses a separate idempotency key for each path, and returns the fast path's response.
     private func sendOnBothPaths(
         _ server: MoneyServer,
         _ client: MoneyServer.Client,
@@ -40,7 +40,7 @@ import Testing
         let before = server.model.directCommits
         let direct = try await client.send(.post, "/v1/donations", key: "direct \(key)", body: body)
         #expect(server.model.directCommits == before + 1)
-        // Whoever names his request goes the long way.
+        // An explicit request id bypasses the fast path.
         let routed = try await client.send(
             .post,
             "/v1/donations",
@@ -67,7 +67,7 @@ import Testing
 
     private static func withoutIDs(_ text: String) -> String { text.replacing(/"[0-9]+"/, with: "id") }
 
-    @Test func giftsAreAnsweredTheSameBothWays() async throws {
+    @Test func responsesMatchOnBothPaths() async throws {
         try await withServer { server, client, event async throws in
             let given = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
             #expect(given.status == 201 && given.json["amount"].int == 300)
@@ -84,7 +84,7 @@ import Testing
         }
     }
 
-    @Test func refusalsAreTheSameBothWaysAndStay() async throws {
+    @Test func refusalsMatchOnBothPathsAndAreReplayed() async throws {
         try await withServer { server, client, event async throws in
             #expect(try await sendOnBothPaths(server, client, key: "1", body: Self.body("123456", 1)).status == 422)
             let poor = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
@@ -103,7 +103,7 @@ import Testing
         (FailureOdds(unknownWithoutEffect: 1_000), 504, "outcome-unknown"),
         (FailureOdds(noLeader: 1_000), 503, "no-leader"), (FailureOdds(overloaded: 1_000), 503, "overloaded"),
     ])
-    func failuresAreTheSameBothWays(odds: FailureOdds, status: Int, code: String) async throws {
+    func failuresMatchOnBothPaths(odds: FailureOdds, status: Int, code: String) async throws {
         try await withServer { server, client, event async throws in
             server.model.failures = odds
             let failed = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 4))
@@ -118,8 +118,8 @@ import Testing
         }
     }
 
-    /// The answer to the first commit is lost: whether it took effect or not, the gift is there once and its donor hears so.
-    @Test func whatWasLostIsFound() async throws {
+    /// Whether or not the first commit took effect, the donation exists once and is acknowledged.
+    @Test func lostCommitResponsesDonateOnce() async throws {
         try await withServer { server, client, event async throws in
             for (number, odds) in [
                 FailureOdds(unknownWithEffect: 300), FailureOdds(unknownWithoutEffect: 300),
@@ -130,7 +130,7 @@ import Testing
                     let key = "\(number)-\(gift)"
                     var answer = try await client.send(.post, "/v1/donations", key: key, body: Self.body(event, 1))
                     server.model.failures = .none
-                    // A second copy is told of the first, whatever was said of that.
+                    // A retry resolves the first attempt, after any error.
                     if answer.status != 201 {
                         answer = try await client.send(.post, "/v1/donations", key: key, body: Self.body(event, 1))
                     }
@@ -143,7 +143,7 @@ import Testing
         }
     }
 
-    @Test func whatIsOutOfTheOrdinaryGoesTheLongWay() async throws {
+    @Test func unusualRequestsBypassTheFastPath() async throws {
         try await withServer { server, client, event async throws in
             let body = Self.body(event, 1)
             func status(_ body: String, key: String? = "k", _ headers: HTTPFields = [:]) async throws -> Int {
@@ -162,7 +162,7 @@ import Testing
         }
     }
 
-    @Test func whoHasLoggedOutGivesNothing() async throws {
+    @Test func aRevokedSessionCannotDonate() async throws {
         let server = try await TestServer()
         try await server.test(.live) { client async throws in
             let (donor, organizer) = (try await client.user("ada"), try await client.user("grace"))
@@ -177,7 +177,7 @@ import Testing
             #expect(try await send("/v1/wallet/top-ups", "a", money).status == 201)
             #expect(try await send("/v1/donations", "1", body).status == 201)
             #expect(server.backend.directCommits == 1)
-            // What this node knows is too old: the store is asked.
+            // The node's revocation view is stale, so it checks the store.
             server.advance(seconds: 2)
             #expect(try await send("/v1/donations", "2", body).status == 201)
             #expect(server.backend.directCommits == 1)

@@ -6,9 +6,9 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// What a donor is told is the same, whether it was written in the short way or by its shape.
+/// The fast encoder and the schema must produce the same donation response.
 @Suite struct DonationResponseTests {
-    /// A donation as it lies in the store: only the domain makes them.
+    /// Encodes a stored donation, because only the domain can construct one.
     private struct StoredDonation: Record {
         var legs = 1
         var isAnonymous = false
@@ -51,7 +51,7 @@ import Testing
             }
         }
 
-        /// Looks that the answer is that of the shape; returns whether it was written in the short way.
+        /// Checks that the response matches the schema's, and returns whether the fast encoder wrote it.
         func isPlain() throws -> Bool {
             let made = try Donation(encoded: encoded)
             let bySchema = Array(DonationSchemas.donation.text(RecordResponse(made)).readableBytesView)
@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    @Test func answersAreTheSameHoweverTheyAreWritten() throws {
+    @Test func bothEncodersProduceTheSameResponse() throws {
         var given = StoredDonation()
         for legs in 1...3 {
             given.legs = legs

@@ -6,7 +6,7 @@ import Testing
 @testable import APIKit
 
 @Suite struct DonationRouteTests {
-    @Test func aGiftIsSeenEverywhereItShouldBe() async throws {
+    @Test func aDonationAppearsInEveryView() async throws {
         try await MoneyServer().test { client async throws in
             let (a, b) = (try await client.event(), try await client.event())
             _ = try await client.topUp(1_000, key: "a")
@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    @Test func aReplayIsTheSameAnswer() async throws {
+    @Test func aReplayReturnsTheSameResponse() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func whatIsInTheWayIsToldAgain() async throws {
+    @Test func refusalsAreReplayed() async throws {
         try await MoneyServer().test { client async throws in
             let (open, closed) = (try await client.event(), try await client.event())
             #expect(try await client.send(.post, "/v1/events/\(closed)/close", as: .organizer).status == 200)
@@ -61,7 +61,7 @@ import Testing
         }
     }
 
-    @Test func aGiftThatBreaksARuleIsRefusedWithItsPlace() async throws {
+    @Test func validationErrorsNameTheirField() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let (usd, jpy) = (try await client.event(), try await client.event("JPY"))
@@ -150,7 +150,7 @@ import Testing
         }
     }
 
-    @Test func aLostAnswerLeadsToItsOutcome() async throws {
+    @Test func anUnknownOutcomeHasALocationToPoll() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let event = try await client.event()
@@ -173,7 +173,7 @@ import Testing
         }
     }
 
-    @Test func whatDidNotHappenIsToldSo() async throws {
+    @Test func aMissingLeaderIsARetryable503() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let event = try await client.event()
@@ -183,9 +183,9 @@ import Testing
         }
     }
 
-    // MARK: Who may see what
+    // MARK: Visibility
 
-    @Test func anAnonymousGiftRevealsItsGiverToNobody() async throws {
+    @Test func anAnonymousDonationHidesItsDonor() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
@@ -204,7 +204,7 @@ import Testing
         }
     }
 
-    @Test func aNamedGiftIsNamedToTheOrganizerOnly() async throws {
+    @Test func onlyTheOrganizerSeesANamedDonor() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
@@ -218,7 +218,7 @@ import Testing
         }
     }
 
-    @Test func othersMoneyIsNotThere() async throws {
+    @Test func otherUsersMoneyIsNotFound() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             let topUp = try #require(try await client.topUp(10, key: "a").json["id"].string)
@@ -239,7 +239,7 @@ import Testing
         }
     }
 
-    @Test func whoDoesNotSayWhoHeIsSeesWhatIsPublicOnly() async throws {
+    @Test func unauthenticatedCallersSeeOnlyPublicData() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             let guarded: [(HTTPRequest.Method, String)] = [
@@ -272,7 +272,7 @@ import Testing
         }
     }
 
-    @Test func totalsAreSeenAsTheyWere() async throws {
+    @Test func totalsSupportHistoricalReads() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")

@@ -6,7 +6,7 @@ import Testing
 @testable import APIKit
 
 @Suite struct EventRouteTests {
-    @Test func anEventIsMadeReadAndChanged() async throws {
+    @Test func anEventIsCreatedReadAndUpdated() async throws {
         try await MoneyServer().test { client async throws in
             let body = """
                 {"name": "Run for the well", "description": "Ten miles", "currency": "USD",
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test func aChangeMustNameTheVersionThatItIsAbout() async throws {
+    @Test func anUpdateRequiresIfMatch() async throws {
         try await MoneyServer().test { client async throws in
             let id = try await client.event()
             let body = #"{"name": "Other"}"#
@@ -74,7 +74,7 @@ import Testing
         }
     }
 
-    @Test func anIllegalStepTellsTheLegalOnes() async throws {
+    @Test func anIllegalTransitionListsTheLegalOnes() async throws {
         try await MoneyServer().test { client async throws in
             let id = try await client.event()
             let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
@@ -89,7 +89,7 @@ import Testing
         }
     }
 
-    @Test func aKeyIsHonouredWhereItIsGiven() async throws {
+    @Test func anOptionalIdempotencyKeyIsHonoured() async throws {
         try await MoneyServer().test { client async throws in
             let body = #"{"name": "A", "currency": "USD"}"#
             let first = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
@@ -129,7 +129,7 @@ import Testing
         (#"{"name": "A", "currency": "USD", "status": "open"}"#, "/status"),
         (#"{"name": "A", "name": "B", "currency": "USD"}"#, "/name"),
     ])
-    func anEventThatMakesNoSenseIsRefusedWithItsPlace(body: String, pointer: String) async throws {
+    func validationErrorsNameTheirField(body: String, pointer: String) async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             for key in [nil, "e"] {
@@ -152,7 +152,7 @@ import Testing
         }
     }
 
-    @Test func eventsAreFoundByWhatTheyAre() async throws {
+    @Test func eventsAreFilteredAndSearched() async throws {
         try await MoneyServer().test { client async throws in
             let (open, closed) = (try await client.event(), try await client.event("EUR"))
             _ = try await client.send(.post, "/v1/events/\(closed)/close", as: .organizer)
@@ -172,7 +172,7 @@ import Testing
         }
     }
 
-    @Test func aPageEndsWhereItIsLargeEnough() async throws {
+    @Test func pagesAreLimitedInBytes() async throws {
         try await MoneyServer().test { client async throws in
             var made: [String] = []
             for _ in 0..<60 { made.append(try await client.largeEvent()) }
@@ -190,8 +190,8 @@ import Testing
         }
     }
 
-    /// Whoever makes something is told of it, however large the answer.
-    @Test func readersWhoseAnswerHasNoRoomAreRefused() async throws {
+    /// A write always gets its response, however large.
+    @Test func readsBeyondTheMemoryBudgetAreRefused() async throws {
         try await MoneyServer(heldBytesLimit: 50_000).test { client async throws in
             for _ in 0..<3 { _ = try await client.largeEvent() }
             let refused = try await client.send(.get, "/v1/events", as: nil)

@@ -4,9 +4,9 @@ import Testing
 
 @testable import API
 
-/// What is refused before anybody looks at what it asks for: nothing of it happens, and its key stays free.
+/// A request that is rejected before its handler runs has no effect, and leaves its idempotency key unused.
 @Suite struct MoneyBodyTests {
-    /// A request that moves money, or makes where it goes to, and a word in its body.
+    /// A request that moves money or creates an event, and a substring of its body.
     private struct Sent {
         let uri: String
         let body: String
@@ -26,8 +26,7 @@ import Testing
         ]
     }
 
-    /// Sends what a test makes of each request, and looks that nothing has changed; then the request itself, with the
-    /// same key.
+    /// Sends each request through `change` and checks that it has no effect. Then sends the original with the same key.
     private func expectNoEffect(
         status: Int,
         code: String,
@@ -53,7 +52,7 @@ import Testing
             [0xFF], [0xC0, 0x80], [0xED, 0xA0, 0x80], [0xF4, 0x90, 0x80, 0x80], [0xE2, 0x82], [0x80],
         ] as [[UInt8]]
     )
-    func bytesThatAreNoText(_ bytes: [UInt8]) async throws {
+    func invalidUTF8IsRefused(_ bytes: [UInt8]) async throws {
         try await expectNoEffect(status: 400, code: "malformed-json") { client, uri, body, word in
             let parts = body.split(separator: word, maxSplits: 1, omittingEmptySubsequences: false)
             let broken = Array(parts[0].utf8) + bytes + Array(parts[1].utf8)
@@ -62,20 +61,20 @@ import Testing
     }
 
     @Test(arguments: ["text/plain", "application/x-www-form-urlencoded", "application/jsonp", "multipart/form-data"])
-    func whatDoesNotSayThatItIsJSON(type: String) async throws {
+    func otherMediaTypesAreRefused(type: String) async throws {
         try await expectNoEffect(status: 415, code: "unsupported-media-type") { client, uri, body, _ in
             try await client.send(.post, uri, key: "a", [.contentType: type], body: body)
         }
     }
 
     @Test(arguments: ["", String(repeating: "k", count: 256)])
-    func aKeyThatIsNone(key: String) async throws {
+    func invalidIdempotencyKeysAreRefused(key: String) async throws {
         try await expectNoEffect(status: 400, code: "idempotency-key-missing") { client, uri, body, _ in
             try await client.send(.post, uri, key: key, body: body)
         }
     }
 
-    @Test func withoutAKeyNoMoneyMoves() async throws {
+    @Test func movingMoneyRequiresAnIdempotencyKey() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let event = try await client.event()
@@ -89,10 +88,10 @@ import Testing
         }
     }
 
-    // MARK: Moments
+    // MARK: Timestamps
 
     @Test(arguments: ["2100-01-01T00:00:00Z", "2999-12-31T23:59:59.999Z", "18446744073709551615"])
-    func nobodySeesTheFuture(at moment: String) async throws {
+    func futureTimestampsAreRefused(at moment: String) async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             for uri in Self.seenAtMoments(event) {
@@ -105,7 +104,7 @@ import Testing
     }
 
     @Test(arguments: ["1969-12-31T23:59:59Z", "yesterday", "-1", "18446744073709551616", "", "2027-02-30T00:00:00Z"])
-    func whatIsNoMomentIsRefused(at moment: String) async throws {
+    func invalidTimestampsAreRefused(at moment: String) async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
             for uri in Self.seenAtMoments(event) {

@@ -12,7 +12,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// The API with the services of money over a model store, and three people who may ask.
+/// The API with the money services on a model store, and a fixed set of callers.
 struct MoneyServer {
     let model = ModelBackend()
     let services: Services
@@ -20,7 +20,6 @@ struct MoneyServer {
     let tokens: AccessTokens
     let service: HTTPService
 
-    /// Who asks.
     enum Person: String, CaseIterable, Sendable {
         case donor = "7"
         case stranger = "8"
@@ -29,7 +28,7 @@ struct MoneyServer {
 
         var id: UserID { UserID(UInt64(rawValue) ?? 0) }
 
-        /// As an operator's account, which needs no records.
+        /// An operator account, which needs no stored records.
         var account: Account {
             get throws {
                 Account(
@@ -42,7 +41,6 @@ struct MoneyServer {
         }
     }
 
-    /// Nobody acts for organizations here.
     struct NoOrganizers: Organizers {
         func mayOrganize(
             _ user: UserID,
@@ -51,7 +49,7 @@ struct MoneyServer {
         ) async throws(TransactionError) -> Bool { false }
     }
 
-    /// - Parameter sandbox: The payment gateway; nil where cards pay for top-ups only, as the built-in one takes them.
+    /// - Parameter sandbox: The payment gateway; nil for the built-in one, which supports only top-ups.
     init(heldBytesLimit: Int? = nil, sandbox: SandboxWorld? = nil) async throws {
         tokens = await AccessTokens(keys: try TokenKeys.generate(), cluster: "test", now: { 1_800_000_000 })
         let sessions = Sessions(
@@ -138,7 +136,7 @@ struct MoneyServer {
             return answer
         }
 
-        /// An event that is as large as events get.
+        /// Creates an event of the maximum size.
         func largeEvent() async throws -> String {
             let text = String(repeating: "\u{1F3D7}", count: 5_000)
             let body = #"{"name": "A well", "currency": "USD", "description": "\#(text)"}"#
@@ -147,7 +145,7 @@ struct MoneyServer {
             return try #require(answer.json["id"].string)
         }
 
-        /// An event that takes gifts in dollars.
+        /// Creates an event that accepts donations.
         func event(_ currency: String = "USD") async throws -> String {
             let body = #"{"name": "A well for the village", "currency": "\#(currency)"}"#
             let answer = try await send(.post, "/v1/events", as: .organizer, body: body)

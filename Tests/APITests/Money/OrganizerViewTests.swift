@@ -3,9 +3,9 @@ import Testing
 
 @testable import API
 
-/// Who sees what an organization's event was given: who acts for the organization, whoever once made the event.
+/// Donors of an organization's event are visible to its current organizers, regardless of the event's creator.
 @Suite struct OrganizerViewTests {
-    @Test func whoLeavesTheOrganizationLeavesItsGiversToo() async throws {
+    @Test func leavingAnOrganizationRevokesAccessToItsDonors() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let owner = try await client.user("olga")
@@ -47,7 +47,7 @@ import Testing
             #expect(try await client.send(.put, members + successor.id, as: owner, body: role).status == 200)
             try await expect(manager, sees: false)
             try await expect(successor, sees: true)
-            // Looking back does not give back what somebody could see then.
+            // Historical reads use current permissions.
             try await expect(manager, sees: false, at: then)
             try await expect(successor, sees: true, at: then)
         }

@@ -6,7 +6,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// What the short way reads in a gift's body, the long way reads alike.
+/// The fast parser of donation bodies must agree with the full parser.
 @Suite struct PlainGiftTests {
     private static func inFull(_ body: [UInt8]) -> (request: GiftRequest, digest: [UInt8])? {
         var errors = ValidationErrors()
@@ -29,7 +29,7 @@ import Testing
           "allocations": [ {"eventId": "1", "amount": 1} , {"eventId": "2", "amount": 1000000000000000} ]}\t\r\n
         """,
     ])
-    func usualBodiesAreReadInTheShortWay(text: String) throws {
+    func commonBodiesUseTheFastParser(text: String) throws {
         let body = Array(text.utf8)
         let found = PlainGift.read(body.span)
         let plain = try #require(found)
@@ -55,7 +55,7 @@ import Testing
         #""message": "a\#u{7F}""#, #""message": "\#(String(repeating: "m", count: 501))""#, #""anonimous": true"#,
     ]
 
-    @Test func whatIsReadInTheShortWayIsReadAlikeInTheLongOne() {
+    @Test func bothParsersAgreeOnRandomBodies() {
         var random = RandomRequests(seed: 5)
         var count = 0
         for _ in 0..<20_000 {

@@ -11,7 +11,7 @@ import Testing
 @Suite struct TotalsBatcherTests {
     private static let usd = Currency("USD") ?? { preconditionFailure("the dollar is a currency") }()
 
-    @Test func whoComesWhileOthersAreToldSharesTheNextRead() async throws {
+    @Test func callersDuringAReadShareTheNextBatch() async throws {
         let reads = NIOLockedValueBox<[[EventID]]>([])
         let (gate, opener) = AsyncStream<Void>.makeStream()
         let batcher = TotalsBatcher { events in
@@ -35,7 +35,7 @@ import Testing
                 await #expect(throws: DomainError.notFound) { try await batcher.totals(of: EventID(9)) }
                 return 0
             }
-            // Each of them has asked by now, and nobody was told.
+            // Lets all callers enqueue while the first read is blocked.
             for _ in 0..<1_000 { await Task.yield() }
             opener.finish()
             let sum = try await group.reduce(0, +)
@@ -46,7 +46,7 @@ import Testing
         #expect(all.first == [EventID(1)] && all.count < 5)
     }
 
-    @Test func aReadThatFailsDoesNotKeepOthersFromTheirs() async throws {
+    @Test func aFailedReadDoesNotBlockLaterOnes() async throws {
         let count = NIOLockedValueBox(0)
         let batcher = TotalsBatcher { events in
             let number = count.withLockedValue { count in

@@ -6,7 +6,7 @@ import Testing
 @testable import API
 
 @Suite struct VerificationMetricsTests {
-    @Test func whatTheLastVerificationFoundIsMeasured() async throws {
+    @Test func metricsReportTheLastVerification() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             func measure(_ name: String) async throws -> Double? {

@@ -7,7 +7,7 @@ import Testing
 @testable import APIKit
 
 @Suite struct WalletRouteTests {
-    @Test func aWalletFillsAndTellsHow() async throws {
+    @Test func aTopUpAppearsInTheWallet() async throws {
         try await MoneyServer().test { client async throws in
             let empty = try await client.send(.get, "/v1/wallet")
             #expect(empty.status == 200 && empty.text == #"{"balances":[]}"#)
@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func aReplayIsTheSameAnswerAndSaysSo() async throws {
+    @Test func aReplayIsIdenticalAndMarked() async throws {
         try await MoneyServer().test { client async throws in
             let first = try await client.topUp(5, key: "a")
             #expect(first.headers[.idempotentReplayed] == nil)
@@ -35,7 +35,7 @@ import Testing
             #expect(again.status == 201 && again.bytes == first.bytes)
             #expect(again.headers[.idempotentReplayed] == "true")
             #expect(again.headers[.location] == first.headers[.location])
-            // The same body, written otherwise.
+            // An equivalent encoding counts as the same body.
             let otherwise = try await client.send(
                 .post,
                 "/v1/wallet/top-ups",
@@ -48,7 +48,7 @@ import Testing
         }
     }
 
-    @Test func whatIsDeclinedIsToldAgain() async throws {
+    @Test func aDeclineIsReplayed() async throws {
         try await MoneyServer().test { client async throws in
             let first = try await client.topUp(5, "tok_declined", key: "a")
             #expect(first.status == 402 && first.code == "payment-declined")
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test(arguments: ["tok_late", "tok_timeout", "tok_twice"])
-    func whatIsNotKnownYetCanBeLookedUp(source: String) async throws {
+    func aProcessingTopUpCanBePolled(source: String) async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let first = try await client.topUp(5, source, key: "a")
@@ -95,7 +95,7 @@ import Testing
         (#"{"amount": 5, "currency": "USD", "source": "tok_ok", "fee": 1}"#, "/fee"),
         (#"{"amount": 5, "amount": 6, "currency": "USD", "source": "tok_ok"}"#, "/amount"), ("[]", ""), ("5", ""),
     ])
-    func aBodyThatBreaksARuleIsRefusedWithItsPlace(body: String, pointer: String) async throws {
+    func validationErrorsNameTheirField(body: String, pointer: String) async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
@@ -110,7 +110,7 @@ import Testing
         #"{"a": "\ud800"}"#, #"{"a": "\udc00\ud800"}"#, "{\"a\": \"\u{1}\"}", #"{"a" 1}"#, #"{"a": 1,}"#, "[1,]",
         "nul", #"{"a": tru}"#, "\u{FEFF}\u{FEFF}{}", String(repeating: "[", count: 100),
     ])
-    func whatIsNoJSONIsRefused(body: String) async throws {
+    func malformedJSONIsRefused(body: String) async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
@@ -119,13 +119,13 @@ import Testing
         #expect(server.model.contents.isEmpty)
     }
 
-    @Test func bytesThatAreNoTextAreRefused() throws {
+    @Test func invalidUTF8IsRefused() throws {
         for bytes in [[0x22, 0xFF, 0x22], [0x22, 0xC0, 0x80, 0x22], [0x22, 0xED, 0xA0, 0x80, 0x22]] as [[UInt8]] {
             #expect(throws: Problem.self) { try JSONParser.parse(.init(bytes: bytes)) }
         }
     }
 
-    @Test func aPageIsNoLargerThanAskedForAndItsCursorLeadsOn() async throws {
+    @Test func pagesHonourLimitAndCursor() async throws {
         try await MoneyServer().test { client async throws in
             for number in 1...5 { _ = try await client.topUp(number, key: "\(number)") }
             let first = try await client.send(.get, "/v1/wallet/entries?limit=2").json

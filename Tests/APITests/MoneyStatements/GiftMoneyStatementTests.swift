@@ -154,7 +154,7 @@ import Testing
         let receipt = try await scene.pdf("/v1/donations/\(gift)/receipt")
         #expect(receipt.contains("Returned to you") == (books.returned > 0), "\(receipt)")
         #expect(receipt.contains("returned to you in full") == (books.kept == 0), "\(receipt)")
-        // The cause's share and the total, and then what went back and what is left.
+        // The cause's share and the total, then the returned and the remaining amount.
         var figures: [Int64] = [books.paid, books.paid]
         if books.returned > 0 { figures += [books.returned, books.kept] }
         #expect(Dollars.figures(in: receipt) == figures, "\(receipt)")
@@ -177,7 +177,7 @@ import Testing
 
         documents.append(try await scene.pdf("/v1/users/me/statements/\(scene.organization)"))
         documents.append(try await scene.pdf("/v1/users/me/donations/statement"))
-        // The gift, what went back if anything did, and the total.
+        // The gift, the returned amount if any, and the total.
         let figures: [Int64] =
             books.returned > 0 ? [books.paid, books.returned, books.kept] : [books.paid, books.kept]
         for document in documents { #expect(Dollars.figures(in: document) == figures, "\(document)") }

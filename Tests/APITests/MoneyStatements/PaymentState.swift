@@ -1,4 +1,4 @@
-/// What can become of a gift or a reservation of 40 dollars.
+/// The possible states of a gift or a reservation of 40 dollars.
 enum PaymentState: CaseIterable {
     case paid, partlyRefunded, refunded, refundedToWallet
     /// The card could not take the refund, so it went to the wallet.

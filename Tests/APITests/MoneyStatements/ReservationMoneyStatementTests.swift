@@ -37,7 +37,7 @@ import Testing
         }
     }
 
-    @Test func givingATicketBackPromisesOnlyWhatIsLeftOfThePayment() async throws {
+    @Test func returningATicketPromisesOnlyTheRestOfThePayment() async throws {
         try await StatementScene.run { scene in
             let sale = try await Self.buy(for: .paid, scene)
             try await scene.post(sale.refunds, #"{"amount": 3000}"#, as: scene.site.olga)

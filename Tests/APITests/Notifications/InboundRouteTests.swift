@@ -6,7 +6,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// `/v1/inbound`, which believes whoever has the secret.
+/// `/v1/inbound`, which authenticates by a shared secret.
 @Suite struct InboundRouteTests {
     private static let mail = "Subject: Hello\r\n\r\nNobody reads this.\r\n"
     private static let secret = TestServer.inboundSecret
@@ -17,13 +17,13 @@ import Testing
         return headers
     }
 
-    /// - Parameter age: In seconds. Usually it is from the future, as far as that is allowed: beside so many other tests it may
-    ///   arrive after minutes.
+    /// - Parameter age: In seconds. The default is almost as far in the future as allowed, because parallel tests may
+    ///   delay the request by minutes.
     private static func sign(_ text: String = mail, secret: String = secret, age: Int64 = -290) -> String {
         BodySignature.value(for: Array(text.utf8), secret: secret, at: WallClock.now() / 1_000 - age)
     }
 
-    @Test func aSignedMailIsTaken() async throws {
+    @Test func aSignedMailIsAccepted() async throws {
         try await TestServer().test { client async throws in
             for signature in [
                 Self.sign(), Self.sign() + ",v1=00,v0=1",
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test func othersAreRefused() async throws {
+    @Test func badSignaturesAreRefused() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let before = server.backend.contents
@@ -54,8 +54,8 @@ import Testing
         }
     }
 
-    /// As anybody can make it: `printf '1772366400.hello' | openssl dgst -sha256 -hmac secret`.
-    @Test func theSignatureIsThatOfOtherPrograms() {
+    /// Generated with `printf '1772366400.hello' | openssl dgst -sha256 -hmac secret`.
+    @Test func theSignatureMatchesOpenSSL() {
         let known = "t=1772366400,v1=aa4ee355b1e689c930c2e19f65e44d4619169321dad82c1e45f7e8fe53d5e35a"
         #expect(BodySignature.value(for: Array("hello".utf8), secret: "secret", at: 1_772_366_400) == known)
         for (age, holds) in [(0, true), (300, true), (-300, true), (301, false), (-301, false)] as [(Int64, Bool)] {

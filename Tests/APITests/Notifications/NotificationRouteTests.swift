@@ -6,11 +6,11 @@ import Testing
 @testable import APIRoutes
 @testable import DomainCore
 
-/// Notifications, webhooks and password resets as their callers see them.
+/// The routes of notifications, webhooks and password resets.
 @Suite struct NotificationRouteTests {
     private static let settings = "/v1/users/me/notification-settings"
 
-    @Test func aUserIsToldInTheChosenLanguageAndMarksItAsRead() async throws {
+    @Test func notificationsAreLocalizedAndMarkedAsRead() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
@@ -69,7 +69,7 @@ import Testing
         }
     }
 
-    @Test func aResetSaysTheSameForNamesThatNobodyHas() async throws {
+    @Test func aResetDoesNotRevealWhetherAUserExists() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             _ = try await client.user("amelie")

@@ -6,7 +6,7 @@ import Testing
 @testable import APIPages
 
 @Suite struct AccountPageTests {
-    @Test func settingsAreKeptAndWrongOnesExplained() async throws {
+    @Test func settingsAreSavedAndValidated() async throws {
         try await TestServer().browse { browser async throws in
             try await browser.signUp("ada")
             let form = try await browser.open("/me/settings").form()
@@ -18,7 +18,7 @@ import Testing
             let again = try saved.form("/me/settings")
             #expect(again.fields["phone"] == "+4930901820" && again.fields["language"] == "de")
             #expect(again.fields["location"] == "Łódź")
-            // What was seen before somebody else's change changes nothing.
+            // A stale form changes nothing.
             let stale = try await browser.send(form, ["name": "Eva"])
             #expect(stale.status == 412)
             #expect(try stale.form("/me/settings").fields["name"] == "Eva")
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func anotherPasswordEndsOtherSessions() async throws {
+    @Test func aPasswordChangeEndsOtherSessions() async throws {
         try await TestServer().browse { browser async throws in
             try await browser.signUp("ada")
             let first = browser.session
@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func ownPagesAreForTheirOwners() async throws {
+    @Test func personalPagesRequireTheirOwner() async throws {
         try await TestServer().browse { browser async throws in
             for page in [
                 "/me", "/me/gifts", "/me/gifts/5/receipt", "/me/wallet", "/me/settings", "/me/password",

@@ -5,7 +5,7 @@ import Testing
 @testable import API
 
 @Suite struct DoorPageTests {
-    /// A browser of the organizer, and the code of a ticket that somebody has.
+    /// Provides the organizer's browser and the code of an issued ticket.
     private static func open(
         _ script: @Sendable (TicketScene, _ staff: Browser, _ code: String) async throws -> Void
     ) async throws {
@@ -21,11 +21,11 @@ import Testing
         }
     }
 
-    @Test func aTypedCodeIsAnsweredInBigLetters() async throws {
+    @Test func aTypedCodeShowsTheScanResult() async throws {
         try await Self.open { scene, staff, code in
             let form = try await staff.open("/events/\(scene.event)/door").form()
             let typed = ["code": " \(code) ", "gate": "North gate"]
-            // Sent twice, a scan has one answer.
+            // A repeated scan has the same result.
             for _ in 0..<2 {
                 let verdict = try await staff.send(form, typed)
                 #expect(
@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func thePageGetsAListAndSendsScansLater() async throws {
+    @Test func thePageDownloadsAListAndUploadsScansLater() async throws {
         try await Self.open { scene, staff, code in
             let form = try await staff.open("/events/\(scene.event)/door").form()
             let list = ReadJSON(Array(try await staff.open("/events/\(scene.event)/door/list").html.utf8))
@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test func theWorkerMayServeItsDoorOnly() async throws {
+    @Test func theServiceWorkerIsScopedToItsDoor() async throws {
         try await Self.open { scene, staff, _ in
             let worker = try await staff.open("/events/\(scene.event)/door/worker.js")
             let scope = try #require(HTTPField.Name("Service-Worker-Allowed"))

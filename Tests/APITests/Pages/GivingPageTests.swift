@@ -10,9 +10,9 @@ import Testing
 @testable import APIPages
 @testable import APIRoutes
 
-/// Giving as people do it: with a browser that runs no scripts.
+/// The donation pages, in a browser without scripts.
 @Suite struct GivingPageTests {
-    /// A server with somebody who organizes a cause.
+    /// A server with an organizer and a cause.
     static func browse(
         _ event: String = #"{"name": "A well", "currency": "USD", "goal": 10000}"#,
         _ script: @Sendable (TestServer, Browser, _ cause: String) async throws -> Void
@@ -40,7 +40,7 @@ import Testing
         return try await server.platform.causes.totals(of: id).raised.amount
     }
 
-    @Test func aGiftFromTheWalletCountsOnceHoweverOftenItIsSent() async throws {
+    @Test func aResubmittedWalletGiftCountsOnce() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             try await Self.fill(browser, "100")
@@ -50,13 +50,13 @@ import Testing
             let thanks = try await browser.send(form, ["amount": "own", "own": "12,50", "source": "wallet"])
             #expect(thanks.text.contains("Thank you. Your $12.50 has arrived."), "\(thanks.text)")
             #expect(thanks.text.contains("A well now has $12.50 of $100."))
-            // The second click of two, a reload, and the back button with the same choice.
+            // A double click, a reload, and the back button with the same choice.
             for _ in 0..<3 {
                 let again = try await browser.send(form, ["amount": "own", "own": "12,50", "source": "wallet"])
                 #expect(again.address == thanks.address)
             }
             #expect(try await Self.raised(server, cause) == 1_250)
-            // Another amount in a form that has counted already is asked about.
+            // Reusing the form with another amount needs a confirmation.
             let other = try await browser.send(form, ["amount": "15", "own": "", "source": "wallet"])
             #expect(other.text.contains("You have given with this form already"))
             #expect(try await Self.raised(server, cause) == 1_250)
@@ -69,7 +69,7 @@ import Testing
         }
     }
 
-    @Test func whoIsNobodyYetComesBackToHisGift() async throws {
+    @Test func theGiftFormSurvivesSigningUp() async throws {
         try await Self.browse { _, browser, cause in
             let page = try await browser.open(cause)
             let fields = ["amount": "own", "own": "33", "message": "For you & \"me\"", "anonymous": "on"]
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test func anEmptyWalletIsToldBesideIt() async throws {
+    @Test func insufficientFundsAreShownInTheForm() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             let refused = try await browser.send(browser.open(cause).form(), ["amount": "15", "source": "wallet"])
@@ -112,7 +112,7 @@ import Testing
         )
     }
 
-    @Test func aCardPaysOnceAfterTheAmountWasSeenAgain() async throws {
+    @Test func aCardIsChargedOnceAfterConfirmation() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
@@ -127,7 +127,7 @@ import Testing
         }
     }
 
-    @Test func aDeclinedCardHasPaidNothingAndAnotherMay() async throws {
+    @Test func anotherCardCanPayAfterADecline() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
@@ -140,8 +140,8 @@ import Testing
         }
     }
 
-    /// What was refused is no gift: the way back leads to a form with an attempt of its own.
-    @Test func whoseCardWasDeclinedCanTakeTheWallet() async throws {
+    /// After a refusal, the back link leads to a form with a new attempt.
+    @Test func theWalletCanPayAfterADecline() async throws {
         try await Self.browse { _, browser, cause in
             try await browser.signUp("ada")
             try await Self.fill(browser, "100")
@@ -154,7 +154,7 @@ import Testing
         }
     }
 
-    @Test func aSlowBankIsWaitedForAndNothingIsCalledFailed() async throws {
+    @Test func aSlowPaymentIsShownAsPendingNotFailed() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
@@ -168,7 +168,7 @@ import Testing
         }
     }
 
-    @Test func aBankThatWantsToBeAskedIsALinkAndLeadsBack() async throws {
+    @Test func bankAuthenticationLinksOutAndReturns() async throws {
         try await Self.browse { _, browser, cause in
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
@@ -181,8 +181,8 @@ import Testing
         }
     }
 
-    /// Commits whose answers get lost, and calls that find no leader: the page finds out, or says that it does not know.
-    @Test func lostAnswersPayOnce() async throws {
+    /// After lost responses or a missing leader, the page resolves the outcome or reports it as unknown.
+    @Test func lostResponsesPayOnce() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             try await Self.fill(browser, "100")
@@ -214,7 +214,7 @@ import Testing
     }
 
     @Test(arguments: PageFrameTests.oddTexts)
-    func oddTextsOfCausesStayTexts(text: String) async throws {
+    func causeTextsAreEscaped(text: String) async throws {
         let name = String(buffer: JSON.string(text).text)
         let event = #"{"name": \#(name), "description": \#(name), "location": \#(name), "currency": "USD"}"#
         try await Self.browse(event) { _, browser, cause in
@@ -228,7 +228,7 @@ import Testing
         }
     }
 
-    @Test func causesAreFoundHoweverTheyAreTyped() async throws {
+    @Test func searchIgnoresCaseAndAccents() async throws {
         let event = #"{"name": "Das Café am Markt", "currency": "EUR", "location": "Łódź"}"#
         try await Self.browse(event) { _, browser, _ in
             for words in ["cafe", "CAFÉ markt", "cafe\u{301}", "lodz", "ŁÓDŹ am"] {
@@ -239,7 +239,7 @@ import Testing
         }
     }
 
-    @Test func theLivePartsAreThoseOfThePage() async throws {
+    @Test func theFeedRendersThePagesGiftList() async throws {
         try await Self.browse { server, _, cause in
             let id = try #require(EventID(String(cause.dropFirst("/causes/".count))))
             let rows = try await CauseFeed(server.platform).gifts(of: id)

@@ -17,7 +17,7 @@ import Testing
             let inbox = try await browser.open("/me/inbox")
             #expect(inbox.html.contains("<a href=\"/me/settings\">Welcome") && inbox.html.contains(">New<"))
 
-            // What arrives after the page was shown stays unread.
+            // Notifications that arrive after the page was shown stay unread.
             let change = ["current": "password of ada", "new": "a new password"]
             _ = try await browser.send(browser.open("/me/password").form(), change)
             try await server.platform.work.workers.drain()

@@ -9,7 +9,7 @@ import Testing
 @testable import APIRoutes
 
 @Suite struct OrganizerPageTests {
-    @Test func anEventIsMadeOnceAndChanged() async throws {
+    @Test func anEventIsCreatedOnceAndEdited() async throws {
         try await TestServer().browse { browser async throws in
             try await browser.signUp("fay")
             let form = try await browser.open("/organize/new").form()
@@ -37,7 +37,7 @@ import Testing
             #expect(first.fields["startsAt"] == "2031-09-20T18:00" && first.fields["goal"] == "1500")
             let changed = try await browser.send(first, ["name": "Late supper", "capacity": "30"])
             #expect(changed.address == dashboard && changed.text.contains("Late supper"), "\(changed.text)")
-            // What others have changed meanwhile is not overwritten unseen.
+            // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
             #expect(stale.status == 412 && stale.text.contains("Somebody has changed this event meanwhile."))
             #expect(try await browser.send(stale.form()).text.contains("Early supper"))
@@ -127,7 +127,7 @@ import Testing
         }
     }
 
-    @Test func salesStayInSightWhenManyPlacesAreHeld() async throws {
+    @Test func manyHoldsDoNotHideSales() async throws {
         try await TicketScene.browse { scene, guest in
             try await scene.guest(guest)
             let address = "/events/\(scene.event)"
@@ -167,19 +167,19 @@ import Testing
             ("2031-09-20T18:00", "Europe/Berlin", "2031-09-20T16:00:00.000Z"),
             ("2031-01-20T18:00:30", "America/New_York", "2031-01-20T23:00:30.000Z"),
             ("2031-01-20 18:00", "Asia/Kathmandu", "2031-01-20T12:15:00.000Z"),
-            // Clocks are put forward at 2: there is no half past two. They are put back at 3: there are two.
+            // 2:30 does not exist when daylight saving time starts, and occurs twice when it ends.
             ("2027-03-28T02:30", "Europe/Berlin", "2027-03-28T01:30:00.000Z"),
             ("2027-10-31T02:30", "Europe/Berlin", "2027-10-31T00:30:00.000Z"),
         ]
     )
-    func timesAreThoseOfTheEvent(text: String, zone: String, expected: String) {
+    func timesAreParsedInTheEventsZone(text: String, zone: String, expected: String) {
         #expect(LocalTime.instant(text, in: zone)?.description == expected)
     }
 
     @Test(arguments: ["", "tomorrow", "2031-02-30T10:00", "2031-09-20"])
-    func whatIsNoTimeIsNone(text: String) { #expect(LocalTime.instant(text, in: "UTC") == nil) }
+    func invalidTimesAreRejected(text: String) { #expect(LocalTime.instant(text, in: "UTC") == nil) }
 
-    @Test func aTimeIsShownAsItWasTyped() {
+    @Test func localTimesRoundTrip() {
         for (text, zone) in [("2031-09-20T18:00", "Europe/Berlin"), ("2031-12-31T23:59", "Pacific/Auckland")] {
             #expect(LocalTime.text(LocalTime.instant(text, in: zone), in: zone) == text)
         }

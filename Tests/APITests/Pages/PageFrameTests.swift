@@ -7,7 +7,7 @@ import Testing
 @testable import APIPages
 
 @Suite struct PageFrameTests {
-    /// Texts that have broken pages elsewhere.
+    /// Strings that are known to break markup or layout.
     static let oddTexts = [
         "<script>alert(1)</script>", "\" autofocus onfocus=\"alert(1)", "' x='", "\"\u{301} onclick=\"a", "<\u{338}b>",
         "&lt;b&gt;",
@@ -16,14 +16,14 @@ import Testing
     ]
 
     @Test(arguments: oddTexts)
-    func textsOfPeopleStayTexts(text: String) async throws {
+    func userInputIsEscaped(text: String) async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let form = try await browser.open("/sign-up").form()
             let page = try await browser.send(form, ["name": text, "username": text, "email": text])
             #expect(page.status == 422)
             #expect(try page.form().fields["name"] == text)
-            // All tags are ours.
+            // The input adds no tags.
             let tags = page.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }
             let plain = try await browser.send(form, ["name": "a", "username": "a b", "email": "a"])
             #expect(Set(tags) == Set(plain.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }))
@@ -57,7 +57,7 @@ import Testing
         #expect(view["count"] as? Int == 2 && view["isOpen"] as? Bool == false)
     }
 
-    @Test func allFilesAreInTheProgram() throws {
+    @Test func allPageFilesAreEmbedded() throws {
         let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../Sources/API/Pages")
         var found: Set<String> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder.standardized.path) {
@@ -71,7 +71,7 @@ import Testing
         #expect(BuiltInFiles.all["Assets/style.css"]?.hasSuffix("}\n") == true)
     }
 
-    @Test func assetsAreKeptForGoodUnderTheirAddress() async throws {
+    @Test func fingerprintedAssetsAreImmutable() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let page = try await browser.open("/nowhere")
@@ -90,8 +90,8 @@ import Testing
         }
     }
 
-    /// Whatever a page brings along comes from here, and no script or style stands in it.
-    @Test func pagesNeedNothingFromElsewhere() async throws {
+    /// All resources are same-origin, and there are no inline scripts or styles.
+    @Test func pagesLoadNoExternalResources() async throws {
         let server = try await TestServer(hasMail: true)
         try await server.browse { browser async throws in
             for address in ["/sign-in", "/sign-up", "/forgot-password", "/new-password", "/nowhere"] {
@@ -106,7 +106,7 @@ import Testing
         }
     }
 
-    @Test func whatIsNotThereIsAPageForBrowsersOnly() async throws {
+    @Test func onlyBrowsersGetAnHTMLNotFoundPage() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             let browser = Browser(client.client)
@@ -130,11 +130,11 @@ import Testing
             ("99999999999999999999", "USD", nil),
         ] as [(String, String, Int64?)]
     )
-    func amountsAreReadAsPeopleTypeThem(text: String, code: String, expected: Int64?) throws {
+    func commonAmountFormatsAreParsed(text: String, code: String, expected: Int64?) throws {
         #expect(MoneyText.amount(text, in: try #require(Currency(code))) == expected)
     }
 
-    @Test func moneyIsWrittenAsPeopleReadIt() throws {
+    @Test func moneyIsFormattedForDisplay() throws {
         let (dollar, yen, franc) = (
             try #require(Currency("USD")), try #require(Currency("JPY")), try #require(Currency("CHF"))
         )
@@ -145,7 +145,7 @@ import Testing
         #expect(MoneyText.short(Money(100, franc)) == "CHF\u{A0}1")
     }
 
-    @Test func timesAreThoseOfTheirPlace() throws {
+    @Test func timesAreFormattedInTheirZone() throws {
         let start = try #require(Instant(rfc3339: "2027-06-12T17:00:00Z"))
         let end = try #require(Instant(rfc3339: "2027-06-12T21:30:00Z"))
         let now = try #require(Instant(rfc3339: "2027-01-01T00:00:00Z"))

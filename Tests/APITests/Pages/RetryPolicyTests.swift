@@ -6,7 +6,8 @@ import Testing
 @testable import APIPages
 
 @Suite struct RetryPolicyTests {
-    /// What a request throws whose tries end like this, one after the other; nil stands for success. Further tries end as the last.
+    /// Returns the error of a request whose attempts end with `ends` in order. Nil is a success, and the last element
+    /// repeats.
     private func outcome(
         _ ends: [(any Error)?],
         timeout: Duration = .seconds(60),
@@ -27,27 +28,27 @@ import Testing
     }
 
     @Test(arguments: [TransactionError.stopping, .diskFull, .snapshotTooOld])
-    func whatIsUnknownStaysUnknown(last: TransactionError) async {
+    func anUnknownOutcomeSurvivesLaterRejections(last: TransactionError) async {
         let (unknown, noLeader) = (TransactionError.unknown, TransactionError.noLeader)
         #expect(await outcome([unknown, last]) as? TransactionError == unknown)
         #expect(await outcome([unknown, noLeader, last]) as? TransactionError == unknown)
         #expect(await outcome([noLeader, last]) as? TransactionError == last)
     }
 
-    @Test func patienceEndsWithWhatIsKnown() async {
+    @Test func aTimeoutDistinguishesUnknownFromRejected() async {
         let (unknown, noLeader) = (TransactionError.unknown, TransactionError.noLeader)
         let short = Duration.milliseconds(20)
         #expect(await outcome([unknown, noLeader], timeout: short) as? TransactionError == unknown)
         #expect(await outcome([noLeader], timeout: short) as? TransactionError == noLeader)
     }
 
-    @Test func aLaterTryMayTellForCertain() async {
+    @Test func aRetryMayResolveAnUnknownOutcome() async {
         let unknown = TransactionError.unknown
         let refusal = DomainError(.conflict, "already-paid", "It is paid already.")
         #expect(await outcome([unknown, nil]) == nil)
         #expect(await outcome([unknown, refusal], settledBy: \.isAboutState) as? DomainError == refusal)
         #expect(await outcome([unknown, refusal]) as? TransactionError == unknown)
-        // Who may not ask any more learns nothing of earlier tries.
+        // An authorization error implies nothing about earlier attempts.
         let forbidden = DomainError.forbidden
         #expect(await outcome([unknown, forbidden], settledBy: \.isAboutState) as? TransactionError == unknown)
         #expect(await outcome([forbidden], settledBy: \.isAboutState) as? DomainError == forbidden)

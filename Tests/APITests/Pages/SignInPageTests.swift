@@ -7,7 +7,7 @@ import Testing
 @testable import APIPages
 
 @Suite struct SignInPageTests {
-    @Test func whoSignsUpIsGreetedAndCanGoAndComeBack() async throws {
+    @Test func aUserSignsUpOutAndInAgain() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada", name: "Ada")
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    @Test func aWrongPasswordSaysSoAndKeepsTheName() async throws {
+    @Test func aWrongPasswordShowsAnErrorAndKeepsTheName() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let gate = try await browser.open("/sign-in")
@@ -36,7 +36,7 @@ import Testing
         }
     }
 
-    @Test func whatIsWrongStandsBesideItsField() async throws {
+    @Test func validationErrorsAppearBesideTheirFields() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
@@ -77,7 +77,7 @@ import Testing
             [.origin: "null"],
         ] as [HTTPFields]
     )
-    func formsOfOtherSitesAreNotTaken(headers: HTTPFields) async throws {
+    func crossSiteFormsAreRejected(headers: HTTPFields) async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
@@ -91,7 +91,7 @@ import Testing
         }
     }
 
-    @Test func aFormOfAnotherSessionIsLookedAtOnceMore() async throws {
+    @Test func aFormOfAnotherSessionNeedsConfirmation() async throws {
         let server = try await TestServer(hasMail: true)
         try await server.browse { browser async throws in
             let form = try await browser.open("/forgot-password").form()
@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    @Test func linksLeadNowhereElse() {
+    @Test func redirectTargetsMustBeLocal() {
         for place in ["//evil.example", "https://evil.example", "/\\evil.example", "evil", "/a b", "/ä", "", "\n/"] {
             #expect(URLText.local(place) == "/", "\(place)")
         }
@@ -112,7 +112,7 @@ import Testing
 
     // MARK: Sessions
 
-    /// Several windows come with the same cookie after its token has expired, and any answer may get lost.
+    /// Several windows send the same cookie after its token has expired, and any response may be lost.
     @Test func aSessionOutlivesItsTokensInAllWindows() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
@@ -128,7 +128,7 @@ import Testing
         }
     }
 
-    @Test func aSessionThatWasEndedElsewhereIsOver() async throws {
+    @Test func aRevokedSessionSignsTheBrowserOut() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")

@@ -5,7 +5,7 @@ import Testing
 @testable import API
 @testable import APIRoutes
 
-/// An event with tickets, as organizers make it by the API and guests see it with a browser that runs no scripts.
+/// An event with tickets, created through the API and visited in a browser without scripts.
 struct TicketScene {
     let server: TestServer
     let client: TestServer.Client
@@ -31,7 +31,7 @@ struct TicketScene {
         }
     }
 
-    /// Signs a guest up, and puts money into his wallet.
+    /// Signs a guest up, and funds their wallet.
     func guest(_ browser: Browser, _ name: String = "ada", cents: Int64 = 5_000) async throws {
         try await browser.signUp(name)
         let username = try #require(Username(name))
@@ -51,7 +51,7 @@ struct TicketScene {
 @Suite struct TicketPageTests {
     @Test func placesAreHeldPaidAndShownOnce() async throws {
         try await TicketScene.browse { scene, browser in
-            // Whoever has to sign in finds the same choice afterwards.
+            // The selection survives signing in.
             let gate = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "2"])
             #expect(gate.address.hasPrefix("/sign-in"))
             try await scene.guest(browser)
@@ -88,7 +88,7 @@ struct TicketScene {
         }
     }
 
-    @Test func whatStandsInTheWayIsToldAndTheChoiceKept() async throws {
+    @Test func errorsAreShownAndTheSelectionIsKept() async throws {
         try await TicketScene.browse { scene, browser in
             try await scene.guest(browser, cents: 100)
             let address = "/events/\(scene.event)"
@@ -109,7 +109,7 @@ struct TicketScene {
         }
     }
 
-    @Test func soldOutPlacesCanBeWaitedFor() async throws {
+    @Test func soldOutPlacesOfferAWaitlist() async throws {
         try await TicketScene.browse { scene, browser in
             try await scene.guest(browser, cents: 50_000)
             let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "10"])
@@ -127,7 +127,7 @@ struct TicketScene {
         }
     }
 
-    @Test func ticketsArePassedOnAndGivenBack() async throws {
+    @Test func ticketsAreTransferredAndReturned() async throws {
         try await TicketScene.browse { scene, browser in
             try await Browser(scene.client.client).signUp("friend")
             try await scene.guest(browser)
@@ -153,7 +153,7 @@ struct TicketScene {
         }
     }
 
-    @Test func othersReservationsAreNobodysBusiness() async throws {
+    @Test func reservationsAreHiddenFromOtherUsers() async throws {
         try await TicketScene.browse { scene, browser in
             try await scene.guest(browser)
             let held = try await browser.send(browser.open("/events/\(scene.event)").form())
@@ -166,7 +166,7 @@ struct TicketScene {
         }
     }
 
-    @Test func eventsAreFilesForCalendars() async throws {
+    @Test func eventsExportAsICalendar() async throws {
         let event =
             #"{"name": "Soup, bread; and \\ more", "currency": "USD", "startsAt": "2031-09-20T16:00:00Z", "#
             + #""description": "\#(String(repeating: "Grüße ", count: 30))!"}"#

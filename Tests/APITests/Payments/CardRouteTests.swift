@@ -6,7 +6,6 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Payments from cards, as clients see them.
 @Suite struct CardRouteTests {
     private static func body(_ event: String, _ amount: Int, _ card: String, more: String = "") -> String {
         """
@@ -15,7 +14,7 @@ import Testing
         """
     }
 
-    @Test func aDonationFromACardIsToldWithItsPayment() async throws {
+    @Test func aCardDonationLinksToItsPayment() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
@@ -34,7 +33,7 @@ import Testing
         }
     }
 
-    @Test func aLateCardIsAnswered202AndThenSettles() async throws {
+    @Test func aLateCardReturns202AndThenSettles() async throws {
         let server = try await MoneyServer(sandbox: SandboxWorld())
         try await server.test { client async throws in
             let event = try await client.event()
@@ -51,7 +50,7 @@ import Testing
         }
     }
 
-    @Test func aDeclinedCardIsA402ThatIsKept() async throws {
+    @Test func aDeclinedCardReturnsAReplayable402() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let body = Self.body(event, 500, "tok_declined")
@@ -65,7 +64,7 @@ import Testing
         }
     }
 
-    @Test func whoHasToConfirmIsToldWhere() async throws {
+    @Test func bankAuthenticationReturnsAnActionURL() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let back = #", "returnUrl": "https://example.org/thanks""#
@@ -86,7 +85,7 @@ import Testing
         (#"{"type": "wallet", "token": "tok_ok"}"#, "/source/token"), (#"{"type": "cheque"}"#, "/source/type"),
         (#"{"type": 5}"#, "/source/type"), ("{}", "/source/type"), ("5", "/source"),
     ])
-    func aSourceThatMakesNoSenseIsRefusedWithItsPlace(source: String, pointer: String) async throws {
+    func anInvalidSourceNamesItsField(source: String, pointer: String) async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let body = """
@@ -98,7 +97,7 @@ import Testing
         }
     }
 
-    @Test func organizersRefundAndSeeWhatIsLeft() async throws {
+    @Test func organizersRefundAndSeeTheRemainingBalance() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
@@ -134,7 +133,7 @@ import Testing
         }
     }
 
-    @Test func theBooksShowThePlatformsAccountsAndNoDonor() async throws {
+    @Test func theLedgerShowsPlatformAccountsAndNoDonor() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             _ = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))

@@ -6,7 +6,7 @@ import ModelStore
 extension CardSettings {
     static let secret = "whsec_test"
 
-    /// The sandbox as a payment gateway, in a model's time.
+    /// Uses the sandbox as the gateway, on the model's clock.
     init(sandbox: SandboxWorld, _ model: ModelBackend, hasPage: Bool = true) {
         let gateway = SandboxClient(sandbox, now: { Int64(model.estimatedNow.milliseconds) })
         self.init(

@@ -8,7 +8,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// What the payment gateway tells nodes, and who else tries to.
+/// Genuine and forged callbacks of the payment gateway.
 @Suite struct GatewayCallbackTests {
     private static let signature = HTTPField.Name("Stripe-Signature") ?? .server
 
@@ -16,8 +16,8 @@ import Testing
         #"{"id": "evt_1", "object": "event", "type": "\#(type)", "data": {"object": {"id": "\#(id)", "amount": 1.5}}}"#
     }
 
-    /// - Parameter late: How old it is, in seconds. Usually it is from the future, as far as that is allowed: beside so many other
-    ///   tests it may arrive after minutes.
+    /// - Parameter late: The age in seconds. The default is almost as far in the future as allowed, because parallel
+    ///   tests may delay the request by minutes.
     private static func header(_ body: String, late: Int64 = -290) -> HTTPFields {
         let now = WallClock.now() / 1_000 - late
         let value = BodySignature.value(for: Array(body.utf8), secret: CardSettings.secret, at: now)
@@ -25,7 +25,7 @@ import Testing
     }
 
     /// Made by the official `stripe` package: `WebhookSignature.generate_signature_header`.
-    @Test func signaturesAreThoseOfTheOfficialLibrary() {
+    @Test func signaturesMatchTheOfficialLibrary() {
         let text =
             #"{"id":"evt_1","object":"event","type":"payment_intent.succeeded","data":{"object":{"id":"pi_x1"}}}"#
         let header = "t=1750000000,v1=063915fc318376fdd43c91a89910182ab20af43a13786360932aed28fe2d0f0c"
@@ -57,7 +57,7 @@ import Testing
                 [:], [Self.signature: ""], [Self.signature: "t=1,v1=00"],
                 [Self.signature: good.replacing("v1=", with: "v0=")], [Self.signature: String(good.dropLast())],
                 Self.header(body + " "), Self.header(body, late: 301),
-                // Time goes on until it arrives.
+                // Far in the future, because time passes before it arrives.
                 Self.header(body, late: -3_600),
             ]
             for var headers in forged {
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test(arguments: ["customer.created", "payment_intent.succeeded", "refund.updated", "charge.succeeded"])
-    func whatIsNotOursHasNoEffect(type: String) async throws {
+    func callbacksForUnknownObjectsHaveNoEffect(type: String) async throws {
         let server = try await MoneyServer(sandbox: SandboxWorld())
         try await server.test { client async throws in
             let before = server.model.contents
@@ -89,8 +89,8 @@ import Testing
         }
     }
 
-    /// An answer of 200 would stop the gateway's retries.
-    @Test func aStoreThatIsAwayHasTheCallbackSentAgain() async throws {
+    /// A 200 would stop the gateway's retries.
+    @Test func aStoreOutageMakesTheGatewayRetry() async throws {
         let server = try await MoneyServer(sandbox: SandboxWorld())
         try await server.test { client async throws in
             _ = try await client.topUp(500, "tok_timeout", key: "t")

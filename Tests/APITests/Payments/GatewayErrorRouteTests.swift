@@ -8,7 +8,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// Errors of the gateway reach whoever can act on them.
+/// Gateway errors are reported to the party that can act on them.
 @Suite struct GatewayErrorRouteTests {
     @Test(arguments: [CheckoutScene.card("tok_ok"), CheckoutScene.checkout])
     func anExpiredKeyAlertsAndChargesNobodyLater(source: String) async throws {

@@ -5,9 +5,9 @@ import Testing
 @testable import API
 
 extension PersonalDataWorld {
-    /// What Zelda has done.
+    /// The records of Zelda's activity.
     struct History {
-        /// The ids that routes can be asked for, by the path segment before them.
+        /// Ids for route parameters, by the preceding path segment.
         var ids: [String: [String]] = [:]
         let friend: TestUser
         var named = ""

@@ -5,7 +5,6 @@ import Testing
 
 @testable import API
 
-/// Recurring gifts, as clients see them.
 @Suite struct RecurringGiftRouteTests {
     private static let path = "/v1/recurring-gifts"
 
@@ -19,7 +18,7 @@ import Testing
     private static func card(_ token: String) -> String { #"{"type": "card", "token": "\#(token)"}"# }
 
     @Test(arguments: [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#])
-    func aGiftIsMadeShownChangedAndEnded(source: String) async throws {
+    func aGiftIsCreatedReadUpdatedAndEnded(source: String) async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(1_000, key: "t")
@@ -58,7 +57,7 @@ import Testing
         }
     }
 
-    @Test func aDeclinedCardMakesNothing() async throws {
+    @Test func aDeclinedCardCreatesNothing() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             for _ in 0..<2 {
@@ -75,7 +74,7 @@ import Testing
     }
 
     @Test(arguments: [("tok_late", "active"), ("tok_late_declined", "declined")])
-    func aLateCardIsAnswered202AndItsPlaceTellsTheRest(token: String, end: String) async throws {
+    func aLateCardReturns202WithALocationToPoll(token: String, end: String) async throws {
         let server = try await MoneyServer(sandbox: SandboxWorld())
         try await server.test { client async throws in
             let event = try await client.event()
@@ -91,7 +90,7 @@ import Testing
         }
     }
 
-    @Test func whoHasToConfirmIsToldWhere() async throws {
+    @Test func bankAuthenticationReturnsAnActionURL() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let source = #"{"type": "card", "token": "tok_action", "returnUrl": "https://example.org/thanks"}"#
@@ -107,7 +106,7 @@ import Testing
         (#"{"interval": "weekly"}"#, "/interval"),
         (#"{"status": "paused", "nextAt": "2025-08-01T00:00:00Z"}"#, "/nextAt"),
     ])
-    func aChangeThatBreaksARuleNamesItsPlace(change: String, pointer: String) async throws {
+    func validationErrorsNameTheirField(change: String, pointer: String) async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let made = try await client.send(.post, Self.path, key: "r", body: Self.body(event, Self.card("tok_ok")))
@@ -119,7 +118,7 @@ import Testing
         }
     }
 
-    @Test func anIntervalMustBeNamed() async throws {
+    @Test func theIntervalIsValidated() async throws {
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             for interval in ["daily", "Monthly", ""] {

@@ -8,7 +8,7 @@ import Testing
 @testable import APIRoutes
 @testable import DomainCore
 
-/// Gifts that repeat, as donors begin, pause and end them with a browser that runs no scripts.
+/// The pages of recurring gifts, in a browser without scripts.
 @Suite struct RecurringPageTests {
     private static let monthly = ["amount": "40", "source": "wallet", "interval": "monthly"]
 
@@ -23,9 +23,9 @@ import Testing
         }
     }
 
-    // MARK: Beginning
+    // MARK: Creation
 
-    @Test func aMonthlyGiftBeginsOnceHoweverOftenItIsSent() async throws {
+    @Test func aResubmittedMonthlyGiftIsCreatedOnce() async throws {
         try await Self.browse { server, browser, cause in
             let form = try await browser.open(cause).form()
             #expect(form.fields["interval"] == "once")
@@ -36,7 +36,7 @@ import Testing
                 let again = try await browser.send(form, Self.monthly)
                 #expect(again.address == thanks.address)
             }
-            // Another choice in a form that has counted already is asked about.
+            // Reusing the form with another choice needs a confirmation.
             let other = try await browser.send(form, ["amount": "40", "source": "wallet"])
             #expect(other.text.contains("You have given with this form already. To give $40 as well, send it again"))
             #expect(try await GivingPageTests.raised(server, cause) == 4_000)
@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func aCardBeginsOnceAfterAllThatItPaysWasSeen() async throws {
+    @Test func aCardGiftIsCreatedOnceAfterConfirmingItsSchedule() async throws {
         try await GivingPageTests.browse { server, browser, cause in
             try await browser.signUp("ada")
             let wish = ["amount": "40", "source": "card", "interval": "yearly"]
@@ -66,7 +66,7 @@ import Testing
         }
     }
 
-    @Test func aSlowBankIsWaitedForAndNothingIsCalledFailed() async throws {
+    @Test func aSlowPaymentIsShownAsPendingNotFailed() async throws {
         try await GivingPageTests.browse { server, browser, cause in
             try await browser.signUp("ada")
             let wish = ["amount": "40", "source": "card", "interval": "monthly"]
@@ -83,7 +83,7 @@ import Testing
         }
     }
 
-    @Test func whatCannotRepeatIsToldBesideTheChoice() async throws {
+    @Test func intervalErrorsAreShownInTheForm() async throws {
         try await Self.browse { server, browser, cause in
             let form = try await browser.open(cause + "?amount=15&interval=monthly").form()
             #expect(form.fields["interval"] == "monthly")
@@ -101,7 +101,7 @@ import Testing
 
     // MARK: Changing
 
-    @Test func aGiftIsPausedContinuedAndEnded() async throws {
+    @Test func aGiftIsPausedResumedAndEnded() async throws {
         try await Self.browse { _, browser, cause in
             _ = try await browser.send(browser.open(cause).form(), Self.monthly)
             let pause = try await browser.open("/me/recurring").form()
@@ -112,7 +112,7 @@ import Testing
             }
             let resumed = try await browser.send(browser.open("/me/recurring").form())
             #expect(resumed.text.contains("Active Next on 15 July"), "\(resumed.text)")
-            // A click that comes late undoes nothing.
+            // A stale form undoes nothing.
             let late = try await browser.send(pause)
             #expect(late.status == 412)
             #expect(late.text.contains("This gift has changed meanwhile"))
@@ -133,7 +133,7 @@ import Testing
     }
 
     @Test(arguments: [("wallet", "Your wallet did not have enough"), ("card", "Your card did not pay")])
-    func whatCouldNotBePaidIsToldWithTheNextTry(source: String, words: String) async throws {
+    func aFailedPaymentIsShownWithItsNextRetry(source: String, words: String) async throws {
         try await Self.browse { server, browser, cause in
             let wish = ["amount": "own", "own": "60", "source": source, "interval": "weekly"]
             var page = try await browser.send(browser.open(cause).form(), wish)

@@ -6,21 +6,21 @@ import Testing
 @testable import API
 @testable import APIKit
 
-/// Who knocks: with nothing, with what is no token of this server, or as somebody who may not do everything.
+/// A missing, invalid or insufficiently privileged credential.
 enum BadCredential: CaseIterable {
     case withoutToken, withBasic, withEmptyBearer, withGarbage, withExpired, withoutAlgorithm, withHMACOfPublicKey
     case withForeignKey, withForeignKeyID, withOtherAudience, withOtherIssuer, withOtherType, withFutureIssue
     case withChangedClaims, withUnknownRole, withCriticalExtension, asUser
 
-    /// What an administrator's route answers.
+    /// The status that an admin route returns.
     var status: Int { self == .asUser ? 403 : 401 }
 
-    /// Everything that bears a token which does not hold.
+    /// The cases that present an invalid token.
     static let forged = allCases.filter { ![.withoutToken, .asUser].contains($0) }
 
-    /// The header with which it comes.
+    /// Returns the `Authorization` header.
     ///
-    /// - Parameter caller: Whom a forged token names: its claims are true but for what is forged. An operator without one.
+    /// - Parameter caller: The subject of a forged token, whose other claims are valid. Defaults to an operator.
     func header(_ server: TestServer, of caller: Caller? = nil) async throws -> String {
         let key = server.keys.keys[0]
         let claims = Claims(caller: caller ?? Caller(id: "1", roles: .admin), now: server.now)
@@ -56,7 +56,7 @@ enum BadCredential: CaseIterable {
         }
     }
 
-    /// What a token of the caller's would say.
+    /// Builds the caller's claims, which are valid unless overridden.
     private struct Claims {
         let caller: Caller
         let now: Int64

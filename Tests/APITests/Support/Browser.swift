@@ -8,29 +8,29 @@ import Testing
 @testable import API
 @testable import APIPages
 
-/// A browser without scripts: keeps cookies, follows to where it is sent, and sends forms as they stand in the page.
+/// A browser without scripts. It keeps cookies, follows redirects and submits forms with their default values.
 final class Browser: Sendable {
     private let client: any TestClientProtocol
     private let cookies = NIOLockedValueBox<[String: String]>([:])
 
     init(_ client: any TestClientProtocol) { self.client = client }
 
-    /// What it shows.
+    /// A loaded page.
     struct Window: Sendable {
-        /// Where it is, after all redirects.
+        /// The URL after all redirects.
         let address: String
         let status: Int
         let headers: HTTPFields
         let html: String
 
-        /// The page as people read it: without markup, with single blanks.
+        /// The visible text, with whitespace collapsed.
         var text: String {
             let words = html.replacing(#/<(script|style)[^>]*>.*?</\1>/#.dotMatchesNewlines(), with: " ")
                 .replacing(#/<[^>]*>/#, with: " ")
             return Browser.unescaped(words).split(whereSeparator: \.isWhitespace).joined(separator: " ")
         }
 
-        /// The form that is sent to an address; that of the page itself if none is given.
+        /// Returns the form that posts to `action`, by default the page's own URL.
         func form(_ action: String? = nil) throws -> WebForm {
             let forms = html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines()).map { found in
                 WebForm(head: String(found.1), body: String(found.2), on: address)
@@ -41,7 +41,7 @@ final class Browser: Sendable {
         }
     }
 
-    /// A form with what a browser would send of it.
+    /// A form with the fields that a browser would submit.
     struct WebForm: Sendable {
         let action: String
         let isPost: Bool
@@ -74,13 +74,12 @@ final class Browser: Sendable {
         }
     }
 
-    /// Reads markup as browsers do: a mark that combines with a character of ours stays a character of its own.
+    /// Matches by scalar, as browsers do, so that a combining mark does not merge with an entity.
     static func unescaped(_ text: String) -> String {
         let signs: [Substring: String] = ["lt": "<", "gt": ">", "quot": "\"", "#39": "'", "amp": "&"]
         return text.replacing(#/&(lt|gt|quot|#39|amp);/#.matchingSemantics(.unicodeScalar)) { signs[$0.1] ?? "" }
     }
 
-    /// Opens a page.
     func open(_ address: String) async throws -> Window { try await ask(.get, address, nil) }
 
     /// Fills in a form and sends it.
@@ -93,7 +92,7 @@ final class Browser: Sendable {
         return try await ask(.post, form.action, fields.joined(separator: "&"), headers)
     }
 
-    /// Signs somebody up, who is signed in then.
+    /// Signs up a user, and leaves them signed in.
     func signUp(_ username: String, name: String = "Ada") async throws {
         let fields = [
             "name": name, "email": "\(username)@example.org", "username": username,
@@ -103,7 +102,7 @@ final class Browser: Sendable {
         #expect(window.address == "/", "\(window.text)")
     }
 
-    /// Forgets the session's cookie, or takes another.
+    /// The session cookie.
     var session: String? {
         get { cookies.withLockedValue { $0["gala"] } }
         set { cookies.withLockedValue { $0["gala"] = newValue } }
@@ -133,10 +132,10 @@ final class Browser: Sendable {
                 let html = String(buffer: response.body)
                 return Window(address: address, status: response.status.code, headers: response.headers, html: html)
             }
-            // What follows the # stays in the browser.
+            // Browsers do not send the fragment.
             (method, address, body) = (.get, String(target.prefix { $0 != "#" }), nil)
         }
-        Issue.record("\(address) leads in circles")
+        Issue.record("\(address) redirects in a loop")
         throw CancellationError()
     }
 
@@ -148,7 +147,6 @@ final class Browser: Sendable {
 }
 
 extension TestServer {
-    /// Looks at the pages with a browser.
     func browse(_ script: @Sendable (Browser) async throws -> Void) async throws {
         try await test { client async throws in try await script(Browser(client.client)) }
     }

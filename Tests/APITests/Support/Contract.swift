@@ -7,8 +7,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// Holds every answer that a test sees against the OpenAPI document: the status, the problem's code and the body must be as it
-/// says.
+/// Validates the status, problem code and body of every response in a test against the OpenAPI document.
 struct Contract: Sendable {
     private let document: ReadJSON
     private let paths: [(parts: [String], methods: ReadJSON)]
@@ -35,11 +34,11 @@ struct Contract: Sendable {
 
     private static func parts(_ path: String) -> [String] { path.split(separator: "/").map(String.init) }
 
-    /// The described operation that a request is for; nil where there is none.
+    /// Returns the documented operation that matches a request, if any.
     func operation(_ method: HTTPRequest.Method, _ uri: String) -> ReadJSON? {
         let name = method == .head ? "get" : method.rawValue.lowercased()
         let parts = Self.parts(String((PathNormalizer.plain(uri) ?? uri).prefix { $0 != "?" }))
-        // A key may have slashes, or nothing else; the methods of all keys are also those of none.
+        // A key may contain or consist of slashes, and the empty key has the same methods as any other.
         if uri.hasPrefix("/v1/kv/") || parts == ["v1", "kv"] && method != .get,
             !(parts.last == "transactions" && method == .post)
         {
@@ -49,7 +48,7 @@ struct Contract: Sendable {
             guard path.parts.count == parts.count else { return false }
             return zip(path.parts, parts).allSatisfy { $0.hasPrefix("{") || $0 == $1 }
         }
-        // A path without parameters comes before one with them.
+        // Literal paths take precedence over parameters.
         let best = fitting.min { a, b in a.parts.count { $0.hasPrefix("{") } < b.parts.count { $0.hasPrefix("{") } }
         return best?.methods.object?[name]
     }
@@ -84,9 +83,9 @@ struct Contract: Sendable {
         return resolved(reference.dropFirst(2).split(separator: "/").reduce(document) { $0[String($1)] })
     }
 
-    /// Why a value does not fit a schema, as far as schemas of ours go.
+    /// Validates a value against the subset of JSON Schema that the API uses.
     ///
-    /// - Parameter isOpen: Whether there may be members that are not described, as problems have them.
+    /// - Parameter isOpen: Whether undocumented members are allowed, as in problem responses.
     func violations(of value: ReadJSON, in schema: ReadJSON, isOpen: Bool, at pointer: String = "") -> [String] {
         if schema["$ref"].string != nil {
             return violations(of: value, in: resolved(schema), isOpen: isOpen, at: pointer)

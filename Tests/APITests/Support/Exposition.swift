@@ -1,5 +1,5 @@
-/// Reads Prometheus' text format strictly, as its own parser would: every family has HELP and TYPE, once, before its
-/// samples, which stand together; names and labels are well-formed; no sample is there twice.
+/// A strict parser of the Prometheus text format. Every family has one HELP and one TYPE before its contiguous samples,
+/// names and labels are well-formed, and samples are unique.
 struct Exposition {
     struct Invalid: Error {
         let line: String

@@ -1,7 +1,7 @@
 import API
 import NIOConcurrencyHelpers
 
-/// A cluster that is as it was told to be, and remembers what it was told to do.
+/// A fake cluster that reports a configured state and records operations.
 final class FixedCluster: ClusterInspector, ClusterOperator {
     struct State {
         var leaders: [UInt64?] = [1, 2]

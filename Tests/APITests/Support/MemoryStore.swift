@@ -1,7 +1,7 @@
 import KVStore
 import NIOConcurrencyHelpers
 
-/// Keys and values in a dictionary, with the promises of the real store, and errors on demand.
+/// An in-memory key-value service with the real store's guarantees and injectable errors.
 final class MemoryStore: KeyValueService {
     struct State {
         var values: [[UInt8]: VersionedValue] = [:]
@@ -9,21 +9,20 @@ final class MemoryStore: KeyValueService {
         var failure: KeyValueError?
         var consistencies: [ReadConsistency] = []
         var traces: [String?] = []
-        /// Requests that came without a task.
+        /// The number of fast-path requests.
         var directRequests = 0
-        /// Their answers, while somebody wants them to wait.
+        /// Delayed fast-path responses; nil unless they are being held.
         var heldResponses: [@Sendable () -> Void]?
     }
 
     let state = NIOLockedValueBox(State())
 
-    /// Has every request fail from now on.
+    /// Makes all later requests fail.
     func fail(with error: KeyValueError?) { state.withLockedValue { $0.failure = error } }
 
-    /// Requests that came without a task.
+    /// The number of fast-path requests.
     var directRequests: Int { state.withLockedValue { $0.directRequests } }
 
-    /// What the store holds under a key.
     func bytes(_ key: String) -> [UInt8]? { state.withLockedValue { $0.values[Array(key.utf8)]?.bytes } }
 
     func set(_ key: [UInt8], _ value: [UInt8]) {
@@ -81,7 +80,7 @@ final class MemoryStore: KeyValueService {
         }
     }
 
-    /// Has direct requests wait for their answers until ``releaseHeld()``.
+    /// Delays fast-path responses until ``releaseHeld()``.
     func hold() { state.withLockedValue { $0.heldResponses = [] } }
 
     func releaseHeld() {

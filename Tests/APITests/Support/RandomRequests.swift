@@ -1,6 +1,6 @@
 import Raft
 
-/// Bytes of requests that a seed decides: what programs send, what few of them send, and what has suffered on its way.
+/// Generates common, unusual and corrupt HTTP requests from a seed.
 struct RandomRequests {
     private var random: SeededGenerator
 
@@ -31,9 +31,7 @@ struct RandomRequests {
 
     mutating func number(upTo most: Int) -> Int { Int.random(in: 0...most, using: &random) }
 
-    /// A request that is well-formed.
-    ///
-    /// - Parameter authorization: What callers say about who they are.
+    /// Returns a well-formed request with the given `Authorization` header.
     mutating func request(_ authorization: String) -> [UInt8] {
         if happens(oneIn: 2) { return Array(plainRequest(authorization).utf8) }
         let isGift = happens(oneIn: 8)
@@ -57,7 +55,7 @@ struct RandomRequests {
         return Array((lines.joined(separator: "\r\n") + "\r\n\r\n" + body).utf8)
     }
 
-    /// What programs send most.
+    /// Returns a typical GET or PUT.
     private mutating func plainRequest(_ authorization: String) -> String {
         let line =
             " /v1/kv/\(one(of: ["a", "b", "none"])) HTTP/1.1\r\nHost: localhost\r\nAuthorization: \(authorization)\r\n"
@@ -66,7 +64,7 @@ struct RandomRequests {
         return "PUT\(line)Content-Length: \(value.utf8.count)\r\n\r\n\(value)"
     }
 
-    /// Changes some bytes: one for another, some that go missing, some that come twice.
+    /// Replaces, deletes or duplicates some bytes.
     mutating func damage(_ bytes: inout [UInt8]) {
         for _ in 0...number(upTo: 2) where !bytes.isEmpty {
             let position = number(upTo: bytes.count - 1)
@@ -79,7 +77,7 @@ struct RandomRequests {
         }
     }
 
-    /// The bytes in pieces, as a network may deliver them.
+    /// Fragments the bytes, as a network may.
     mutating func cut(_ bytes: [UInt8]) -> [[UInt8]] {
         guard bytes.count > 1, happens(oneIn: 2) else { return [bytes] }
         let position = 1 + number(upTo: bytes.count - 2)

@@ -1,13 +1,14 @@
 import NIOCore
 import NIOPosix
 
-/// A connection that says exactly what it is told to, well-formed or not.
+/// A TCP connection that sends arbitrary bytes.
 struct RawConnection: Sendable {
     private let channel: NIOAsyncChannel<ByteBuffer, ByteBuffer>
 
     /// Connects, runs a script, and closes.
     ///
-    /// - Parameter opening: Said at once. The script may have to wait for a thread, for longer than a server waits for a request.
+    /// - Parameter opening: Sent on connecting, because the script may wait longer for a thread than the server waits
+    ///   for a request.
     static func with<Value: Sendable>(
         port: Int,
         sending opening: String = "",
@@ -60,15 +61,15 @@ struct RawConnection: Sendable {
 
         mutating func send(_ bytes: [UInt8]) async throws { try await outbound.write(ByteBuffer(bytes: bytes)) }
 
-        /// Says nothing more, but goes on to listen.
+        /// Half-closes the connection.
         func finish() { outbound.finish() }
 
-        /// Hears the next part, however long it is.
+        /// Receives the next chunk.
         mutating func receiveSome() async throws {
             if let part = try await inbound.next(isolation: #isolation) { received += String(buffer: part) }
         }
 
-        /// Everything that was heard, once it ends with a text or the server has closed.
+        /// Reads until the input ends with `end` or the server closes, and returns everything received so far.
         mutating func receive(until end: String? = nil) async throws -> String {
             do {
                 while end.map({ !received.hasSuffix($0) }) ?? true {
@@ -76,7 +77,7 @@ struct RawConnection: Sendable {
                     received += String(buffer: part)
                 }
             } catch is IOError {
-                // The server has closed while something was on its way to it.
+                // The server closed the connection with data still in flight.
             }
             return received
         }

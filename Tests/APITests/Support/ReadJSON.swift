@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// JSON that somebody else's parser has read.
+/// JSON decoded by a parser that is independent of the API's.
 enum ReadJSON: Decodable, Equatable, Sendable {
     case null
     case bool(Bool)

@@ -1,18 +1,16 @@
 @testable import API
 
-/// Who may ask for what: one row for every method of every resource that the router knows. A route that is not here
-/// makes ``RouteAccessTests`` fail.
+/// The access rule of every route. ``RouteAccessTests`` fails for a route without one.
 enum RouteAccess: Sendable {
-    /// Needs no token, and looks at none.
+    /// Ignores any token.
     case everybody
-    /// Needs no token; refuses one that does not hold.
+    /// Needs no token, but rejects an invalid one.
     case optionalToken
-    /// For users. Somebody who asks for what is another's gets this status.
+    /// Needs a token. A request for another user's resource gets the status `foreign`.
     case users(foreign: Int)
-    /// For administrators.
     case admins
 
-    /// What is asked of a user about himself: there is nothing of another's to ask for.
+    /// The route addresses only the caller's own data.
     static let ownData = users(foreign: 200)
 
     /// The rows of one capability.
@@ -41,7 +39,7 @@ enum RouteAccess: Sendable {
         .orders, .billing, .webPush,
     ]
     static let table = parts.reduce(commonTable) { $0.merging($1.table) { $1 } }
-    /// What is sent where `{}` would be refused before anybody looks whose it is.
+    /// Bodies for routes that would reject `{}` before they check ownership.
     static let bodies = parts.reduce(commonBodies) { $0.merging($1.bodies) { $1 } }
 
     private static let commonTable: [String: RouteAccess] = [
@@ -66,7 +64,7 @@ enum RouteAccess: Sendable {
         "POST /v1/recurring-gifts/:gift/card": .users(foreign: 404),
         "POST /v1/payments/:payment/cancel": .users(foreign: 404),
         "GET /v1/users/me/payments": .ownData, "GET /v1/payments/:payment": .users(foreign: 404),
-        // Its signature says who asks.
+        // Authenticated by a signature.
         "POST /v1/gateway/callbacks": .everybody,
         "POST /v1/donations/:donation/refunds": .users(foreign: 404),
         "POST /v1/transactions/:transaction/refunds": .users(foreign: 404),
@@ -88,13 +86,13 @@ enum RouteAccess: Sendable {
         "GET /v1/ledger/built-in-top-ups": .admins, "POST /v1/ledger/test-money/accept": .admins,
         "POST /v1/ledger/test-money/write-off": .admins,
         "GET /v1/ledger/balances": .admins, "GET /v1/ledger/transfers": .admins,
-        // The token says whose outcome it is: of another's request nothing is known.
+        // Outcomes are scoped to the caller, so another user's request is reported as absent.
         "GET /v1/outcomes/:outcome": .users(foreign: 200),
         "PATCH /v1/events/:event": .users(foreign: 403), "POST /v1/events/:event/close": .users(foreign: 403),
         "POST /v1/events/:event/cancel": .users(foreign: 403),
-        // What was given is for whoever has an account; who gave is not.
+        // Any user may see the donations, but not the donors.
         "GET /v1/events/:event/donations": .users(foreign: 200),
-        // Who an organization is, everybody may know who has an account.
+        // Any user may read an organization.
         "GET /v1/organizations/:id": .users(foreign: 200), "PATCH /v1/organizations/:id": .users(foreign: 403),
         "GET /v1/organizations/:id/members": .users(foreign: 403),
         "PUT /v1/organizations/:id/members/:user": .users(foreign: 403),
@@ -115,7 +113,7 @@ enum RouteAccess: Sendable {
         "POST /v1/events/:event/promo-codes": .users(foreign: 404),
         "POST /v1/events/:event/promo-codes/replace": .users(foreign: 404),
         "POST /v1/events/:event/promo-codes/end": .users(foreign: 404),
-        // Everybody may wait; there are places here.
+        // Any user may join, but this event still has places.
         "GET /v1/events/:event/waitlist": .users(foreign: 404), "POST /v1/events/:event/waitlist": .users(foreign: 422),
         "GET /v1/users/me/waitlist": .ownData, "DELETE /v1/waitlist/:entry": .users(foreign: 404),
         "GET /v1/users/me/tickets": .ownData, "GET /v1/tickets/:ticket": .users(foreign: 404),
@@ -126,19 +124,19 @@ enum RouteAccess: Sendable {
         "GET /v1/users/me/export": .ownData, "DELETE /v1/users/me": .ownData,
         "GET /v1/users/:id/export": .admins, "DELETE /v1/users/:id": .admins, "GET /v1/users/:id/erasure": .admins,
         "GET /v1/tickets/:ticket/qr": .users(foreign: 404), "POST /v1/tickets/:ticket/transfer": .users(foreign: 404),
-        // Whose ticket it is decides what is answered.
+        // The scan result depends on the ticket's ownership.
         "POST /v1/check-ins": .ownData, "GET /v1/events/:event/door": .users(foreign: 404),
         "GET /v1/events/:event/check-ins": .users(foreign: 404),
 
         "GET /v1/notifications": .ownData, "PUT /v1/notifications/read": .ownData,
         "GET /v1/notifications/feed": .ownData, "GET /v1/events/:event/feed": .users(foreign: 200),
         "GET /v1/users/me/notification-settings": .ownData, "PATCH /v1/users/me/notification-settings": .ownData,
-        // A device that is another's is none of the caller's: there is nothing to forget.
+        // Another user's device is not in the caller's list, so deleting it is a no-op.
         "POST /v1/users/me/devices": .ownData, "DELETE /v1/users/me/devices/:device": .users(foreign: 204),
         "POST /v1/password-resets": .everybody, "POST /v1/password-resets/complete": .everybody,
         "GET /password-reset": .everybody, "GET /v1/unsubscribe/:token": .everybody,
         "POST /v1/unsubscribe/:token": .everybody,
-        // A signature says who asks.
+        // Authenticated by a signature.
         "POST /v1/inbound": .everybody,
         "GET /v1/organizations/:id/webhooks": .users(foreign: 403),
         "POST /v1/organizations/:id/webhooks": .users(foreign: 403),
@@ -168,7 +166,7 @@ enum RouteAccess: Sendable {
         "POST /v1/email-confirmations": .everybody, "POST /v1/email-changes/undo": .everybody,
         "GET /v1/kv": .admins, "PUT /v1/kv": .admins, "DELETE /v1/kv": .admins,
         "GET /v1/kv/**": .admins, "PUT /v1/kv/**": .admins, "DELETE /v1/kv/**": .admins,
-        // The key `transactions`, and what runs transactions.
+        // The key `transactions`, and the transaction routes.
         "GET /v1/kv/transactions": .admins, "PUT /v1/kv/transactions": .admins,
         "DELETE /v1/kv/transactions": .admins, "POST /v1/kv/transactions": .admins,
         "GET /v1/kv-transactions/:id": .admins, "POST /v1/verify": .admins,

@@ -1,6 +1,6 @@
 import NIOConcurrencyHelpers
 
-/// A clock that a test turns.
+/// A manually advanced clock.
 final class TestClock: Sendable {
     private let value = NIOLockedValueBox<UInt64>(1_000_000_000)
 

@@ -14,12 +14,10 @@ struct TestUser: Sendable {
     let accessToken: String
     let refreshToken: String
 
-    /// As the user speaks.
     var authorization: String { "Bearer \(accessToken)" }
 }
 
 extension TestServer.Client {
-    /// A body that signs somebody up.
     static func signUpBody(_ username: String) -> [UInt8] {
         let body = JSON.object([
             ("username", .string(username)), ("password", .string("password of \(username)")),
@@ -32,13 +30,13 @@ extension TestServer.Client {
         try await send(.post, "/v1/users", [.authorization: ""], body: Self.signUpBody(username))
     }
 
-    /// Signs somebody up and logs him in.
+    /// Signs a user up and logs them in.
     func user(_ username: String) async throws -> TestUser {
         let answer = try await signUp(username)
         return try await again(username, id: try #require(answer.json["id"].string))
     }
 
-    /// Logs somebody in who has signed up before.
+    /// Opens another session for an existing user.
     func again(_ username: String, id: String) async throws -> TestUser {
         let session = try await login(username, "password of \(username)").json
         return TestUser(
@@ -55,7 +53,6 @@ extension TestServer.Client {
         return try await send(.post, "/v1/sessions/refresh", [.authorization: ""], body: Array(body.readableBytesView))
     }
 
-    /// Asks as a user.
     func send(
         _ method: HTTPRequest.Method,
         _ uri: String,

@@ -14,7 +14,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-/// The whole API over a model of the store, with a clock that tests turn, an operator and somebody who is none.
+/// The whole API on a model store, with a manual clock, an admin account and an unprivileged one.
 struct TestServer {
     let store = MemoryStore()
     let cluster = FixedCluster()
@@ -22,7 +22,6 @@ struct TestServer {
     let tokens: AccessTokens
     let admin: Account
     let user: Account
-    /// What the domain stands on.
     let backend = ModelBackend()
     let users: UserAccounts
     let operators: Operators
@@ -40,9 +39,9 @@ struct TestServer {
         func advance(_ by: Int64) { seconds.withLockedValue { $0 += by } }
     }
 
-    /// Cheap to check: what is tested is not how long it takes.
+    /// A low cost, because these tests do not measure hashing time.
     static let cost = ScryptCost(logN: 10, r: 8, p: 1)
-    /// With which mails to the cluster are signed.
+    /// Signs inbound mail.
     static let inboundSecret = "a secret of the mail server"
 
     init(
@@ -119,7 +118,7 @@ struct TestServer {
         backend.advance(by: .seconds(seconds))
     }
 
-    /// As time goes on everywhere, and the node reads along.
+    /// Polls the revocation log once, as a running node does periodically.
     func readRevocations() async throws { try await users.revocations.read() }
 
     func adminToken() async throws -> String { try await tokens.issue(to: admin, seconds: 600) }
@@ -136,11 +135,11 @@ struct TestServer {
         }
     }
 
-    /// Speaks as the administrator unless told otherwise.
+    /// Sends requests as the administrator by default.
     struct Client: Sendable {
         let client: any TestClientProtocol
         let token: String
-        /// Every answer is held against it; nil where the store fails as it never does.
+        /// Validates every response. Nil in tests that inject errors which the real store never returns.
         var contract: Contract?
         /// For running jobs.
         var platform: Platform?
@@ -176,7 +175,6 @@ struct TestServer {
     }
 }
 
-/// What came back.
 struct APIResponse: Sendable {
     let response: TestResponse
 
@@ -187,7 +185,7 @@ struct APIResponse: Sendable {
     /// The title that each code was seen with.
     private static let titles = NIOLockedValueBox<[String: String]>([:])
 
-    /// A problem's code, if the answer is a problem in every respect: the title of each code is always the same.
+    /// The problem code, if the response is a well-formed problem. Each code must always have the same title.
     var code: String? {
         guard headers[.contentType] == "application/problem+json", let object = json.object,
             object["status"]?.int == status, object["type"]?.string?.hasPrefix("urn:gala:problem:") == true,

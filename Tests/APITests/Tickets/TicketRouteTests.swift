@@ -101,7 +101,7 @@ import Testing
         }
     }
 
-    @Test func whatIsInTheWayHasItsCode() async throws {
+    @Test func eachRefusalHasItsErrorCode() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let (event, type) = try await Self.sale(
@@ -202,7 +202,7 @@ import Testing
         }
     }
 
-    @Test func organizersGivePlacesAway() async throws {
+    @Test func organizersIssueComplimentaryTickets() async throws {
         try await MoneyServer().test { client async throws in
             let (event, type) = try await Self.sale(client)
             func give(_ more: String, as person: MoneyServer.Person = .organizer) async throws -> APIResponse {
@@ -220,7 +220,7 @@ import Testing
         }
     }
 
-    @Test func aTicketTypeIsChangedByWhoHasSeenIt() async throws {
+    @Test func aTicketTypeUpdateRequiresTheCurrentVersion() async throws {
         try await MoneyServer().test { client async throws in
             let (event, type) = try await Self.sale(client)
             let uri = "/v1/events/\(event)/ticket-types/\(type)"
@@ -243,7 +243,7 @@ import Testing
     }
 }
 
-/// Codes, refunds and waiting, as clients see them.
+/// The routes of promo codes, refunds and waitlists.
 @Suite struct TicketChangeRouteTests {
     @Test func aDiscountARefundAndAWaitlist() async throws {
         let server = try await MoneyServer()
@@ -312,8 +312,8 @@ import Testing
 }
 
 @Suite struct QRCodeTests {
-    /// The corners by which readers find a code are where they have to be, with light around them.
-    @Test func aCodeHasItsCorners() {
+    /// Scanners need three finder patterns and a quiet zone.
+    @Test func aCodeHasFinderPatterns() {
         let code = QRCode(String(repeating: "x", count: 111))
         #expect(code.width >= 21 && (code.width - 17) % 4 == 0 && code.modules.count == code.width * code.width)
         for (row, column) in [(0, 0), (0, code.width - 7), (code.width - 7, 0)] {
@@ -326,7 +326,7 @@ import Testing
 
 @Suite struct TicketSignerTests {
     /// The first two vectors of RFC 8032, section 7.1.
-    @Test func signaturesAreThoseOfTheStandard() throws {
+    @Test func signaturesMatchTheRFCVectors() throws {
         func bytes(_ text: String) -> [UInt8] {
             stride(from: 0, to: text.utf8.count, by: 2).compactMap { UInt8(text.dropFirst($0).prefix(2), radix: 16) }
         }
