@@ -2,33 +2,6 @@ internal import DomainAccounts
 package import DomainCalendar
 package import DomainCore
 
-extension Table {
-    /// meeting → ``Meeting``
-    package static let meetings = Table(0x94)
-    /// meeting → ``MeetingTimerState``, until the meeting is archived
-    static let meetingTimers = Table(0x95)
-    /// meeting │ occurrence → ``OccurrenceNotes``
-    static let occurrenceNotes = Table(0x96)
-    /// meeting │ attendee → ``MeetingAttendee``
-    package static let meetingAttendees = Table(0x97)
-    /// meeting │ folded address → ``MeetingIndexEntry``
-    static let meetingGuests = Table(0x98)
-    /// meeting │ answer → the number of attendees with that answer for the whole meeting
-    static let meetingAnswerCounts = Table(0x99)
-    /// organization │ newest meeting first → ``MeetingIndexEntry``; in the organization's bucket
-    static let meetingsOfOrganizations = Table(0x9A)
-    /// user │ newest meeting first → ``MeetingIndexEntry``; in the user's bucket
-    static let meetingsOfUsers = Table(0x9B)
-    /// meeting │ occurrence │ feedback → ``MeetingFeedback``
-    static let meetingFeedback = Table(0x9C)
-    /// meeting │ attendee │ occurrence → ``MeetingFeedbackLink``
-    static let meetingFeedbackLinks = Table(0x9D)
-    /// meeting │ occurrence, or 0 for all │ 0 for the count, 1 for the sum of ratings → counter
-    static let meetingFeedbackTotals = Table(0x9E)
-    /// user → ``GuestAllowance``; in the user's bucket
-    static let guestAllowances = Table(0x9F)
-}
-
 /// The key layout of meetings. Everything about one meeting is in its bucket, so an answer commits in one partition.
 package enum MeetingKeys {
     package static func meeting(_ id: MeetingID) -> DomainKey { rows(.meetings, of: id) }
@@ -90,7 +63,7 @@ package enum MeetingKeys {
     }
 
     private static func rows(_ table: Table, of id: MeetingID) -> DomainKey {
-        DomainKey(table, in: Bucket(of: id)).appending(id)
+        table.rows(ownedBy: id)
     }
 
     /// Never 0, which stands for all occurrences.

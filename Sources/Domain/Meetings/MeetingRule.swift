@@ -5,7 +5,7 @@ internal import DomainCore
 ///
 /// - The `accepted` answers fit the capacity, and the counters equal the answers and the feedback.
 /// - A meeting that is not archived has a timer, whose job exists.
-/// - The indexes and the records agree, and changes concern occurrences of the series.
+/// - Attendees and their index entries agree, and changes concern occurrences of the series.
 ///
 /// A home's jobs are in its first bucket, and a meeting precedes its other records in its own bucket.
 struct MeetingRule: VerificationRule {
@@ -53,7 +53,6 @@ struct MeetingRule: VerificationRule {
             }
         case .occurrenceNotes:
             let id = try known(&key)
-            _ = try item.record(OccurrenceNotes.self)
             let notes = MeetingKeys.notes(of: id).appending(try key.number())
             return [
                 Expectation(Self.rule, MeetingKeys.meeting(id), "meeting \(id) of an occurrence's notes") {
@@ -65,8 +64,8 @@ struct MeetingRule: VerificationRule {
         case .meetingAnswerCounts:
             let (id, answer) = (try known(&key), try key.number())
             sums[id]?.answers[answer, default: 0] -= try item.counter()
-        case .meetingGuests, .meetingsOfUsers, .meetingsOfOrganizations: return try check(indexEntry: item)
-        case .meetingFeedback, .meetingFeedbackLinks, .meetingFeedbackTotals: return try check(feedback: item)
+        case .meetingGuests, .meetingsOfUsers: return try check(indexEntry: item)
+        case .meetingFeedback, .meetingFeedbackLinks, .meetingFeedbackTotals: try check(feedback: item)
         default: break
         }
         return []
@@ -88,7 +87,6 @@ struct MeetingRule: VerificationRule {
     {
         let meeting: Meeting = try item.record()
         let id = meeting.id
-        try item.require(MeetingKeys.meeting(id))
         count += 1
         sums[id] = Sums(capacity: meeting.capacity)
         let timetable = MeetingTimetable(meeting)
@@ -103,11 +101,7 @@ struct MeetingRule: VerificationRule {
             : Expectation(Self.rule, MeetingKeys.timer(of: id), label) { (state: MeetingTimerState) in
                 state.due != nil || !needsJob
             }
-        let indexKey = MeetingKeys.meeting(id, of: meeting.organization)
-        let listed = Expectation(Self.rule, indexKey, "meeting \(id) in its organization's index") {
-            (entry: MeetingIndexEntry) in entry.meeting == id
-        }
-        return [timer, listed]
+        return [timer]
             + meeting.changes.filter(\.hasNotes).map { change in
                 let label = "the notes of \(change.occurrence) of meeting \(id)"
                 return Expectation(Self.rule, MeetingKeys.notes(change.occurrence, of: id), label) {
@@ -136,13 +130,7 @@ struct MeetingRule: VerificationRule {
         let entry: MeetingIndexEntry = try item.record()
         var key = item.key
         let (id, owner) = (entry.meeting, try key.number())
-        guard let attendee = entry.attendee else {
-            return [
-                Expectation(Self.rule, MeetingKeys.meeting(id), "meeting \(id) of organization \(owner)") {
-                    (meeting: Meeting) in meeting.organization.rawValue == owner
-                }
-            ]
-        }
+        guard let attendee = entry.attendee else { throw RecordError("an index entry names no attendee") }
         let user = item.table == .meetingsOfUsers ? UserID(owner) : nil
         return [
             Expectation(Self.rule, MeetingKeys.attendee(attendee, of: id), "attendee \(attendee) of meeting \(id)") {
@@ -151,7 +139,7 @@ struct MeetingRule: VerificationRule {
         ]
     }
 
-    private mutating func check(feedback item: ScannedEntry) throws -> [Expectation] {
+    private mutating func check(feedback item: ScannedEntry) throws {
         var key = item.key
         let id = try known(&key)
         switch item.table {
@@ -163,20 +151,11 @@ struct MeetingRule: VerificationRule {
                 sums[id]?.feedback[totals.count, default: 0] += 1
                 sums[id]?.feedback[totals.sum, default: 0] += Int64(feedback.rating)
             }
-            return []
-        case .meetingFeedbackLinks:
-            sums[id]?.unlinkedFeedback -= 1
-            let link: MeetingFeedbackLink = try item.record()
-            return [
-                Expectation(Self.rule, link.key(in: id), "an attendee's feedback on meeting \(id)") {
-                    (_: MeetingFeedback) in true
-                }
-            ]
+        case .meetingFeedbackLinks: sums[id]?.unlinkedFeedback -= 1
         default:
             let counter = DomainKey(item.table, in: item.bucket).appending(id).appending(try key.number())
                 .appending(byte: try key.byte())
             sums[id]?.feedback[counter, default: 0] -= try item.counter()
-            return []
         }
     }
 

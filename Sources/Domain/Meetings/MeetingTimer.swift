@@ -90,7 +90,7 @@ extension Meetings {
         else { return }
         let now = try await txn.now()
         var meeting = try await txn.meeting(job.meeting).record
-        let before = meeting.status
+        let before = meeting
         if meeting.status == .scheduled {
             let timetable = MeetingTimetable(meeting)
             for (next, number) in zip(overdue(state, meeting, timetable, at: now), numbers) {
@@ -104,9 +104,9 @@ extension Meetings {
         } else if let archiveAt = state.archiveAt, archiveAt <= now {
             try meeting.take(.archive, at: now)
         }
-        if meeting.status != before {
+        if meeting.status != before.status {
             meeting.updatedAt = now
-            txn.put(meeting, at: MeetingKeys.meeting(meeting.id))
+            try await txn.save(meeting, replacing: before)
         }
         // This job ends with the commit.
         state.due = nil

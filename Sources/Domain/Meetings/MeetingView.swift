@@ -102,7 +102,7 @@ extension MeetingAttendee {
 extension RecordView {
     /// - Throws: `not-found`.
     func meeting(_ id: MeetingID) async throws -> Stored<Meeting> {
-        guard let found = try await record(Meeting.self, at: MeetingKeys.meeting(id)) else {
+        guard let found = try await storedMeeting(id) else {
             throw DomainError.notFound
         }
         return found

@@ -256,22 +256,13 @@ extension Snapshot {
 
     /// Returns the users that the invitees name, by folded username. Unknown and erased ones are omitted.
     fileprivate func users(namedIn invitees: [MeetingInvitee]) async throws -> [String: User] {
-        let nameKeys = invitees.compactMap { invitee -> DomainKey? in
+        let names = invitees.compactMap { invitee -> Username? in
             guard case .user(let username) = invitee else { return nil }
-            return Username(username).map { .username($0) }
+            return Username(username)
         }
-        var ids: [UserID] = []
-        for (key, entry) in zip(nameKeys, try await entries(at: nameKeys)) {
-            if let entry { ids.append(try Stored<UsernameEntry>(entry, at: key.bytes).record.user) }
-        }
+        let ids = try await userIDs(named: names).compactMap(\.self)
         let erased = try await erased(among: ids)
-        let userKeys = ids.filter { !erased.contains($0) }.map { DomainKey.user($0) }
-        var users: [String: User] = [:]
-        for (key, entry) in zip(userKeys, try await entries(at: userKeys)) {
-            guard let entry else { continue }
-            let user = try Stored<User>(entry, at: key.bytes).record
-            users[user.username.folded] = user
-        }
-        return users
+        let found = try await users(ids.filter { !erased.contains($0) }).compactMap(\.self)
+        return Dictionary(found.map { ($0.username.folded, $0) }) { first, _ in first }
     }
 }

@@ -76,9 +76,8 @@ extension Meetings {
             roles = [:]
             roles[only] = try await organizations.role(of: user, in: only, services.database.snapshot())
         } else {
-            let page = PageRequest(limit: PageRequest.limits.upperBound)
-            for stored in try await organizations.memberships(of: user, page).items {
-                roles[stored.record.organization] = stored.record.role
+            for membership in try await services.database.snapshot().memberships(of: user) {
+                roles[membership.organization] = membership.role
             }
         }
         return roles.mapValues { $0 >= .manager ? .organizer : .staff }
@@ -127,18 +126,12 @@ extension Snapshot {
         }
         search(meeting.name, meeting.agenda, meeting.minutes)
         guard meeting.changes.contains(where: \.hasNotes) else { return missing.isEmpty }
-        var after: [UInt8]?
-        while !missing.isEmpty {
-            let page: Page<Stored<OccurrenceNotes>> = try await records(
-                under: MeetingKeys.notes(of: meeting.id),
-                PageRequest(after: after)
-            )
+        var cursor = all(OccurrenceNotes.self, under: MeetingKeys.notes(of: meeting.id))
+        while !missing.isEmpty, let page = try await cursor.nextPage() {
             for notes in page.items.map(\.record) {
                 bytes += (notes.agenda?.utf8.count ?? 0) + (notes.minutes?.utf8.count ?? 0)
                 search(notes.agenda, notes.minutes)
             }
-            after = page.next
-            if after == nil { break }
         }
         return missing.isEmpty
     }

@@ -22,16 +22,6 @@ extension MeetingsCapability: PersonalDataProvider {
         },
         .delete(under: MeetingKeys.invitations(of:)),
         .delete(under: Table.guestAllowances.rows(of:)),
-        .tables([.meetings, .occurrenceNotes], "a personal meeting is cancelled, and keeps only its name and times"),
-        .tables([.meetingAttendees, .meetingFeedback], "ids, answers and ratings, without name and comment"),
-        .tables([.meetingGuests], "addresses of guests, who are not users"),
-        .tables(
-            [
-                .meetingTimers, .meetingAnswerCounts, .meetingsOfOrganizations, .meetingFeedbackLinks,
-                .meetingFeedbackTotals,
-            ],
-            "ids, times and counts"
-        ),
     ]
 
     private static let pageSize = 20

@@ -65,8 +65,7 @@ package struct Meetings: Sendable {
             )
             meeting.details = details
             try await txn.bindAttachments(details.attachments, to: AttachmentOwner(.meeting, id), by: user)
-            try txn.insert(meeting, at: MeetingKeys.meeting(id))
-            try txn.insert(MeetingIndexEntry(meeting), at: MeetingKeys.meeting(id, of: organization))
+            try await txn.insert(meeting)
             try await updateTimer(of: meeting, replacing: nil, at: now, in: txn)
             return answer(MeetingView(meeting: meeting, version: .zero, role: .organizer, attendee: nil, now: now))
         }
@@ -76,7 +75,7 @@ package struct Meetings: Sendable {
         switch owner {
         case .organization(let id): return (id, nil)
         case .event(let id):
-            guard let event = try await txn.record(Event.self, at: EventKeys.event(id))?.record else {
+            guard let event = try await txn.event(id) else {
                 throw DomainError.invalid("/eventId", "unknown-event", "must be the id of an event")
             }
             return (event.organizationID, id)
@@ -217,7 +216,7 @@ package struct Meetings: Sendable {
     /// Writes a changed meeting and adjusts its timer.
     func save(_ meeting: inout Meeting, replacing old: Meeting, at now: Instant, in txn: Transaction) async throws {
         meeting.updatedAt = now
-        txn.put(meeting, at: MeetingKeys.meeting(meeting.id))
+        try await txn.save(meeting, replacing: old)
         try await updateTimer(of: meeting, replacing: old, at: now, in: txn)
     }
 

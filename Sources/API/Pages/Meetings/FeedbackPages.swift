@@ -46,7 +46,7 @@ struct FeedbackPages: MeetingPageGroup {
                     isChosen: form.text("rating") == "\(number)"
                 )
             },
-            others: open.filter { $0 != chosen }.prefix(15).map {
+            others: open.filter { $0 != chosen }.map {
                 AccountNav.Item(
                     address: "\(visit.base)/rate?date=\($0.occurrence)",
                     text: visit.when($0),

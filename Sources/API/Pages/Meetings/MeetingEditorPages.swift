@@ -5,9 +5,6 @@ internal import KVStore
 
 /// Creates, edits, cancels and archives meetings.
 struct MeetingEditorPages: MeetingPageGroup {
-    /// The number of an organization's latest events that a new meeting can be made for.
-    private static let eventChoices = 20
-
     let platform: Platform
 
     var routes: [PageRoute] {
@@ -48,12 +45,12 @@ struct MeetingEditorPages: MeetingPageGroup {
         return .page("meeting-editor", view, title: "A new meeting", form: form)
     }
 
-    /// Returns the organizations that the user manages, and their latest open events. Empty if there is no choice.
+    /// Returns the organizations that the user manages, and their open events. Empty if there is no choice.
     private func owners(of actor: Actor, chosen: String?) async throws -> [MeetingForm.Option] {
         let organizations = platform.registry[Organizations.self]
         var managed = [(id: OrganizationID.personal(actor.user), name: "Myself")]
-        let memberships = try await PageRequest.all { try await organizations.memberships(of: actor.user, $0) }
-        for membership in memberships.map(\.record)
+        let memberships = try await platform.services.database.snapshot().memberships(of: actor.user)
+        for membership in memberships
         where membership.role >= .manager && membership.organization != .personal(actor.user) {
             let organization = try await organizations.organization(membership.organization, actor).record
             managed.append((organization.id, organization.name))
@@ -64,9 +61,8 @@ struct MeetingEditorPages: MeetingPageGroup {
         for (id, name) in managed {
             options.append(("o\(id)", name))
             filter.organizations = [id]
-            for event in try await platform.events.list(PageRequest(limit: Self.eventChoices), filter).items.map(
-                \.record
-            ) {
+            let events = ListCursor { [filter] in try await platform.events.list($0, filter).map(\.record) }
+            for try await event in events {
                 options.append(("e\(event.id)", "\(name): \(event.details.name)"))
             }
         }

@@ -54,13 +54,11 @@ extension CalendarEntry {
 extension Snapshot {
     func address(of attendee: MeetingAttendee) async throws(TransactionError) -> String? {
         guard let user = attendee.user else { return attendee.email }
-        return try await record(User.self, at: .user(user))?.record.profile.email
+        return try await self.user(user)?.profile.email
     }
 
     /// Returns the name of an organization, or of the user whose personal one it is.
     func name(of organization: OrganizationID) async throws(TransactionError) -> String {
-        if let found = try await record(Organization.self, at: .organization(organization)) { return found.record.name }
-        let user = try await record(User.self, at: .user(UserID(organization.rawValue)))
-        return user?.record.profile.name ?? Notification.erasedName
+        try await displayName(of: organization) ?? Notification.erasedName
     }
 }

@@ -3,11 +3,6 @@ package import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-extension Table {
-    /// user → ``CalendarFeed``; in the user's bucket
-    static let calendarFeeds = Table(0x91)
-}
-
 extension RequestSubject.Kind {
     static let calendarFeed = RequestSubject.Kind(125, isPreexisting: true)
 }
@@ -47,7 +42,6 @@ package struct MeetingCalendars: Sendable {
     /// A feed has the newest meetings that fit these limits, among those that ended no longer than a year ago.
     static let maxFeedMeetings = 500
     private static let maxFeedBytes = 4 << 20
-    private static let maxFeedPages = 10
     private static let feedHistory = Duration.seconds(366 * 86_400)
 
     private let meetings: Meetings
@@ -119,17 +113,13 @@ package struct MeetingCalendars: Sendable {
         var filter = MeetingFilter()
         (filter.isOwn, filter.from) = (true, now.advanced(by: .zero - Self.feedHistory))
         var builder = CalendarFile.Builder()
-        var (count, after): (Int, [UInt8]?) = (0, nil)
+        var count = 0
         let remembering = snapshot.remembering()
-        pages: for _ in 0..<Self.maxFeedPages {
-            let page = try await meetings.list(filter, for: user, PageRequest(limit: 100, after: after))
-            for view in page.items where view.meeting.creator == user || !view.isRejected {
-                guard count < Self.maxFeedMeetings, builder.byteCount < Self.maxFeedBytes else { break pages }
-                builder.add(try await CalendarEntry(view.meeting, sender: settings.sender.address, in: remembering))
-                count += 1
-            }
-            after = page.next
-            if after == nil { break }
+        let views = ListCursor(pageSize: 100) { [filter] in try await meetings.list(filter, for: user, $0) }
+        for try await view in views where view.meeting.creator == user || !view.isRejected {
+            guard count < Self.maxFeedMeetings, builder.byteCount < Self.maxFeedBytes else { break }
+            builder.add(try await CalendarEntry(view.meeting, sender: settings.sender.address, in: remembering))
+            count += 1
         }
         let name = settings.sender.name.isEmpty ? "Meetings" : "\(settings.sender.name) meetings"
         return builder.file(.publish, feedName: name, now: now)
@@ -147,7 +137,7 @@ package struct MeetingCalendars: Sendable {
             let secret = try await snapshot.record(CalendarFeed.self, at: CalendarFeed.key(of: user))?.record.secret,
             // Constant time.
             secret.count == CalendarFeed.secretBytes, zip(secret, bytes[8...]).reduce(0, { $0 | ($1.0 ^ $1.1) }) == 0,
-            try await !snapshot.isErased(user), try await snapshot.get(UserBlock.key(user).bytes) == nil
+            try await !snapshot.isErased(user), try await !snapshot.isBlocked(user)
         else { throw DomainError.notFound }
         return user
     }

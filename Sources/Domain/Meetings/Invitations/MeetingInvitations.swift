@@ -25,7 +25,6 @@ enum MeetingInvitations {
         },
         .step("name-in-meeting-answers", eraseNameInAnswers),
         .delete(under: CalendarFeed.key(of:)),
-        .tables([.calendarReplies], "answers and times under an attendee's id"),
     ]
 
     /// Removes a user's name from the notifications that told creators of their answers.

@@ -121,13 +121,12 @@ struct MeetingNoticeJob: Job {
         var prepared: [(allowance: Allowance?, send: JobChanges)] = []
         for (job, guest) in pairs where job.user == nil {
             guard let address = guest.email else { continue }
-            let key = NotificationKeys.preferences(of: guest.invitedBy)
             let mail = AddressMail(
                 to: address,
                 notice: job.message.kind.notice,
                 subject: job.message.subject,
                 facts: job.message.facts(attendee: job.attendee),
-                language: try await remembering.record(NoticePreferences.self, at: key)?.record.language ?? .english,
+                language: try await remembering.noticePreferences(of: guest.invitedBy)?.language ?? .english,
                 isLimited: !guest.isConfirmed,
                 isOptional: true
             )

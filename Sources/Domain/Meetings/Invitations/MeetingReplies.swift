@@ -4,11 +4,6 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-extension Table {
-    /// meeting │ attendee → ``ReplyHistory``; in the meeting's bucket
-    static let calendarReplies = Table(0x92)
-}
-
 /// Takes the replies that attendees' calendars mail to the `ORGANIZER` address of their invitation.
 ///
 /// That address is signed and names the attendee, so it is their credential, like the link in their mail. The sender

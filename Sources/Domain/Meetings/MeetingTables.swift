@@ -1,0 +1,142 @@
+internal import DomainAccounts
+package import DomainCore
+
+extension Table {
+    static let calendarFeeds = Table(0x91)
+    static let calendarReplies = Table(0x92)
+    static let meetings = Table(0x94)
+    static let meetingTimers = Table(0x95)
+    static let occurrenceNotes = Table(0x96)
+    static let meetingAttendees = Table(0x97)
+    static let meetingGuests = Table(0x98)
+    static let meetingAnswerCounts = Table(0x99)
+    static let meetingsOfOrganizations = Table(0x9A)
+    static let meetingsOfUsers = Table(0x9B)
+    static let meetingFeedback = Table(0x9C)
+    static let meetingFeedbackLinks = Table(0x9D)
+    static let meetingFeedbackTotals = Table(0x9E)
+    static let guestAllowances = Table(0x9F)
+}
+
+extension Meeting: TableRecord {
+    package static let table = RecordTable<Meeting>(
+        TableDeclaration(
+            .meetings,
+            "meetings",
+            key: "meeting",
+            value: .record(Meeting.self),
+            personalData: .erased("a personal meeting is cancelled, and keeps only its name and times")
+        ),
+        indexes: [ofOrganization],
+        key: { MeetingKeys.meeting($0.id) }
+    )
+
+    static let ofOrganization = TableIndex<Meeting>(
+        .meetingsOfOrganizations,
+        "meetings-of-organizations",
+        key: "organization │ newest meeting first",
+        value: .record(MeetingIndexEntry.self),
+        isUnique: true,
+        entries: { [IndexEntry(MeetingKeys.meeting($0.id, of: $0.organization), MeetingIndexEntry($0))] },
+        record: { MeetingKeys.meeting(try $0.record(MeetingIndexEntry.self).meeting) }
+    )
+}
+
+extension MeetingsCapability {
+    package static let tables: [any DeclaredTables] = [
+        Meeting.table,
+        // The state does not contain its meeting's id, so its job cannot be a `RecordTimer`.
+        TableDeclaration(
+            .meetingTimers,
+            "meeting-timers",
+            key: "meeting",
+            value: .record(MeetingTimerState.self),
+            personalData: .none
+        ),
+        TableDeclaration(
+            .occurrenceNotes,
+            "occurrence-notes",
+            key: "meeting │ occurrence",
+            value: .record(OccurrenceNotes.self),
+            personalData: .erased("those of a personal meeting are deleted")
+        ),
+        TableDeclaration(
+            .meetingAttendees,
+            "meeting-attendees",
+            key: "meeting │ attendee",
+            value: .record(MeetingAttendee.self),
+            personalData: .erased("ids and answers remain, without the name")
+        ),
+        // The entries of the next two tables hold the meeting's event, so they are no function of an attendee.
+        // `MeetingRule` compares them with the attendees in both directions.
+        TableDeclaration(
+            .meetingGuests,
+            "meeting-guests",
+            key: "meeting │ folded address",
+            value: .record(MeetingIndexEntry.self),
+            personalData: .retained("addresses of guests, who are not users")
+        ),
+        TableDeclaration(
+            .meetingsOfUsers,
+            "meetings-of-users",
+            key: "user │ newest meeting first",
+            value: .record(MeetingIndexEntry.self),
+            personalData: .deleted
+        ),
+        TableDeclaration(
+            .meetingAnswerCounts,
+            "meeting-answer-counts",
+            key: "meeting │ answer",
+            value: .counter,
+            personalData: .none
+        ),
+        TableDeclaration(
+            .meetingFeedback,
+            "meeting-feedback",
+            key: "meeting │ occurrence │ feedback",
+            value: .record(MeetingFeedback.self),
+            personalData: .erased("the rating remains, without the comment")
+        ),
+        TableDeclaration(
+            .meetingFeedbackLinks,
+            "meeting-feedback-links",
+            key: "meeting │ attendee │ occurrence",
+            value: .record(MeetingFeedbackLink.self),
+            personalData: .none,
+            references: { try $0.record(MeetingFeedbackLink.self).key(in: MeetingID($0.number(at: 0))) }
+        ),
+        TableDeclaration(
+            .meetingFeedbackTotals,
+            "meeting-feedback-totals",
+            key: "meeting │ occurrence, or 0 for all │ 0 for the count, 1 for the sum of ratings",
+            value: .counter,
+            personalData: .none
+        ),
+        TableDeclaration(
+            .guestAllowances,
+            "meeting-guest-allowances",
+            key: "user",
+            value: .record(Allowance.Usage.self),
+            personalData: .deleted
+        ),
+        TableDeclaration(
+            .calendarFeeds,
+            "calendar-feeds",
+            key: "user",
+            value: .record(CalendarFeed.self),
+            personalData: .deleted
+        ),
+        TableDeclaration(
+            .calendarReplies,
+            "calendar-replies",
+            key: "meeting │ attendee",
+            value: .record(ReplyHistory.self),
+            personalData: .none,
+            references: { row in
+                let (meeting, attendee) = (MeetingID(try row.number(at: 0)), AttendeeID(try row.number(at: 8)))
+                try row.require(ReplyHistory.key(of: attendee, in: meeting))
+                return MeetingKeys.attendee(attendee, of: meeting)
+            }
+        ),
+    ]
+}
