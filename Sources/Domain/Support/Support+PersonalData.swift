@@ -14,7 +14,7 @@ extension SupportCapability: PersonalDataProvider {
             guard let stored = try await context.snapshot.supportCase(entry.record.id) else { return }
             var found = stored.record
             found.rating?.comment = nil
-            context.replace(SupportKeys.supportCase(found.id), version: stored.version, with: found)
+            context.replace(stored, with: found)
         },
         .delete(under: SupportKeys.cases(ratedBy:)),
         .each("support-cases", under: SupportKeys.cases(raisedBy:)) { (entry: Stored<SupportCaseEntry>, context) in
@@ -22,25 +22,12 @@ extension SupportCapability: PersonalDataProvider {
         },
         .each("support-messages", under: SupportKeys.messages(concerning:), eraseMessage),
         .delete(under: SupportKeys.messages(concerning:)),
-        .delete(under: AgentIndex.key(of:)),
-        .tables(
-            [.supportCases, .supportMessages, .supportNotes],
-            "without subject, category, comment, text and files"
-        ),
-        .tables(
-            [.supportHistory, .supportThreads, .supportTeams, .supportState, .supportFileOwners],
-            "ids and counts"
-        ),
-        .tables([.supportNumbers, .supportQueue, .supportCasesOfUsers, .supportCasesOfOrganizations], "ids"),
-        .tables([.inboundReceipts], "digests of message ids"),
     ]
 
     @Sendable private static func exportCases(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
         let list = SupportKeys.cases(raisedBy: context.user)
-        let page: Page<Stored<SupportCaseEntry>> = try await context.snapshot.records(under: list, context.page)
-        let keys = page.items.map { SupportKeys.supportCase($0.record.id) }
-        let cases: [Stored<SupportCase>] = try await context.snapshot.records(at: keys)
-        let rows = cases.map { stored -> ExportValue in
+        let page = try await context.snapshot.page(SupportCase.ofUser, under: list, context.page)
+        let rows = page.items.map { stored -> ExportValue in
             let found = stored.record
             let score: Int64? = found.rating.map { Int64($0.score) }
             return [
@@ -83,7 +70,7 @@ extension SupportCapability: PersonalDataProvider {
         return (rows, page.next)
     }
 
-    /// Takes a commit of its own, because deleting a message's files takes many operations.
+    /// Takes commits of its own, because deleting a message's files and words takes many operations.
     @Sendable private static func eraseMessage(
         _ locator: Stored<SupportMessageLocator>,
         _ context: inout ErasureContext
@@ -95,6 +82,7 @@ extension SupportCapability: PersonalDataProvider {
             message.erase()
             txn.put(message, at: key)
         }
+        try await SupportIndexer(context.registry.services.database).messageChanged(locator.record)
     }
 }
 
@@ -103,6 +91,7 @@ extension SupportCases {
     fileprivate func erase(_ id: SupportCaseID) async throws {
         _ = try await services.database.transact { txn in
             guard let found = try await txn.supportCase(id)?.record else { return }
+            try await txn.indexRequester(of: found)
             var erased = found
             (erased.subject, erased.category) = (SupportMessage.erasedText, nil)
             erased.rating?.comment = nil
@@ -111,7 +100,7 @@ extension SupportCases {
             editor.current = erased
             editor.forgetMailID()
             try editor.record(.erased, by: nil)
-            try editor.save()
+            try await editor.save()
         }
     }
 }

@@ -11,12 +11,14 @@ package enum SupportCapability: NotificationProvider, SettingsProvider {
         let settings = registry[ClusterSettings.self]
         let cases = SupportCases(registry.services, settings: settings)
         let notifier = SupportNotifier(cases: cases, notifier: Notifier(settings: registry[NotificationSettings.self]))
-        registry.add(cases, jobHandlers: [SupportTimer.handler(settings), notifier.handler])
+        let database = registry.services.database
+        let indexing = [SupportMergeIndexing.handler(database), SupportRenameIndexing.handler(database)]
+        registry.add(cases, jobHandlers: [SupportTimer.handler(settings), notifier.handler] + indexing)
         registry.add(SupportTeams(services: registry.services))
         registry.add(SupportInbound(registry))
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [SupportChecks(), InboundReceiptRule()] }
+    package static func verificationRules() -> [any VerificationRule] { [SupportChecks(), SupportSearchRule()] }
 
     package static let requestSubjects = [RequestSubject.Kind.supportCase, .changedSupportCase].map { kind in
         RequestSubjectRule(kind, named: "support case", record: SupportCase.self) { id, _ in SupportKeys.supportCase(id)

@@ -10,7 +10,7 @@ package struct SupportCaseID: Identifier {
 /// Requesters see this record and its version. Internal messages therefore never write it: see ``SupportThread``.
 package struct SupportCase: Record, Hashable {
     package let id: SupportCaseID
-    /// Consecutive, for people to quote.
+    /// Short and ascending, for people to quote.
     package let number: UInt64
     package internal(set) var subject: String
     package let requester: SupportParty
@@ -66,7 +66,10 @@ package struct SupportCase: Record, Hashable {
 
     package var isEscalated: Bool { answerClock.isMissed || closeClock.isMissed }
 
-    /// The due time of the case's one ``SupportTimer``, or nil if it needs none.
+    /// The earlier of the running targets, also after it was missed.
+    package var nextDeadline: Instant? { [answerClock.due, closeClock.due].compactMap { $0 }.min() }
+
+    /// The due time of the case's one timer, or nil if it needs none.
     var timerDue: Instant? { [answerClock.alarm, closeClock.alarm, statusDue].compactMap { $0 }.min() }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

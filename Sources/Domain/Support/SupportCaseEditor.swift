@@ -3,8 +3,8 @@ internal import DomainConfiguration
 internal import DomainCore
 internal import KVStore
 
-/// Changes one case in one transaction. It is the only writer of cases, and keeps the history, the clocks, the timer
-/// and the queue in step with them.
+/// Changes one case in one transaction. It is the only writer of cases, and keeps the history, the clocks and the
+/// search texts in step with them.
 ///
 /// Keys that a concurrent change would also choose are written without a condition. The reads already make one of the
 /// two conflict and run again, whereas a failed insert would refuse it for good.
@@ -98,7 +98,7 @@ struct SupportCaseEditor {
         message: SupportMessage? = nil
     ) throws {
         let fact = SupportFact(current, thread, news, actor: actor, audience, message?.locator)
-        try schedule(fact, due: now)
+        try txn.scheduleUnconditionally(fact, at: Home(of: current.id), due: now)
     }
 
     private mutating func append(
@@ -162,6 +162,7 @@ struct SupportCaseEditor {
             txn.put(message.locator, at: SupportKeys.fileOwner(draft.id, in: current.id))
         }
         try txn.insert(message, at: message.locator.key)
+        try await txn.index(SupportSearchText(message, in: current), isNew: true)
         if kind == .note { thread.internalCount += 1 } else { thread.visibleCount += 1 }
         if let mailID = draft.mailID, !draft.isAutomatic { thread.mailID = mailID }
 
@@ -184,30 +185,28 @@ struct SupportCaseEditor {
     // MARK: Saving
 
     /// Writes what has changed.
-    func save() throws {
+    func save() async throws {
         if thread != originalThread { txn.put(thread, at: SupportKeys.thread(of: current.id)) }
         guard current != original else { return }
-        let (key, entry) = (SupportKeys.supportCase(current.id), SupportCaseEntry(current.id))
-        if original == nil {
-            try txn.insert(current, at: key)
-            for listing in SupportKeys.listings(of: current) { txn.put(entry, at: listing) }
+        if let original {
+            try await txn.save(current, replacing: original)
         } else {
-            txn.put(current, at: key)
+            try await txn.insert(current)
+            try await txn.indexRequester(of: current, isNew: true)
         }
-        if current.status.isActive != original?.status.isActive {
-            let queued = SupportKeys.queue.appendingNewestFirst(current.number)
-            if current.status.isActive { txn.put(entry, at: queued) } else { txn.delete(queued) }
+        let subject = SupportSearchText(subjectOf: current)
+        if subject != original.map(SupportSearchText.init(subjectOf:)) {
+            try await txn.index(subject, isNew: original == nil)
         }
-        guard current.timerDue != original?.timerDue else { return }
-        let home = Home(of: current.id)
-        if let due = original?.timerDue { txn.cancel(SupportTimer(current.id, due: due), at: home, due: due) }
-        if let due = current.timerDue { try schedule(SupportTimer(current.id, due: due), due: due) }
     }
+}
 
-    private func schedule(_ job: some Job, due: Instant) throws {
+extension Transaction {
+    /// Schedules a job whose key a concurrent change of the same case may also choose.
+    func scheduleUnconditionally(_ job: some Job, at home: Home, due: Instant) throws {
         // An insert after a deletion has no condition.
-        txn.cancel(job, at: Home(of: current.id), due: due)
-        try txn.schedule(job, at: Home(of: current.id), due: due)
+        cancel(job, at: home, due: due)
+        try schedule(job, at: home, due: due)
     }
 }
 

@@ -21,11 +21,7 @@ extension SupportCases {
     ) async throws -> News {
         let reader = try await read(id, for: actor)
         var chain = [reader.record]
-        while let next = chain.last?.mergedInto, chain.count <= SupportLimits.mergedCases,
-            let target = try await reader.snapshot.supportCase(next)
-        {
-            chain.append(target.record)
-        }
+        if let target = reader.record.mergedInto { chain += try await reader.snapshot.mergeChain(from: target) }
         let last = SupportKeys.supportCase(chain.last?.id ?? id)
         let keys = chain.flatMap { reader.messageLists(of: $0.id) } + [last]
         let changes = try await services.database.changes(in: keys.map(\.range), after: cursor, limit: 100, wait: wait)

@@ -37,7 +37,7 @@ extension SupportCases {
             var editor = try await SupportCaseEditor(found.record, settings, in: txn)
             if try editor.take(step, by: actor.user, as: role) {
                 try editor.announce(step.news, by: actor.user, to: .everybody)
-                try editor.save()
+                try await editor.save()
             }
             return answer(editor.current)
         }
@@ -78,7 +78,7 @@ extension SupportCases {
             let isTaken = editor.current.status != found.record.status
             let isAssigned = edited.assignee != nil && edited.assignee != found.record.assignee
             try editor.announce(isAssigned ? .assigned : .edited, by: actor.user, to: isTaken ? .everybody : .agents)
-            try editor.save()
+            try await editor.save()
             return (editor.current, true)
         }
         return Stored(committed.value.0, version: committed.value.isChanged ? committed.timestamp : version)
@@ -144,13 +144,14 @@ extension SupportCases {
             source.current.mergedInto = targetID
             try source.record(.merged, by: actor.user)
             try source.announce(.merged, by: actor.user, to: .everybody)
-            try source.save()
+            try await source.save()
 
             var target = try await SupportCaseEditor(other, settings, in: txn)
             target.current.sources += [id] + found.sources
             target.follow(source.thread.followers)
             try target.record(.absorbed, by: actor.user, about: .init("caseId", id.description))
-            try target.save()
+            try await target.save()
+            try await SupportMergeIndexing.start(id, into: target.current, in: txn)
             return answer(source.current)
         }
     }
@@ -182,7 +183,7 @@ extension SupportCases {
                 txn.put(SupportCaseEntry(id), at: SupportKeys.cases(ratedBy: actor.user).appending(id))
             }
             try editor.record(.rated, by: actor.user, about: .init("score", String(rating.score)))
-            try editor.save()
+            try await editor.save()
             return answer(rating)
         }
     }

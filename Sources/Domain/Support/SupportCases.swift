@@ -17,8 +17,6 @@ package struct SupportCases: Sendable {
     let organizations: Organizations
     let requests: Requests
 
-    private static let firstNumber: UInt64 = 1_001
-
     init(_ services: Services, settings: ClusterSettings) {
         self.services = services
         self.settings = settings
@@ -63,7 +61,10 @@ package struct SupportCases: Sendable {
         let id = SupportCaseID(ids[0])
         var first = SupportMessageDraft(SupportMessageID(ids[1]), text: draft.text, author: .user(user))
         first.attachments = draft.attachments
+        let number = SupportCaseNumber()
         return try await requests.run(key, .init(.supportCase, id)) { txn in
+            // A rejected effect makes the recorded result replay, without using up a number.
+            if let key, try await txn.get(key.place.bytes) != nil { throw DomainError.notFound }
             if let organization = draft.organization, try await !organizes(user, organization, txn) {
                 throw DomainError.invalid("/organizationId", "unknown", "must be an organization that you organize for")
             }
@@ -73,6 +74,7 @@ package struct SupportCases: Sendable {
             return answer(
                 try await open(
                     id,
+                    number: number,
                     subject: draft.subject,
                     category: category,
                     organization: organization,
@@ -86,6 +88,7 @@ package struct SupportCases: Sendable {
     /// Opens a case whose requester is the author of its first message.
     package func open(
         _ id: SupportCaseID,
+        number: SupportCaseNumber = SupportCaseNumber(),
         subject: String,
         category: String? = nil,
         organization: OrganizationID? = nil,
@@ -100,7 +103,7 @@ package struct SupportCases: Sendable {
         if let category { errors.check("/category", category, characters: 1...SupportLimits.categoryCharacters) }
         try errors.finish()
 
-        let number = Self.firstNumber + (try await txn.takeCaseCount())
+        let number = try await number.take(from: services.database, in: txn)
         let now = try await txn.now()
         var new = SupportCase(id, number: number, subject: subject, organization: organization, from: first, at: now)
         new.category = category
@@ -115,7 +118,7 @@ package struct SupportCases: Sendable {
             to: isAcknowledged ? .everybody : .agents,
             message: message
         )
-        try editor.save()
+        try await editor.save()
         return editor.current
     }
 
@@ -160,7 +163,7 @@ package struct SupportCases: Sendable {
             if let step = post.then, try editor.take(step, by: actor.user, as: role), kind == .note {
                 try editor.announce(step.news, by: actor.user, to: .requesters)
             }
-            try editor.save()
+            try await editor.save()
             return answer(message)
         }
     }
@@ -177,7 +180,7 @@ package struct SupportCases: Sendable {
         guard let found = try await txn.supportCase(following: id) else { throw DomainError.notFound }
         var editor = try await SupportCaseEditor(found, settings, in: txn)
         _ = try await add(draft, as: .request, &editor)
-        try editor.save()
+        try await editor.save()
         return editor.current
     }
 
@@ -232,26 +235,6 @@ package struct SupportCases: Sendable {
     func requireLevel() throws(DomainError) {
         guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
-}
-
-extension Transaction {
-    /// Returns the number of earlier cases, and counts one more. Concurrent callers conflict, so no number repeats.
-    fileprivate func takeCaseCount() async throws -> UInt64 {
-        let count = try await record(SupportCaseCount.self, at: SupportKeys.caseCount)?.record.count ?? 0
-        put(SupportCaseCount(count + 1), at: SupportKeys.caseCount)
-        return count
-    }
-}
-
-private struct SupportCaseCount: Record {
-    let count: UInt64
-    var unknownFields = UnknownFields()
-
-    init(_ count: UInt64) { self.count = count }
-
-    init(from reader: inout RecordReader) throws(RecordError) { count = try reader.number(1) }
-
-    func write(to writer: inout RecordWriter) { writer.number(1, count) }
 }
 
 extension RequestSubject.Kind {

@@ -6,14 +6,10 @@ internal import KVStore
 /// - A case's history has no gaps, each status in it follows from the one before, and the last is the case's.
 /// - A merged case is closed, and its target lists it and all that it lists. Lists thus grow along a chain of merges,
 ///   which therefore cannot be circular.
-/// - It has a timer job if it needs one, is listed under its number, and is in the queue until it is closed.
 /// - No internal message is stored among the visible ones.
 struct SupportChecks: VerificationRule {
     private static let rule = "support-case"
 
-    private var home: Home?
-    /// The due times of the current home's timers, by case. A home's jobs are scanned before its cases.
-    private var timers: [UInt64: [UInt64]] = [:]
     private var bucket: Bucket?
     /// The cases of the current bucket, which are scanned before their threads.
     private var statuses: [SupportCaseID: SupportCase.Status] = [:]
@@ -23,16 +19,9 @@ struct SupportChecks: VerificationRule {
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         var key = item.key
         switch key.table {
-        case .jobs, .deadJobs:
-            if key.table == .jobs { _ = try key.number() }
-            let job = try JobIdentity(&key)
-            guard job.kind == SupportTimer.kind.rawValue else { break }
-            enter(key.bucket)
-            timers[job.subject, default: []].append(job.revision)
         case .supportCases:
             enter(key.bucket)
             let found: SupportCase = try item.record()
-            try item.require(SupportKeys.supportCase(found.id))
             statuses[found.id] = found.status
             count += 1
             return check(found, &report)
@@ -45,9 +34,6 @@ struct SupportChecks: VerificationRule {
             check(entry, of: id, &report)
         case .supportMessages, .supportNotes:
             try item.require(try item.record(SupportMessage.self).locator.key)
-        case .supportNumbers, .supportQueue:
-            let (number, id) = (try key.newestFirst(), try item.record(SupportCaseEntry.self).id)
-            return [expect(id, "support case \(id), listed as number \(number)") { $0.number == number }]
         default: break
         }
         return []
@@ -56,27 +42,13 @@ struct SupportChecks: VerificationRule {
     func finish(_ report: inout VerificationReport) { report.counts.additional["supportCases"] = count }
 
     private mutating func enter(_ next: Bucket) {
-        if home != Home(of: next) { (home, timers) = (Home(of: next), [:]) }
         if bucket != next { (bucket, statuses) = (next, [:]) }
     }
 
     private func check(_ found: SupportCase, _ report: inout VerificationReport) -> [Expectation] {
         let (id, label) = (found.id, "support case \(found.id)")
-        if let due = found.timerDue, timers[id.rawValue]?.contains(due.milliseconds) != true {
-            report.breach(Self.rule, "\(label) has no timer for \(due)")
-        }
         if found.status == .new, found.assignee != nil { report.breach(Self.rule, "\(label) is new and assigned") }
-        let queued = SupportKeys.queue.appendingNewestFirst(found.number)
-        var expected = (SupportKeys.listings(of: found) + (found.status.isActive ? [queued] : [])).map { key in
-            Expectation(Self.rule, key, "an index entry of \(label)") { (entry: SupportCaseEntry) in entry.id == id }
-        }
-        if !found.status.isActive {
-            expected.append(Expectation(Self.rule, nothingAt: queued, "\(label) in the queue"))
-        }
-        expected.append(
-            Expectation(Self.rule, SupportKeys.thread(of: id), "the thread of \(label)") { (_: SupportThread) in true }
-        )
-        expected += found.sources.map { source in
+        let expected = found.sources.map { source in
             expect(source, "support case \(source), merged into \(id)") { $0.mergedInto != nil }
         }
         guard let target = found.mergedInto else { return expected }

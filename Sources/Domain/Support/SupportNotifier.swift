@@ -24,14 +24,9 @@ struct SupportNotifier: Sendable {
         // What is left for another job.
         var rest: SupportFact?
         if fact.audience != .requesters {
-            switch try await agents(for: fact, found, run.snapshot) {
-            case .batch(let agents, let next):
-                users = agents
-                rest = next.map { fact.continued(after: $0) }
-            case .notIndexed(let backfill):
-                changes.append(try await backfill.advance(run.snapshot))
-                rest = fact.continued(after: nil)
-            }
+            let batch = try await agents(for: fact, found, run.snapshot)
+            users = batch.agents
+            rest = batch.next.map(fact.continued)
         }
         let notice = SupportNotices.notice(for: fact.news)
         let about = NoticeSubject(SupportNotices.subjectType, found.id.rawValue)
@@ -85,33 +80,27 @@ struct SupportNotifier: Sendable {
         return users
     }
 
-    private enum Agents {
-        /// Some agents, and the cursor after them if there are more.
-        case batch([UserID], next: [UInt8]?)
-        case notIndexed(AgentBackfill)
-    }
-
-    private func agents(for fact: SupportFact, _ found: SupportCase, _ snapshot: Snapshot) async throws -> Agents {
+    /// Returns some agents, and the cursor after them if there are more.
+    private func agents(
+        for fact: SupportFact,
+        _ found: SupportCase,
+        _ snapshot: Snapshot
+    ) async throws -> (agents: [UserID], next: [UInt8]?) {
         if let assignee = fact.assignee {
-            if assignee == fact.actor { return .batch([], next: nil) }
-            if try await cases.mayHandle(assignee, found, snapshot) { return .batch([assignee], next: nil) }
+            if assignee == fact.actor { return ([], next: nil) }
+            if try await cases.mayHandle(assignee, found, snapshot) { return ([assignee], next: nil) }
         }
         // Teams and the index are both read in the order of ids, so one cursor serves either.
-        let place = { (user: UserID) in AgentIndex.entries.place(of: AgentIndex.key(of: user).bytes) }
+        let place = AgentIndex.cursor(after:)
         let team = try await snapshot.record(SupportTeam.self, at: SupportKeys.team(fact.team))?.record
         let members = try await eligible(team?.members.sorted() ?? [], found, snapshot)
         if !members.isEmpty {
             let left = members.filter { user in fact.after?.lexicographicallyPrecedes(place(user)) ?? true }
             let batch = Array(left.prefix(Self.batchSize))
-            return .batch(batch, next: left.count > batch.count ? batch.last.map(place) : nil)
+            return (batch, next: left.count > batch.count ? batch.last.map(place) : nil)
         }
-        let backfill = try await AgentBackfill.read(snapshot)
-        guard backfill.isComplete else { return .notIndexed(backfill) }
-        let page: Page<Stored<UsernameEntry>> = try await snapshot.records(
-            under: AgentIndex.entries,
-            PageRequest(limit: Self.batchSize, after: fact.after)
-        )
-        return .batch(try await eligible(page.items.map(\.record.user), found, snapshot), next: page.next)
+        let page = try await snapshot.agents(PageRequest(limit: Self.batchSize, after: fact.after))
+        return (try await eligible(page.items, found, snapshot), next: page.next)
     }
 
     private func eligible(_ ids: [UserID], _ found: SupportCase, _ snapshot: Snapshot) async throws -> [UserID] {
@@ -125,9 +114,9 @@ struct SupportNotifier: Sendable {
 
 extension SupportFact {
     /// The job for the agents who remain. The first job has notified the requesters.
-    fileprivate func continued(after cursor: [UInt8]?) -> SupportFact {
+    fileprivate func continued(after cursor: [UInt8]) -> SupportFact {
         var next = self
-        (next.audience, next.round, next.after) = (.agents, round + 1, cursor ?? after)
+        (next.audience, next.round, next.after) = (.agents, round + 1, cursor)
         return next
     }
 }

@@ -50,6 +50,11 @@ package struct SupportTeams: Sendable {
         return try await services.database.snapshot().records(under: SupportKeys.teams, page)
     }
 
+    /// Returns all teams by name, without `general`. Requires an agent.
+    package func all(_ actor: Actor) async throws -> [SupportTeam] {
+        try await ListCursor { try await list($0, actor) }.collect().map(\.record)
+    }
+
     /// Returns the categories that have a team, for any user to choose from.
     package func categories() async throws -> [String] {
         let teams: [Stored<SupportTeam>] = try await services.database.snapshot().allRecords(under: SupportKeys.teams)
@@ -107,16 +112,11 @@ package struct SupportTeams: Sendable {
         }
     }
 
-    /// Returns up to 1,000 agents and admins, by name. Requires an agent.
+    /// Returns all agents and admins, by name. Requires an agent.
     package func agents(_ actor: Actor) async throws -> [User] {
         try actor.require(.agent)
         let snapshot = try await services.database.snapshot()
-        let page = PageRequest(limit: PageRequest.limits.upperBound)
-        let indexed: Page<Stored<UsernameEntry>> = try await snapshot.records(under: AgentIndex.entries, page)
-        var ids = indexed.items.map(\.record.user)
-        if try await !AgentBackfill.read(snapshot).isComplete {
-            ids += try await AgentIndex.search(page, snapshot).agents.filter { !ids.contains($0) }
-        }
+        let ids = try await ListCursor { try await snapshot.agents($0) }.collect()
         return try await snapshot.existingUsers(ids).filter(\.roles.handlesCases).sorted {
             ($0.profile.name.searchable, $0.id) < ($1.profile.name.searchable, $1.id)
         }
@@ -157,16 +157,13 @@ extension RecordView {
     }
 
     func isAgent(_ user: UserID) async throws -> Bool {
-        try await record(User.self, at: .user(user))?.record.roles.handlesCases ?? false
+        try await self.user(user)?.roles.handlesCases ?? false
     }
 }
 
 extension Snapshot {
     /// Returns the users that exist among `ids`, in order.
     package func existingUsers(_ ids: [UserID]) async throws -> [User] {
-        let keys = ids.map(DomainKey.user)
-        return try zip(keys, try await entries(at: keys)).compactMap { key, entry in
-            try entry.map { try Stored<User>($0, at: key.bytes).record }
-        }
+        try await users(ids).compactMap(\.self)
     }
 }

@@ -44,7 +44,7 @@ struct SupportAdminPages: PageGroup {
     }
 
     private func allTeams(_ call: PageCall) async throws -> [SupportTeam] {
-        try await teams.list(PageRequest(limit: SupportTeam.maxTeams), call.actor()).items.map(\.record)
+        try await teams.all(call.actor())
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {

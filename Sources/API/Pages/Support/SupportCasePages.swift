@@ -68,13 +68,15 @@ struct SupportCasePages: PageGroup {
         let reader = try await cases.read(call.id("case"), for: actor)
         let found = reader.record
         let limit = call.query["all"] == nil ? Self.shownMessages.usual : Self.shownMessages.all
-        let (messages, last, hasEarlier) = try await Self.latestMessages(limit, reader)
+        let end = call.query["before"].flatMap { UInt32($0) }.map { Int($0) } ?? .max
+        let (messages, last, omitted) = try await Self.latestMessages(limit, amongFirst: end, reader)
+        let earlier = found.id.page + (call.query["all"] == nil ? "?all=1" : "?all=1&before=\(omitted)")
         var form = call.form
         let desk = reader.role == .agent ? try await SupportDeskView(reader, actor, &form, platform) : nil
         let view = View(
             heading: found.subject,
             now: try await Self.state(reader, viewer: actor.user, form),
-            earlier: hasEarlier && call.query["all"] == nil ? found.id.page + "?all=1" : nil,
+            earlier: omitted > 0 ? earlier : nil,
             conversation: Conversation(messages: try await SupportMessageRow.rows(messages, reader.snapshot)),
             isWritable: found.status != .archived && found.mergedInto == nil,
             isChat: { if case .chat = found.requester { true } else { false } }(),
@@ -86,20 +88,21 @@ struct SupportCasePages: PageGroup {
         return .page("support-case", view, title: "\(found.subject) (case \(found.number))", form: form, feed: feed)
     }
 
-    /// - Returns: The messages, the cursor after them, and whether earlier ones were left out.
+    /// - Returns: The messages, the cursor after the case's last message, and the number of earlier ones.
     private static func latestMessages(
         _ limit: Int,
+        amongFirst end: Int,
         _ reader: SupportCaseReader
-    ) async throws -> ([SupportMessage], [UInt8], Bool) {
+    ) async throws -> ([SupportMessage], [UInt8], Int) {
         var (messages, last, count) = ([SupportMessage](), [UInt8](), 0)
-        var after: [UInt8]?
-        repeat {
-            let page = try await reader.messages(PageRequest(limit: 200, after: after))
-            messages = Array((messages + page.items).suffix(limit))
-            count += page.items.count
-            (last, after) = (page.places.last ?? last, page.next)
-        } while after != nil
-        return (messages, last, count > limit)
+        var cursor = ListCursor(pageSize: 200, reader.messages)
+        while let page = try await cursor.nextPage() {
+            let included = page.items.prefix(end - count)
+            messages = Array((messages + included).suffix(limit))
+            count += included.count
+            last = page.places.last ?? last
+        }
+        return (messages, last, count - messages.count)
     }
 
     private static func state(_ reader: SupportCaseReader, viewer: UserID, _ form: Form) async throws -> State {

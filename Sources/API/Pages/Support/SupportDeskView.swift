@@ -5,6 +5,8 @@ internal import KVStore
 
 /// What only agents see beside a case: the queue, the requester, and the forms that change and merge it.
 struct SupportDeskView: Sendable {
+    private static let queueLength = 12
+
     let queue: [SupportCaseRow]
     let requesterName: String
     let requesterAddress: String?
@@ -27,11 +29,10 @@ struct SupportDeskView: Sendable {
         form.put(found.assignee?.description ?? "", for: "seen-assignee")
 
         var active = SupportCaseFilter()
-        active.statuses = SupportCase.Status.allCases.filter(\.isActive)
-        let open = try await PageRequest.all { try await platform.supportCases.list(active, for: actor, $0) }.map(
-            \.record
-        )
-        let urgent = Array(SupportListPages.mostUrgentFirst(open).prefix(12))
+        active.order = .deadline
+        let urgent = try await ListCursor(pageSize: Self.queueLength) { [active] in
+            try await platform.supportCases.list(active, for: actor, $0)
+        }.collect(limit: Self.queueLength).items.map(\.record)
         var queue = try await SupportListPages.rows(urgent, as: .agent, viewer: actor.user, reader.snapshot)
         for index in queue.indices { queue[index].isCurrent = urgent[index].id == found.id }
         self.queue = queue
@@ -40,7 +41,7 @@ struct SupportDeskView: Sendable {
         requesterName = names.requester(found.requester, calledBy: found.requesterName)
         requesterAddress = found.requester.address ?? found.requester.user.flatMap { names[$0]?.profile.email }
         if let id = found.organization {
-            organizationName = try await reader.snapshot.record(Organization.self, at: .organization(id))?.record.name
+            organizationName = try await reader.snapshot.organization(id)?.name
         } else {
             organizationName = nil
         }
@@ -50,12 +51,12 @@ struct SupportDeskView: Sendable {
 
         let (priority, team, assignee) = (form.text("priority"), form.text("team"), form.text("assigneeId"))
         priorities = SupportCase.Priority.allCases.map { SupportOption($0.name, $0.name, chosen: priority) }
-        let all = try await platform.supportTeams.list(PageRequest(limit: SupportTeam.maxTeams), actor).items
-        let teamNames = [SupportTeam.general] + all.map(\.record.name)
+        let all = try await platform.supportTeams.all(actor)
+        let teamNames = [SupportTeam.general] + all.map(\.name)
         teams = (teamNames + (teamNames.contains(found.team) ? [] : [found.team])).map {
             SupportOption($0, $0, chosen: team)
         }
-        categories = all.flatMap(\.record.categories)
+        categories = all.flatMap(\.categories)
         var agents = try await platform.supportTeams.agents(actor).filter { .user($0.id) != found.requester }
             .map { (id: $0.id, name: "\($0.profile.name) (\($0.username))") }
         if let id = found.assignee, !agents.contains(where: { $0.id == id }) { agents.append((id, names.agent(id))) }

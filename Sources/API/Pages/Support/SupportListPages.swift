@@ -40,9 +40,8 @@ struct SupportListPages: PageGroup {
         func filter(for user: UserID) -> SupportCaseFilter {
             var filter = SupportCaseFilter()
             filter.isOwnOnly = self == .own
-            if self != .own {
-                filter.statuses = SupportCase.Status.allCases.filter { $0.isActive == (self != .closed) }
-            }
+            if self == .closed { filter.statuses = SupportCase.Status.allCases.filter { !$0.isActive } }
+            if self != .own, self != .closed { filter.order = .deadline }
             if self == .mine { filter.assignee = .some(user) }
             if self == .unassigned { filter.assignee = .some(nil) }
             return filter
@@ -66,15 +65,9 @@ struct SupportListPages: PageGroup {
         let words = call.form.text("q").map { String($0.prefix(200)) }
         var filter = words == nil ? tab.filter(for: actor.user) : SupportCaseFilter()
         filter.words = words
-        func list(_ page: PageRequest) async throws -> Page<SupportCase> {
-            try await platform.supportCases.list(filter, for: actor, page).map(\.record)
-        }
-        let page =
-            if filter.statuses?.contains(.open) == true {
-                try await call.page(limit: Self.pageSize, of: list) { Self.mostUrgentFirst($0) }
-            } else {
-                try await list(call.page(limit: Self.pageSize))
-            }
+        let page = try await platform.supportCases.list(filter, for: actor, call.page(limit: Self.pageSize)).map(
+            \.record
+        )
         let snapshot = try await platform.services.database.snapshot()
         let tabs = Tab.allCases.map {
             AccountNav.Item(
@@ -95,10 +88,6 @@ struct SupportListPages: PageGroup {
         return .page("support", view, title: "Support")
     }
 
-    static func mostUrgentFirst(_ cases: [SupportCase]) -> [SupportCase] {
-        cases.sorted { ($0.nextDeadline ?? .latest, $0.number) < ($1.nextDeadline ?? .latest, $1.number) }
-    }
-
     static func rows(
         _ cases: [SupportCase],
         as role: SupportRole,
@@ -117,13 +106,13 @@ struct SupportListPages: PageGroup {
     }
 
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
-        let ids = try await platform.supportCases.organizations(organizedBy: call.user())
         let snapshot = try await platform.services.database.snapshot()
-        let organizations: [Stored<Organization>] = try await snapshot.records(at: ids.map(DomainKey.organization))
+        let ids = try await snapshot.supportOrganizations(of: call.user())
+        let organizations = try await snapshot.organizations(ids).compactMap(\.self)
         let (category, organization) = (call.form.text("category"), call.form.text("organizationId"))
         let view = FormView(
             categories: try await platform.supportTeams.categories().map { SupportOption($0, $0, chosen: category) },
-            organizations: organizations.map { SupportOption("\($0.record.id)", $0.record.name, chosen: organization) }
+            organizations: organizations.map { SupportOption("\($0.id)", $0.name, chosen: organization) }
         )
         return .page("support-new", view, title: "Ask for help")
     }

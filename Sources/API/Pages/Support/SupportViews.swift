@@ -68,10 +68,6 @@ struct SupportCaseRow: Sendable {
     }
 }
 
-extension SupportCase {
-    var nextDeadline: Instant? { [answerClock.due, closeClock.due].compactMap { $0 }.min() }
-}
-
 struct SupportMessageRow: Sendable {
     let author: String
     let channel: String?

@@ -22,7 +22,12 @@ struct SupportCaseRoutes: RouteGroup {
     private static let words = QueryParameter(
         "q",
         .bytes(0...800, example: "refund"),
-        "A case's number, or words of its subject, category, requester's name and first 100 messages."
+        "A case's number, or words of its subject, category, requester's name and messages."
+    )
+    private static let order = QueryParameter(
+        "order",
+        .choice(SupportCaseFilter.Order.self),
+        "`newest` by default. `deadline` lists only new, open and pending cases, most urgent first."
     )
 
     let cases: SupportCases
@@ -58,7 +63,7 @@ struct SupportCaseRoutes: RouteGroup {
                 for: .users,
                 query: [
                     Self.status, Self.category, Self.priority, Self.team, Self.assignee, Self.escalated,
-                    Self.organization, Self.words,
+                    Self.organization, Self.words, Self.order,
                 ],
                 reply: .page(SupportSchemas.supportCase.stored)
             ) { call in
@@ -97,6 +102,7 @@ struct SupportCaseRoutes: RouteGroup {
         filter.isEscalated = try call.parameter(escalated)
         filter.organization = try call.parameter(organization)
         filter.words = try call.parameter(words)
+        filter.order = try call.parameter(order) ?? .newest
         return filter
     }
 

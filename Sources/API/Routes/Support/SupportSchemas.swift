@@ -2,6 +2,7 @@ package import APIKit
 package import Domain
 
 extension SupportCase.Status: NamedCase {}
+extension SupportCaseFilter.Order: NamedCase {}
 extension SupportCase.Priority: NamedCase {}
 
 /// The bodies of `/v1/support`, and the rules that the pages share with them.

@@ -52,7 +52,7 @@ struct InboundMatcher: Sendable {
     ) async throws -> UserID? {
         let thread = try await view.record(SupportThread.self, at: SupportKeys.thread(of: found.id))?.record
         for user in [found.requester.user].compactMap({ $0 }) + (thread?.followers ?? []) {
-            guard let account = try await view.record(User.self, at: .user(user))?.record,
+            guard let account = try await view.user(user),
                 sender == .mail(account.address.text), try await !view.isErased(user)
             else { continue }
             if try await cases.isRequester(user, of: found, view) { return user }

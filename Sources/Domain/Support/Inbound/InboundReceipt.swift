@@ -1,11 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
 
-extension Table {
-    /// digest of a message's id → ``InboundReceipt``, in the bucket of the digest
-    static let inboundReceipts = Table(0xB4)
-}
-
 /// Records that an inbound message was added to a case. It is written in the same commit, and kept as long as the case.
 struct InboundReceipt: Record {
     let caseID: SupportCaseID
@@ -30,17 +25,4 @@ struct InboundReceipt: Record {
     init(from reader: inout RecordReader) throws(RecordError) { caseID = try reader.id(1) }
 
     func write(to writer: inout RecordWriter) { writer.id(1, caseID) }
-}
-
-/// Verifies that the case of each receipt exists.
-struct InboundReceiptRule: VerificationRule {
-    func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard entry.table == .inboundReceipts else { return [] }
-        let id = try entry.record(InboundReceipt.self).caseID
-        return [
-            Expectation("inbound", SupportKeys.supportCase(id), "case \(id) of an inbound message") {
-                (found: SupportCase) in found.id == id
-            }
-        ]
-    }
 }

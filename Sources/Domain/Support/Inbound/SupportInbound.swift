@@ -59,6 +59,7 @@ package struct SupportInbound: Sendable {
     {
         let content = InboundContent(message, isReply: match != nil, fileBytesLimit: attachments.bytesLimit)
         let ids = try await services.ids.mint(2)
+        let number = SupportCaseNumber()
         var draft = SupportMessageDraft(
             SupportMessageID(ids[0]),
             text: content.text,
@@ -84,7 +85,7 @@ package struct SupportInbound: Sendable {
                 }
                 id = try await cases.add(draft, fromRequesterTo: match.caseID, in: txn).id
             } else {
-                id = try await open(SupportCaseID(ids[1]), for: message, draft, in: txn)
+                id = try await open(SupportCaseID(ids[1]), number, for: message, draft, in: txn)
             }
             if let id { txn.put(InboundReceipt(id), at: key) }
             return id
@@ -93,6 +94,7 @@ package struct SupportInbound: Sendable {
 
     private func open(
         _ id: SupportCaseID,
+        _ number: SupportCaseNumber,
         for message: InboundMessage,
         _ draft: SupportMessageDraft,
         in txn: Transaction
@@ -113,7 +115,7 @@ package struct SupportInbound: Sendable {
         }
         let subject = [message.subject, draft.text].lazy
             .map { InboundText.line($0, limit: SupportLimits.subjectCharacters) }.first { !$0.isEmpty }
-        return try await cases.open(id, subject: subject ?? "(no subject)", draft, in: txn).id
+        return try await cases.open(id, number: number, subject: subject ?? "(no subject)", draft, in: txn).id
     }
 
     // MARK: Limits

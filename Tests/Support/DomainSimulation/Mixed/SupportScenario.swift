@@ -127,6 +127,16 @@ final class SupportScenario: Scenario {
             }) {
                 return "support case \(id) lacks the acknowledged message \(lost.id)"
             }
+            if let first = try await reader.messages(all).items.first {
+                var filter = SupportCaseFilter()
+                filter.words = first.text
+                let results = try await ListCursor { [filter] in
+                    try await node.supportCases.list(filter, for: agent, $0)
+                }.collect()
+                guard results.contains(where: { $0.record.id == id }) else {
+                    return "a search misses support case \(id)"
+                }
+            }
             let own = try await node.supportCases.read(id, for: Actor(user: requester, roles: .donor))
             let visible = try await own.messages(all).items
             if visible.contains(where: { $0.text.hasPrefix(Self.noteMarker) }) {

@@ -1,0 +1,46 @@
+internal import DomainAccounts
+package import DomainCore
+package import KVStore
+
+extension RecordView {
+    package func supportCase(_ id: SupportCaseID) async throws(TransactionError) -> Stored<SupportCase>? {
+        try await record(at: SupportKeys.supportCase(id))
+    }
+
+    package func supportCase(number: UInt64) async throws(TransactionError) -> Stored<SupportCase>? {
+        let key = SupportKeys.numbers.appendingNewestFirst(number)
+        guard let entry = try await record(SupportCaseEntry.self, at: key) else { return nil }
+        return try await supportCase(entry.record.id)
+    }
+
+    /// Returns the case that gets the messages addressed to a case: the end of its chain of merges.
+    package func supportCase(following id: SupportCaseID) async throws(TransactionError) -> SupportCase? {
+        let last = try await mergeChain(from: id).last
+        return last?.mergedInto == nil ? last : nil
+    }
+
+    /// Returns a case, the case that it was merged into, and so on.
+    func mergeChain(from id: SupportCaseID) async throws(TransactionError) -> [SupportCase] {
+        var (chain, next) = ([SupportCase](), Optional(id))
+        while let current = next, let found = try await supportCase(current)?.record {
+            guard chain.count <= SupportLimits.mergedCases else {
+                throw .unreadable("the merges of support case \(id) do not end")
+            }
+            chain.append(found)
+            next = found.mergedInto
+        }
+        return chain
+    }
+
+    /// Returns the organizations for which a user can raise cases, other than their personal one.
+    package func supportOrganizations(of user: UserID) async throws(TransactionError) -> [OrganizationID] {
+        try await memberships(of: user).filter { $0.role >= .manager }.map(\.organization)
+    }
+}
+
+extension Snapshot {
+    /// Returns one page of the visible and internal messages of a case and of those merged into it, oldest first.
+    func allMessages(of found: SupportCase, _ page: PageRequest) async throws -> Page<SupportMessage> {
+        try await SupportCaseReader(stored: Stored(found, version: .zero), role: .agent, snapshot: self).messages(page)
+    }
+}
