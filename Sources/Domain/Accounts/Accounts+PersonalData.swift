@@ -22,6 +22,10 @@ extension AccountsCapability: PersonalDataProvider {
         .export("block", at: UserBlock.key) { (block: UserBlock) in ["since": .init(block.since)] },
         .begin { user, _ in { try await $0.removeBlock(of: user) } },
         .begin(forgetSignUp),
+        // The first commit leaves this row if the release of feature level 3 made it.
+        .each("agents", under: AgentIndex.key(of:)) { (entry: Stored<UsernameEntry>, context) in
+            context.delete(AgentIndex.key(of: entry.record.user))
+        },
         .each("password-resets", under: PasswordReset.keys(of:)) { (reset: Stored<PasswordResetListing>, context) in
             context.delete(PasswordReset.key(reset.record.name))
         },

@@ -20,12 +20,19 @@ extension GuestsCapability: PersonalDataProvider {
                 txn.delete(GuestSignIns.key(of: id))
             }
         },
-        eraseNames("guest-donations", under: DonationKeys.history(of:)) { (gift: inout Donation) in gift.guest.take() },
-        eraseNames("guest-recurring-gifts", under: RecurringGiftKeys.gifts(of:)) { (gift: inout RecurringGift) in
-            gift.removeGuest()
+        eraseNames("guest-donations", under: DonationKeys.history(of:)) { (stored: Stored<Donation>, context) in
+            var gift = stored.record
+            guard gift.guest.take() != nil else { return }
+            context.replace(DonationKeys.donation(gift.id, of: gift.donor), version: stored.version, with: gift)
         },
-        eraseNames("guest-reservations", under: Reservation.keys(of:)) { (reservation: inout Reservation) in
-            reservation.guest.take()
+        eraseNames("guest-recurring-gifts", under: RecurringGiftKeys.gifts(of:)) {
+            (stored: Stored<RecurringGift>, context) in
+            var gift = stored.record
+            if gift.removeGuest() != nil { context.replace(stored, with: gift) }
+        },
+        eraseNames("guest-reservations", under: Reservation.keys(of:)) { (stored: Stored<Reservation>, context) in
+            var reservation = stored.record
+            if reservation.guest.take() != nil { context.replace(stored, with: reservation) }
         },
     ]
 
@@ -49,18 +56,12 @@ extension GuestsCapability: PersonalDataProvider {
     private static func eraseNames<R: Record>(
         _ step: String,
         under prefix: @escaping @Sendable (UserID) -> DomainKey,
-        _ remove: @escaping @Sendable (inout R) -> GuestMark?
+        _ erase: @escaping @Sendable (Stored<R>, inout ErasureContext) -> Void
     ) -> PersonalDataPart {
         .step(step) { context in
             guard context.user.isGuest else { return nil }
             return try await context.visit(under: prefix(context.user), after: context.cursor) { item, context in
-                var record = try Stored<R>(item.entry, at: item.key).record
-                guard remove(&record) != nil else { return }
-                let (bytes, version) = (record.encoded, item.entry.version)
-                context.change { txn in
-                    txn.check(item.key, .hasVersion(version))
-                    txn.put(bytes, at: item.key)
-                }
+                erase(try Stored(item.entry, at: item.key), &context)
             }
         }
     }

@@ -2,6 +2,8 @@ import Domain
 import KVStore
 import Testing
 
+@testable import DomainAccounts
+
 @Suite struct AllowanceTests {
     @Test func countsAmountsForADayFromTheFirstUse() async throws {
         let key = Allowance.keys(of: UserID(1))

@@ -60,7 +60,7 @@ package struct Allowance: Sendable {
     }
 
     /// Returns the prefix of a user's allowances.
-    package static func keys(of user: UserID) -> DomainKey {
+    static func keys(of user: UserID) -> DomainKey {
         DomainKey(.userAllowances, in: Bucket(of: user)).appending(user)
     }
 

@@ -59,7 +59,7 @@ package struct FormerAddresses: Record, Hashable {
 
     package func write(to writer: inout RecordWriter) { writer.records(1, entries) }
 
-    package static func key(of user: UserID) -> DomainKey {
+    static func key(of user: UserID) -> DomainKey {
         DomainKey(.formerAddresses, in: Bucket(of: user)).appending(user)
     }
 

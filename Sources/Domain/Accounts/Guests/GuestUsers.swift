@@ -45,7 +45,7 @@ package struct ReservedGuestID: Record {
 
     package func write(to writer: inout RecordWriter) { writer.id(1, user) }
 
-    package static func key(of address: FoldedAddress, _ secrets: any SecretMaker) -> DomainKey {
+    static func key(of address: FoldedAddress, _ secrets: any SecretMaker) -> DomainKey {
         let digest = secrets.digest(Array(address.text.utf8), key: Array("reserved guest id".utf8))
         return DomainKey(.reservedGuestIDs, in: Bucket(of: address.text))
             .appending(digest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })

@@ -87,7 +87,7 @@ extension DomainKey {
     }
 
     /// Returns the prefix of an organization's members.
-    package static func members(_ id: OrganizationID) -> DomainKey {
+    static func members(_ id: OrganizationID) -> DomainKey {
         DomainKey(.members, in: Bucket(of: id)).appending(id)
     }
 

@@ -3,7 +3,7 @@ package import KVStore
 
 /// The users who handle support cases. Roles granted below feature level 3 are missing until they are backfilled.
 package enum AgentIndex {
-    package static let entries = DomainKey(.agentIndex, in: Bucket(0))
+    static let entries = DomainKey(.agentIndex, in: Bucket(0))
 
     @Sendable package static func key(of user: UserID) -> DomainKey { entries.appending(user) }
 
