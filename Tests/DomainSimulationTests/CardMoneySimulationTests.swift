@@ -26,14 +26,14 @@ struct CardMoneySimulationTests {
         #expect(Self.simulate(seed, seconds: 10).violation == nil)
     }
 
-    @Test("The same seed leaves the same trace")
+    @Test("The same seed produces the same trace")
     func isDeterministic() {
         #expect(
             Self.simulate(102, seconds: 2).traceHash == Self.simulate(102, seconds: 2, timelineLength: 100).traceHash
         )
     }
 
-    @Test("Everything is tried")
+    @Test("Every operation is covered")
     func coverage() {
         let names = [
             "checkout payments", "abandoned sessions", "dashboard refunds", "partial disputes", "partial returns",

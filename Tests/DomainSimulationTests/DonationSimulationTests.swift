@@ -2,15 +2,14 @@ import DomainSimulation
 import Simulation
 import Testing
 
-/// The services on simulated clusters under faults. `galasim run --workload donations` lives through as many more lives
-/// as one likes.
+/// `galasim run --workload donations` runs more seeds.
 @Suite("Donations in simulated clusters")
 struct DonationSimulationTests {
     private static func simulate(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { DonationWorkload(seed: $0) }
     }
 
-    @Test("What is there is what donors were told, whatever dies", arguments: 0..<6)
+    @Test("The store matches the acknowledged requests despite crashes", arguments: 0..<6)
     func invariantsHold(block: UInt64) {
         for seed in block * 3 + 1...block * 3 + 3 {
             let run = Self.simulate(seed, seconds: 6)
@@ -22,19 +21,19 @@ struct DonationSimulationTests {
         }
     }
 
-    @Test("An opening that lasts into the faults has its time after them")
+    @Test("The timeout of a slow opening starts after the faults")
     func slowOpening() {
         #expect(Self.simulate(1456, seconds: 10).violation == nil)
     }
 
-    @Test("The same seed leaves the same trace", arguments: [101, 102, 103, 104] as [UInt64])
+    @Test("The same seed produces the same trace", arguments: [101, 102, 103, 104] as [UInt64])
     func isDeterministic(seed: UInt64) {
         #expect(
             Self.simulate(seed, seconds: 2).traceHash == Self.simulate(seed, seconds: 2, timelineLength: 100).traceHash
         )
     }
 
-    @Test("Donors get their work done, and everything is looked at")
+    @Test("Every operation and check is covered")
     func coverage() {
         var coverage = SimulationCoverage()
         for seed: UInt64 in 201...210 { coverage.add(Self.simulate(seed, seconds: 4).coverage) }

@@ -2,15 +2,14 @@ import DomainSimulation
 import Simulation
 import Testing
 
-/// Payments from cards on simulated clusters under faults. `galasim run --workload payments` lives through as many more lives as
-/// one likes.
+/// `galasim run --workload payments` runs more seeds.
 @Suite("Payments in simulated clusters")
 struct PaymentSimulationTests {
     private static func simulate(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { PaymentWorkload(seed: $0) }
     }
 
-    @Test("The gateway and the accounts agree, whatever dies", arguments: 0..<6)
+    @Test("The gateway and the accounts agree, despite crashes", arguments: 0..<6)
     func invariantsHold(block: UInt64) {
         // `galasim` gives this workload the odd seeds.
         for seed in stride(from: block * 6 + 1, to: block * 6 + 7, by: 2) {
@@ -23,14 +22,14 @@ struct PaymentSimulationTests {
         }
     }
 
-    @Test("The same seed leaves the same trace", arguments: [101, 102] as [UInt64])
+    @Test("The same seed produces the same trace", arguments: [101, 102] as [UInt64])
     func isDeterministic(seed: UInt64) {
         #expect(
             Self.simulate(seed, seconds: 2).traceHash == Self.simulate(seed, seconds: 2, timelineLength: 100).traceHash
         )
     }
 
-    @Test("Everything is tried")
+    @Test("Every operation is covered")
     func coverage() {
         let names = [
             "gifts", "top-ups", "refunds", "refusals", "verifications", "callbacks", "recurring gifts",
@@ -38,7 +37,7 @@ struct PaymentSimulationTests {
         ]
         var coverage = SimulationCoverage()
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }
-        // Some of it is rare.
+        // Some of these are rare.
         for seed: UInt64 in 201...400 where !names.allSatisfy(has) {
             coverage.add(Self.simulate(seed, seconds: 6).coverage)
         }

@@ -2,15 +2,14 @@ import DomainSimulation
 import Simulation
 import Testing
 
-/// Ticket sales on simulated clusters under faults. `galasim run --workload tickets` lives through as many more lives as one
-/// likes.
+/// `galasim run --workload tickets` runs more seeds.
 @Suite("Tickets in simulated clusters")
 struct TicketSimulationTests {
     private static func simulate(_ seed: UInt64, seconds: Int, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { TicketWorkload(seed: $0) }
     }
 
-    @Test("No place is sold twice, and no money is there without its ticket, whatever dies", arguments: 0..<6)
+    @Test("No place is sold twice, and every payment has its ticket, despite crashes", arguments: 0..<6)
     func invariantsHold(block: UInt64) {
         for seed in block * 3 + 1...block * 3 + 3 {
             let run = Self.simulate(seed, seconds: 6)
@@ -22,19 +21,19 @@ struct TicketSimulationTests {
         }
     }
 
-    @Test("A read that is under way while old versions are still collected does not count as left behind")
+    @Test("A read in flight during garbage collection is not reported as leaked")
     func longCollection() {
         #expect(Self.simulate(594, seconds: 10).violation == nil)
     }
 
-    @Test("The same seed leaves the same trace", arguments: [101, 102] as [UInt64])
+    @Test("The same seed produces the same trace", arguments: [101, 102] as [UInt64])
     func isDeterministic(seed: UInt64) {
         #expect(
             Self.simulate(seed, seconds: 2).traceHash == Self.simulate(seed, seconds: 2, timelineLength: 100).traceHash
         )
     }
 
-    @Test("Everything happens that can happen to a ticket")
+    @Test("Every ticket outcome is covered")
     func coverage() {
         let names = [
             "reservations", "sales", "sales by card", "payment-declined", "payments under way", "refunds", "sold-out",
@@ -43,7 +42,7 @@ struct TicketSimulationTests {
         ]
         var coverage = SimulationCoverage()
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }
-        // Some of it is rare: one life in twenty has an offer.
+        // Some of these are rare: one run in twenty has an offer.
         for seed: UInt64 in 21...200 where !names.allSatisfy(has) {
             coverage.add(Self.simulate(seed, seconds: 10).coverage)
         }

@@ -1,4 +1,3 @@
-/// A rule that was broken.
 package struct CampaignFailure: Error, CustomStringConvertible {
     package let description: String
 

@@ -1,14 +1,12 @@
 public import Domain
 internal import NIOConcurrencyHelpers
 
-/// Ids that count up.
+/// Sequential ids, starting above 1,000.
 public final class CountingIDs: IdentifierSource {
     private let last = NIOLockedValueBox<UInt64>(1_000)
 
-    /// Begins above 1,000.
     public init() {}
 
-    /// The next numbers.
     public func mint(_ count: Int) async throws -> [UInt64] {
         last.withLockedValue { last in
             defer { last += UInt64(count) }
@@ -16,10 +14,9 @@ public final class CountingIDs: IdentifierSource {
         }
     }
 
-    /// For each home the next number that names it.
+    /// Returns the next id that encodes each home.
     public func mint(at homes: [Home]) async throws -> [UInt64] { next(at: homes) }
 
-    /// The same.
     public func mintNow(at homes: [Home]) -> [UInt64]? { next(at: homes) }
 
     private func next(at homes: [Home]) -> [UInt64] {

@@ -2,15 +2,15 @@ internal import KVStore
 internal import ModelStore
 internal import NIOConcurrencyHelpers
 
-/// The store as one node sees it while it works on one request: each call waits for its turn, and the node may die
-/// before any of them, or between a commit and its answer.
+/// One node's view of the store during one request. Each call waits for the scheduler. The node may crash before any
+/// call, or between a commit and its response.
 final class CrashingBackend: TransactionBackend {
     private let model: ModelBackend
     private let scheduler: SeededScheduler
     private let number: Int
     private let callsLeft: NIOLockedValueBox<Int>
 
-    /// - Parameter calls: After how many calls the node dies.
+    /// - Parameter calls: The number of calls before the crash.
     init(_ model: ModelBackend, _ scheduler: SeededScheduler, _ number: Int, calls: Int) {
         self.model = model
         self.scheduler = scheduler

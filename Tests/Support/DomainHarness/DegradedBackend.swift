@@ -2,16 +2,15 @@ package import Domain
 package import KVStore
 package import ModelStore
 
-/// The store as it is while a home has no leader, where nobody reads anything, or as a node sees it whose estimate of the time is
-/// behind.
+/// A store in which one home cannot be read for lack of a leader, or whose time estimate lags.
 package struct DegradedBackend: TransactionBackend {
     private let model: ModelBackend
     private let home: Home?
     private let delay: Duration
 
     /// - Parameters:
-    ///   - home: The home that is deaf; nil for none.
-    ///   - delay: By how much the estimate is behind.
+    ///   - home: The unavailable home, if any.
+    ///   - delay: The lag of the time estimate.
     package init(_ model: ModelBackend, at home: Home? = nil, behindBy delay: Duration = .zero) {
         self.model = model
         self.home = home

@@ -1,12 +1,12 @@
 package import Domain
 internal import NIOConcurrencyHelpers
 
-/// What was said about each request, by its key: once something is said for good, nothing else may be said.
+/// The observed outcome of each request, by idempotency key. A final result must never change.
 package final class Journal: Sendable {
     private struct Page {
         var planned: Plan.Planned
         var lastResult: ObservedOutcome?
-        /// True if something on the way may have made two copies of one that was sent.
+        /// Whether the network may have duplicated the request.
         var mayBeDuplicated = false
     }
 
@@ -19,29 +19,29 @@ package final class Journal: Sendable {
 
     package init() {}
 
-    /// The first thing that was wrong.
+    /// The first violation.
     package var failure: String? { state.withLockedValue { $0.failure } }
 
     package func fail(_ text: String) { state.withLockedValue { $0.failure = $0.failure ?? text } }
 
-    /// Notes what was heard of a request that was sent once.
+    /// Records the outcome of one attempt.
     ///
-    /// - Parameter mayBeDoubled: True if there may have been two copies: that one had no effect says nothing of the other.
+    /// - Parameter mayBeDuplicated: If true, a rejection does not prove that the other copy had no effect.
     package func note(_ key: String, _ planned: Plan.Planned, _ outcome: ObservedOutcome, mayBeDuplicated: Bool = false)
     {
-        if case .unexpected(let text) = outcome { fail("request \(key) comes to what cannot be: \(text)") }
+        if case .unexpected(let text) = outcome { fail("request \(key) failed unexpectedly: \(text)") }
         state.withLockedValue { state in
             var page = state.pages[key] ?? Page(planned: planned)
             page.mayBeDuplicated = page.mayBeDuplicated || mayBeDuplicated
             switch (page.lastResult, outcome) {
             case (nil, .concluded), (nil, .unknown): page.lastResult = outcome
-            // A copy that had no effect says nothing of the others.
+            // A rejected copy implies nothing about the others.
             case (_, .noEffect), (_, .unexpected): break
             case (.unknown, .concluded): page.lastResult = outcome
             case (.some, .unknown): break
             case (.some(let before), .concluded):
                 if before != outcome {
-                    state.failure = state.failure ?? "request \(key) is answered \(before), and then \(outcome)"
+                    state.failure = state.failure ?? "request \(key) returned \(before), and then \(outcome)"
                 }
             }
             state.pages[key] = page
@@ -50,7 +50,7 @@ package final class Journal: Sendable {
 
     package func planned(_ key: String) -> Plan.Planned? { state.withLockedValue { $0.pages[key]?.planned } }
 
-    /// Keys of requests of which nobody knows what became of them.
+    /// The keys of requests with an unknown outcome.
     package func openKeys(of user: UserID) -> [String] {
         state.withLockedValue { state in
             let open = state.pages.filter { key, page in
@@ -61,14 +61,14 @@ package final class Journal: Sendable {
         }
     }
 
-    /// Keys of requests of which it is known.
+    /// The keys of requests with a final result.
     package var closedKeys: [String] {
         state.withLockedValue { state in
             state.pages.filter { if case .concluded = $0.value.lastResult { true } else { false } }.map(\.key).sorted()
         }
     }
 
-    /// What was answered for good.
+    /// The successful requests and their responses.
     package var answers: [(planned: Plan.Planned, answer: RecordedResponse)] {
         state.withLockedValue { state in
             state.pages.sorted { $0.key < $1.key }.compactMap { _, page in
@@ -78,8 +78,8 @@ package final class Journal: Sendable {
         }
     }
 
-    /// Top-ups that were refused for no reason: as declined, although the gateway only declines what is meant to be; or as
-    /// too many, although all of the user's together, with every key that was ever sent, are within the limits.
+    /// Top-ups that were refused without cause: declined with a valid card, or rejected as too many although all that
+    /// the user ever sent is within the limits.
     var wronglyRefused: [String] {
         state.withLockedValue { state in
             var weights: [Substring: Int64] = [:]
@@ -102,7 +102,7 @@ package final class Journal: Sendable {
 
     private static func user(of key: String) -> Substring { key.prefix { $0 != "-" } }
 
-    /// Top-ups that were answered.
+    /// The acknowledged top-ups.
     package func topUps() -> [(id: TransferID, user: UserID)] {
         answers.compactMap { planned, answer in
             guard case .take = planned.action, let id = TransferID(String(decoding: answer.content, as: UTF8.self)),

@@ -1,7 +1,7 @@
 package import Domain
 internal import KVStore
 
-/// Compares what is there with what was answered, and looks whether it is sound by itself.
+/// Verifies the store, and compares it with the acknowledged requests.
 package struct MoneyAudit: Sendable {
     let node: MoneyNode
     let journal: Journal
@@ -13,17 +13,15 @@ package struct MoneyAudit: Sendable {
         self.users = users
     }
 
-    /// Looks at everything.
-    ///
-    /// - Throws: ``CampaignFailure``; or what the store throws, upon which nothing is known.
+    /// - Throws: ``CampaignFailure`` for a violation. A store error makes the audit inconclusive.
     package func run(_ events: [EventID]) async throws {
         let report = try await Verification(node.database).run()
         if let breach = report.breaches.first { throw CampaignFailure("\(breach.rule): \(breach.detail)") }
         let answers = journal.answers
         if let key = journal.wronglyRefused.first {
-            throw CampaignFailure("top-up \(key) was refused, and there is no reason for it")
+            throw CampaignFailure("top-up \(key) was refused without cause")
         }
-        guard report.counts.holds == 0 else { throw CampaignFailure("money is held for nobody who knows of it") }
+        guard report.counts.holds == 0 else { throw CampaignFailure("money is still held") }
         let unsent = try await unsentReceipts()
         for user in users { try await audit(user, answers, unsent) }
         for event in events { try await audit(event, answers) }
@@ -48,12 +46,14 @@ package struct MoneyAudit: Sendable {
         let history = try await MoneyNode.everything { try await node.donations.history(of: user, $0) }
         let listed = history.map(\.record.id.description)
         guard listed.count == gifts.count, Set(listed) == gifts else {
-            throw CampaignFailure("user \(user) was told of gifts \(gifts.sorted()), the history has \(listed)")
+            throw CampaignFailure(
+                "user \(user) has acknowledged donations \(gifts.sorted()), the history has \(listed)"
+            )
         }
         let balances = try await node.wallets.balances(of: user)
         let actual = balances.reduce(0) { $0 + $1.available.amount }
         guard actual == expected else {
-            throw CampaignFailure("user \(user) was told of \(expected), and has \(actual)")
+            throw CampaignFailure("user \(user) should have \(expected), and has \(actual)")
         }
         guard listed == history.map(\.record.id).sorted(by: >).map(\.description) else {
             throw CampaignFailure("the history of \(user) is not in order")
@@ -61,7 +61,7 @@ package struct MoneyAudit: Sendable {
         let written = try await MoneyNode.everything { try await node.notifications.inbox.list(of: user, $0) }
         var receipts = written.filter { $0.kind == "donation-receipt" }.map { String($0.subject.id) }
         receipts += try await node.database.snapshot().outbox(of: user)
-        // Jobs go on meanwhile: what waited before may be written by now, but then it waits no more.
+        // Jobs keep running. A receipt may have been written since the first read, but then its job is gone.
         var isDuplicated = !unsent.isDisjoint(with: receipts)
         if isDuplicated { isDuplicated = try await !unsentReceipts().isDisjoint(with: receipts) }
         receipts += unsent.intersection(gifts).subtracting(receipts)
@@ -89,7 +89,7 @@ package struct MoneyAudit: Sendable {
         }
         let history = try await MoneyNode.everything { try await node.causes.history(of: event, $0).page }
         guard history.reduce(0, { $0 + $1.entry.money.amount }) == raised, Int64(history.count) == count else {
-            throw CampaignFailure("the history of event \(event) is not what it was given")
+            throw CampaignFailure("the history of event \(event) does not match its donations")
         }
         let stored = try await node.events.event(event)
         if stored.record.status != .open, let late = history.first(where: { $0.at > stored.version }) {
@@ -105,14 +105,14 @@ extension MoneyAudit {
         let waiting = try await MoneyNode.everything { try await node.jobs.list(.waiting, kind: kind, $0) }
         let dead = try await MoneyNode.everything { try await node.jobs.list(.dead, $0) }
         if let job = dead.first(where: { $0.lastError != Jobs.endedNodes }) {
-            throw CampaignFailure("job \(job.id) was given up: \(job.lastError ?? "nobody knows why")")
+            throw CampaignFailure("job \(job.id) was dead-lettered: \(job.lastError ?? "no error recorded")")
         }
         return Set((waiting + dead.filter { $0.kind == kind.name }).map { String($0.subject) })
     }
 }
 
 extension Snapshot {
-    /// The donations whose receipts wait in the outbox, as clusters below the feature level of jobs leave them.
+    /// The donations with a receipt in the outbox, which clusters use below the feature level of jobs.
     fileprivate func outbox(of user: UserID) async throws -> [String] {
         var receipts: [String] = []
         let range = DomainKey(Table(0x29), in: Bucket(of: user)).appending(user).range

@@ -3,10 +3,10 @@ internal import KVStore
 internal import ModelStore
 internal import Raft
 
-/// Users who give and take all at once over a store that fails, on nodes that die, with every request sent by two
-/// copies at least; and then a look whether each request happened once or not at all, as its sender was told.
+/// Runs concurrent donations and top-ups against a failing store and crashing nodes, sending each request at least
+/// twice. Then checks that each took effect at most once, and as reported to its client.
 ///
-/// A seed decides everything. What is compared with is a model as plain as can be: the sum of what was answered.
+/// The seed determines the whole run. The oracle is the sum of the acknowledged requests.
 public struct MoneyCampaign: Sendable {
     static let users: [UserID] = (1...3).map { UserID($0) }
     package static let organizer = UserID(99)
@@ -15,19 +15,18 @@ public struct MoneyCampaign: Sendable {
     let seed: UInt64
     let steps: Int
 
-    /// A campaign.
-    ///
-    /// - Parameter steps: How many requests each user makes.
+    /// - Parameter steps: The number of requests of each user.
     public init(seed: UInt64, steps: Int = 16) {
         self.seed = seed
         self.steps = steps
     }
 
-    /// What is wrong; nil where nothing is.
+    /// Returns the first violation, if any.
     public func run() async -> String? {
         let world = MoneyWorld(seed: seed)
         do {
-            // The cluster grows after the events were made: whoever gives first from a new partition opens them there.
+            // The cluster grows after the events are created, so the first donation from a new partition opens them
+            // there.
             world.model.divide(into: 1 + Int(seed % 4))
             let events = try await world.open(Self.causes, by: Self.organizer)
             world.model.divide(into: 16)
@@ -35,7 +34,7 @@ public struct MoneyCampaign: Sendable {
             let perMille = Int(generator.next() % 60)
             world.model.failures = .each(perMille: perMille)
             let plans = Self.users.map { Plan(of: $0, to: events, steps: steps, &generator) }
-            // Each user twice: the same requests with the same keys, at the same time.
+            // Two concurrent clients for each user send the same requests with the same keys.
             let scheduler = SeededScheduler(seed: seed, tasks: plans.count * 2)
             await withTaskGroup(of: Void.self) { group in
                 for (index, plan) in (plans + plans).enumerated() {

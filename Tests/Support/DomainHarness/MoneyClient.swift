@@ -4,8 +4,8 @@ internal import ModelStore
 internal import NIOConcurrencyHelpers
 internal import Raft
 
-/// One of the two who send a user's requests: it tries again with the same key while nobody can tell, and under a new
-/// one where it was told that nothing happened.
+/// One of a user's two clients. It retries with the same key after an unknown outcome, and with a new key after a
+/// rejection.
 final class MoneyClient: Sendable {
     private let number: Int
     private let world: MoneyWorld
@@ -35,7 +35,7 @@ final class MoneyClient: Sendable {
                 let backend = CrashingBackend(world.model, scheduler, number, calls: calls)
                 let node = MoneyNode(backend, world.ids)
                 var outcome = await RequestSender.send(planned.action, key: key, user: user, node)
-                // Whoever dies answers nobody.
+                // A crashed node sends no response.
                 if backend.isDead { outcome = .unknown }
                 world.journal.note(key, planned, outcome)
                 switch outcome {
@@ -50,7 +50,7 @@ final class MoneyClient: Sendable {
         }
     }
 
-    /// Whoever was told that nobody knows yet asks what became of it; or a node looks through all, and may die of it.
+    /// Sometimes polls the user's top-ups, or runs a reconciliation pass on a node that may crash.
     private func pollTopUps(of user: UserID) async {
         guard draw(3) == 0 else { return }
         world.model.advance(by: .seconds(1))
@@ -66,14 +66,14 @@ final class MoneyClient: Sendable {
         }
     }
 
-    /// At any moment totals are the sum of the history, and no wallet is below zero.
+    /// In every snapshot, a wallet equals the sum of its history and is not negative.
     private func checkWallet(_ user: UserID) async {
         let node = MoneyNode(CrashingBackend(world.model, scheduler, number, calls: .max), world.ids)
         do {
             if let wrong = try await node.checkWallet(of: user) { world.journal.fail(wrong) }
             if let wrong = try await node.checkLimits(of: user) { world.journal.fail(wrong) }
         } catch {
-            // What cannot be read now is read in the end.
+            // The final audit covers reads that fail here.
         }
     }
 }

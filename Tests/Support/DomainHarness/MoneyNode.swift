@@ -1,9 +1,9 @@
 package import Domain
 package import KVStore
 
-/// A node that works on requests for money.
+/// The money services of one node.
 package struct MoneyNode: Sendable {
-    /// Few enough that users meet them.
+    /// Low enough for users to reach.
     package static let limits = TopUpLimits(unsettledCount: 4, unsettledAmount: 400, total: 1_000_000)
     package static let currency = Currency("USD") ?? { preconditionFailure("the dollar is a currency") }()
 
@@ -19,9 +19,9 @@ package struct MoneyNode: Sendable {
     package let jobs: Jobs
 
     /// - Parameters:
-    ///   - tickets: How long places are held.
-    ///   - outside: Who takes the mails.
-    ///   - sleep: Returns after that long, by the node's clock.
+    ///   - tickets: The durations of holds.
+    ///   - outside: The transport for mails.
+    ///   - sleep: Sleeps on the node's clock.
     package init(
         _ backend: any TransactionBackend,
         _ ids: any IdentifierSource,
@@ -46,7 +46,7 @@ package struct MoneyNode: Sendable {
             outside: outside,
             bodies: NoBodies()
         )
-        // Nobody pays by card here: see ``PaymentNode``.
+        // Card payments need a ``PaymentNode``.
         let payments = Payments(services, gateway: nil, purposes: [ReservationPurpose(services)])
         self.tickets = Tickets(
             services,
@@ -64,13 +64,13 @@ package struct MoneyNode: Sendable {
         jobs = Jobs(services, handlers, effects: effects)
     }
 
-    /// Makes a user, whose receipts are mailed to an address that begins with the id. It may be repeated.
+    /// Creates a user whose mail address begins with their id. Idempotent.
     package func createUser(_ user: UserID) async throws {
         let key = DomainKey(Table(0x10), in: Bucket(of: user)).appending(user)
         _ = try await database.transact { txn in txn.put(PlainUser(id: user), at: key) }
     }
 
-    /// Makes a cause, once for its number; throws where nobody can tell whether it was made.
+    /// Creates a cause, idempotently by `number`. Throws if the outcome is unknown.
     package func open(_ number: Int, by organizer: UserID) async throws -> EventID {
         let key = RequestKey(caller: organizer, route: "POST /v1/events", key: "\(number)", fingerprint: [])
         let draft = Events.Draft(
@@ -83,11 +83,11 @@ package struct MoneyNode: Sendable {
         }
         guard case .answered(let answer) = made.conclusion,
             let id = EventID(String(decoding: answer.content, as: UTF8.self))
-        else { throw CampaignFailure("an event cannot be made") }
+        else { throw CampaignFailure("cannot create an event") }
         return id
     }
 
-    /// Gives by one commit that needs no task; the rest is done only where that does not succeed.
+    /// Donates with the fast path's single commit, and falls back to the full path if that fails.
     func giveDirectly(
         _ gift: Gift,
         once key: RequestKey,
@@ -103,10 +103,10 @@ package struct MoneyNode: Sendable {
         }
     }
 
-    /// At any moment a wallet is the sum of its history and not below zero, and the donor finds every gift that he was
-    /// told of before.
+    /// Checks in one snapshot that the wallet equals the sum of its history, is not negative, and that every
+    /// acknowledged donation is listed.
     ///
-    /// - Returns: what is wrong; nil where nothing is.
+    /// - Returns: The violation, if any.
     package func checkWallet(of user: UserID, acknowledged gifts: [String] = []) async throws -> String? {
         let timestamp = try await database.snapshot().timestamp
         let balances = try await wallets.balances(of: user, at: timestamp)
@@ -121,19 +121,21 @@ package struct MoneyNode: Sendable {
         if gifts.isEmpty { return nil }
         let history = try await Self.everything { try await donations.history(of: user, $0, at: timestamp) }
         let listed = Set(history.map(\.record.id.description))
-        return gifts.first { !listed.contains($0) }.map { "user \(user) was told of gift \($0), and does not find it" }
+        return gifts.first { !listed.contains($0) }.map {
+            "user \(user) has acknowledged donation \($0), which is not listed"
+        }
     }
 
-    /// At any moment no more is unsettled for a user than may be. So it is where the limits have held from the beginning:
-    /// what was begun at the first feature level is not counted.
+    /// Checks that the user's unsettled top-ups are within the limit. Valid only if the limit has always applied,
+    /// because top-ups from the first feature level are not counted.
     ///
-    /// - Returns: what is wrong; nil where nothing is.
+    /// - Returns: The violation, if any.
     func checkLimits(of user: UserID) async throws -> String? {
         let incoming = try await wallets.balances(of: user).reduce(0) { $0 + $1.incoming }
         return incoming > Self.limits.unsettledAmount ? "\(incoming) are unsettled for \(user), beyond the limit" : nil
     }
 
-    /// A whole list, page by page.
+    /// Reads all pages of a list.
     package static func everything<Item>(_ page: (PageRequest) async throws -> Page<Item>) async throws -> [Item] {
         var items: [Item] = []
         var after: [UInt8]?
@@ -146,7 +148,7 @@ package struct MoneyNode: Sendable {
     }
 }
 
-/// A user as the store has one, with nothing but what has to be there.
+/// A user record with only the required fields.
 private struct PlainUser: Record {
     let id: UserID
     var unknownFields = UnknownFields()
@@ -166,20 +168,19 @@ private struct PlainUser: Record {
     }
 }
 
-/// Takes everything.
 package struct AcceptingTransport: OutboundTransport {
     package init() {}
     package func send(_ mail: OutgoingMail) async -> CallResult { .done }
     package func post(_ request: OutgoingPost) async -> CallResult { .done }
 }
 
-/// Nothing is secret here.
+/// Constant secrets and a trivial digest.
 struct NoSecrets: SecretMaker {
     func random(_ count: Int) -> [UInt8] { Array(repeating: 1, count: count) }
     func digest(_ message: [UInt8], key: [UInt8]) -> [UInt8] { Array((message + key).suffix(32)) }
 }
 
-/// No webhook is told of anything here.
+/// Empty bodies, for workloads without webhooks.
 struct NoBodies: MessageBodies {
     func textMessage(to phone: String, text: String) -> [UInt8] { [] }
     func pushMessage(to device: String, title: String, text: String, about: NoticeSubject) -> [UInt8] { [] }
@@ -190,7 +191,6 @@ struct NoBodies: MessageBodies {
     func test(at timestamp: Instant) -> [UInt8] { [] }
 }
 
-/// Nobody acts for organizations here.
 struct NoOrganizers: Organizers {
     func mayOrganize(
         _ user: UserID,

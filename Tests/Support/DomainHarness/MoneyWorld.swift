@@ -2,7 +2,7 @@ internal import Domain
 internal import KVStore
 internal import ModelStore
 
-/// The platform of a campaign, and what was said about requests.
+/// The store and request journal of a campaign.
 final class MoneyWorld: Sendable {
     let model: ModelBackend
     let ids = CountingIDs()
@@ -10,7 +10,7 @@ final class MoneyWorld: Sendable {
 
     init(seed: UInt64) { model = ModelBackend(seed: seed) }
 
-    /// A node that does not die.
+    /// A node that never crashes.
     var node: MoneyNode { MoneyNode(model, ids) }
 
     func open(_ count: Int, by organizer: UserID) async throws -> [EventID] {
@@ -19,25 +19,25 @@ final class MoneyWorld: Sendable {
         return events
     }
 
-    /// Sends what nobody has got an answer to until there is one.
+    /// Retries each request with an unknown outcome, and settles all top-ups.
     func finish(_ plans: [Plan]) async throws {
         for plan in plans {
             for key in journal.openKeys(of: plan.user) {
                 guard let planned = journal.planned(key) else { continue }
                 let sent = await RequestSender.send(planned.action, key: key, user: plan.user, node)
                 journal.note(key, planned, sent)
-                if case .unknown = sent { throw CampaignFailure("request \(key) does not come to an end") }
+                if case .unknown = sent { throw CampaignFailure("request \(key) does not finish") }
             }
         }
         model.advance(by: .seconds(10))
-        // Nobody looks at what is late any more: it settles by itself.
+        // Late top-ups must settle without polling.
         var cursor: TopUps.Place?
         repeat { cursor = try await node.topUps.reconcile(from: cursor, limit: 5).next } while cursor != nil
         try await settleLate(for: plans.map(\.user))
     }
 
-    /// Top-ups of all users are unsettled at the same time: each user has room for his own. A wallet's history grows at its
-    /// newest end alone, also by what was begun before others.
+    /// Checks that the limit on unsettled top-ups is per user, and that a history stays append-only when an earlier
+    /// top-up settles after a later one.
     private func settleLate(for users: [UserID]) async throws {
         for user in users {
             for (number, source) in ["tok_late", "tok_late", "tok_ok"].enumerated() {

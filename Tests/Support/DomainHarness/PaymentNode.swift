@@ -2,7 +2,7 @@ package import Domain
 package import KVStore
 package import PaymentSandbox
 
-/// A node that takes money from cards.
+/// The services of one node, including card payments.
 package struct PaymentNode: Sendable {
     package static let currency = MoneyNode.currency
 
@@ -23,10 +23,10 @@ package struct PaymentNode: Sendable {
     private let books: LedgerBooks
 
     /// - Parameters:
-    ///   - gateway: The way to the payment gateway.
-    ///   - tickets: How long places are held.
+    ///   - gateway: This node's gateway client.
+    ///   - tickets: The durations of holds.
     ///   - outside: If given, the node has real organizations, distinct secrets and mail.
-    ///   - sleep: Returns after that long, by the node's clock.
+    ///   - sleep: Sleeps on the node's clock.
     package init(
         _ backend: any TransactionBackend,
         _ ids: any IdentifierSource,
@@ -65,7 +65,7 @@ package struct PaymentNode: Sendable {
         books = LedgerBooks(services)
     }
 
-    /// Deals with a callback as a node does that gets one.
+    /// Handles a gateway callback.
     package func take(_ event: SandboxEvent) async throws {
         switch event.object {
         case .intent(let intent):
@@ -80,7 +80,7 @@ package struct PaymentNode: Sendable {
         }
     }
 
-    /// What the platform's accounts of a kind hold together.
+    /// The total balance of the platform's accounts of one kind.
     package func platformBalance(_ account: LedgerAccount.Platform) async throws -> Int64 {
         try await books.balances().balances.filter { $0.account == account }.reduce(0) { $0 + $1.money.amount }
     }

@@ -1,6 +1,6 @@
 internal import Domain
 
-/// Signs without cryptography: what was not signed with a key does not hold, unless somebody computes it on purpose.
+/// A non-cryptographic signer. It detects wrong keys and altered messages, but not deliberate forgery.
 package struct PlainSigner: TicketSigner {
     package init() {}
 

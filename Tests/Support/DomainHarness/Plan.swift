@@ -1,7 +1,7 @@
 package import Domain
 package import Raft
 
-/// What a user is going to do.
+/// A user's seeded sequence of requests.
 package struct Plan: Sendable {
     package let user: UserID
     package private(set) var requests: [Planned] = []

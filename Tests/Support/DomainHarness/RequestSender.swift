@@ -1,19 +1,16 @@
 package import Domain
 internal import KVStore
 
-/// What a client hears of a request.
+/// The outcome of a request, as its client observes it.
 package enum ObservedOutcome: Hashable, Sendable {
-    /// It came to this.
     case concluded(RequestResult)
     /// It had no effect, and never will.
     case noEffect(String)
-    /// Nobody can tell.
     case unknown
-    /// This must not come of any request of a plan.
+    /// An error that no planned request may cause.
     case unexpected(String)
 }
 
-/// Sends a request to a node.
 package enum RequestSender {
     package static func send(
         _ action: Plan.Action,
@@ -33,7 +30,7 @@ package enum RequestSender {
                 }.conclusion
             case .give(let gift):
                 let key = RequestKey(caller: user, route: "POST /v1/donations", key: key, fingerprint: [2])
-                // Half of them go the way of those who have no task.
+                // Half of the donations take the fast path.
                 let isDirect = key.key.utf8.reduce(0) { $0 ^ $1 } & 1 == 0
                 let concluded =
                     try await isDirect
@@ -51,9 +48,9 @@ package enum RequestSender {
         }
     }
 
-    /// Has a node do something, and tells what a client hears of it.
+    /// Runs a request and classifies its outcome.
     ///
-    /// - Parameter request: Nil where nothing was asked for.
+    /// - Parameter request: Returns nil if it sent nothing.
     package static func observe(_ request: () async throws -> RequestResult?) async -> ObservedOutcome {
         do {
             guard let conclusion = try await request() else { return .noEffect("looked") }
@@ -73,7 +70,7 @@ package enum RequestSender {
         return RecordedResponse(status: 201, content: Array(ids.map(String.init).joined(separator: " ").utf8))
     }
 
-    /// What must not come of anything that a plan asks for, in words; nil for what may.
+    /// Describes an error that no planned request may cause; nil for expected errors.
     package static func unexpected(_ error: any Error) -> String? {
         switch error {
         case let error as DomainError where error.kind == .invalid || error.kind == .absent: "\(error)"

@@ -1,17 +1,15 @@
 package import Domain
 package import PaymentSandbox
 
-/// The way from one node to the gateway.
+/// One node's client of the sandbox gateway.
 package struct SandboxClient: ExtendedGateway {
-    /// How a request fares.
+    /// The fault, if any, to inject into a request.
     package enum Behavior: Sendable {
-        /// It is answered.
         case healthy
-        /// It takes that long to arrive.
+        /// The request is delayed.
         case slow(Duration)
-        /// It never arrives.
         case requestLost
-        /// It arrives, and the answer is lost.
+        /// The request takes effect, and its response is lost.
         case responseLost
         /// It is refused with this error, and has no effect.
         case refusing(GatewayError)
@@ -35,9 +33,9 @@ package struct SandboxClient: ExtendedGateway {
 
     /// - Parameters:
     ///   - now: Milliseconds since 1970.
-    ///   - mood: Decides how the next request fares.
-    ///   - sleep: Returns after that long: a node waits for answers that do not come.
-    ///   - callBack: Delivers a callback that has to come before an answer.
+    ///   - behavior: Chooses the behavior of the next request.
+    ///   - sleep: Waits out delays and timeouts.
+    ///   - callBack: Delivers a callback that must precede a response.
     package init(
         _ world: SandboxWorld,
         now: @escaping @Sendable () -> Int64,
@@ -95,7 +93,7 @@ package struct SandboxClient: ExtendedGateway {
         attempt: UInt64,
         timeout: Duration
     ) async -> GatewayResponse<PaymentIntent> {
-        // As at Stripe, a card that was typed in for one payment cannot be used again.
+        // As at Stripe, a card token is single-use.
         if charge.keptCard == nil, world.isUsed(charge.payment) {
             return .failure(GatewayError(.rejected, code: "token_already_used", "The card was used before."))
         }
@@ -271,7 +269,7 @@ package struct SandboxClient: ExtendedGateway {
         return world.with { body(&$0, now()) }.map { .success($0) } ?? .failure(Self.missing)
     }
 
-    /// How a request fares that is on its way no more.
+    /// Waits out a delay, and returns the resulting behavior.
     private func behaviorAfterDelay(_ timeout: Duration) async -> Behavior {
         let behavior = behavior()
         guard case .slow(let time) = behavior else { return behavior }

@@ -20,7 +20,7 @@ package final class SandboxWorld: Sendable {
 
     package func with<Value>(_ body: (inout SandboxBook) -> Value) -> Value { book.withLockedValue(body) }
 
-    /// Notes that the card of a payment was used.
+    /// Marks a payment's card token as used.
     func use(_ payment: String) { charged.withLockedValue { _ = $0.insert(payment) } }
 
     func isUsed(_ payment: PaymentID) -> Bool { charged.withLockedValue { $0.contains(payment.description) } }

@@ -1,8 +1,7 @@
 internal import NIOConcurrencyHelpers
 internal import Raft
 
-/// Lets one of several tasks run at a time, from one of its pauses to the next, and has a seed decide which: so that
-/// whatever happens between them happens again with the same seed.
+/// Runs one task at a time, from pause to pause, in a seeded order, so that interleavings are reproducible.
 final class SeededScheduler: Sendable {
     private struct State {
         var generator: SeededGenerator
@@ -13,19 +12,19 @@ final class SeededScheduler: Sendable {
 
     private let state: NIOLockedValueBox<State>
 
-    /// Turns for so many tasks, each of which pauses before it does anything.
+    /// Each task must pause before it does anything else.
     init(seed: UInt64, tasks: Int) {
         state = NIOLockedValueBox(State(generator: SeededGenerator(seed: seed), live: tasks))
     }
 
-    /// Waits for this task's next turn.
+    /// Suspends until this task is scheduled again.
     func pause(_ number: Int) async {
         await withCheckedContinuation { continuation in
             next { $0.waiting.append((number, continuation)) }
         }
     }
 
-    /// This task has ended.
+    /// Removes a finished task.
     func leave() { next { $0.live -= 1 } }
 
     private func next(_ change: (inout State) -> Void) {

@@ -1,11 +1,10 @@
 internal import DomainHarness
 
-/// What a look has found, or why it could not be had.
+/// The value that a call returned, or its error.
 struct CallOutcome<Value: Sendable>: Sendable {
     let found: Value?
-    /// What must not come of it.
+    /// Set if the error is one that must never occur.
     let unexpected: String?
-    /// Why it could not be had, whatever that was.
     let reason: String
 
     init(_ body: () async throws -> Value) async {

@@ -4,24 +4,22 @@ internal import NIOConcurrencyHelpers
 internal import Raft
 internal import Simulation
 
-/// One of the two who send a donor's requests: he asks any node, another one when that is silent, with the same key as
-/// long as nobody can tell; and at times under a new one where he was told that nothing happened.
+/// One of a donor's two clients. It switches nodes after a timeout, retries with the same key while the outcome is
+/// unknown, and sometimes takes a new key after a rejection.
 final class DonationClient: Sendable {
     private let workload: DonationWorkload
     private let cluster: SimulatedCluster<MoneyNode>
     private let plan: Plan
     private let name: String
-    /// True for the one of the two who leaves some requests to the other: where nobody sends them again, all depends on
-    /// what was told of them.
+    /// The second client skips some requests. With no duplicate to mask it, their reported outcome must be right.
     private let isSecond: Bool
-    /// What he remembers.
     private let memory = NIOLockedValueBox(Memory())
 
     private struct Memory {
         var favourite: NodeID?
-        /// Gifts of which he was told.
+        /// Acknowledged donations.
         var gifts: [String] = []
-        /// Top-ups of which he was told that nobody knows yet.
+        /// Top-ups that were reported as processing.
         var topUps: [TransferID] = []
     }
 
@@ -33,11 +31,11 @@ final class DonationClient: Sendable {
         isSecond = index > 0
     }
 
-    /// Carries out the plan as long as there are faults.
+    /// Executes the plan until the fault phase ends.
     func run() async throws {
         for (step, planned) in plan.requests.enumerated() {
             guard cluster.isFaultPhase else { return }
-            // Or all would be closed too soon.
+            // Otherwise all events would close too early.
             if case .close = planned.action, step % 4 != 0 { continue }
             if isSecond, step % 3 == 0 { continue }
             try await cluster.sleep(.microseconds(Int64(cluster.draw(cluster.draw(6) == 0 ? 100_000 : 4_000))))
@@ -61,12 +59,12 @@ final class DonationClient: Sendable {
         }
     }
 
-    /// Sends a request once; nil where it went nowhere.
+    /// Sends a request once; nil if the node is unreachable.
     private func send(_ planned: Plan.Planned, _ key: String) async throws -> ObservedOutcome? {
         let began = cluster.elapsed
         let node = chosenNode()
         let user = plan.user
-        // Where none is doubled, what had no effect never has one.
+        // Without duplication, a rejected request never takes effect.
         let mayBeDuplicated = cluster.draw(2) == 0
         let outcome: ObservedOutcome
         do throws(RequestFailure) {
@@ -108,7 +106,7 @@ final class DonationClient: Sendable {
         }
     }
 
-    /// Whoever was told that nobody knows yet asks at times what became of it.
+    /// Sometimes polls the top-ups that are still processing.
     private func pollTopUps() async throws {
         guard cluster.draw(4) == 0 else { return }
         let user = plan.user
@@ -121,14 +119,14 @@ final class DonationClient: Sendable {
         }
     }
 
-    /// Looks at the wallet, and for every gift that he was told of.
+    /// Checks the wallet, and that every acknowledged donation is listed.
     private func checkWallet() async throws {
         let (user, gifts) = (plan.user, memory.withLockedValue { $0.gifts })
         let callOutcome = try? await cluster.call(chosenNode(), timeout: timeout()) { node in
             await CallOutcome { try await node.checkWallet(of: user, acknowledged: gifts) ?? "" }
         }
-        if let text = callOutcome?.unexpected { cluster.fail("a look at a wallet comes to \(text)") }
-        // What cannot be read now is read later.
+        if let text = callOutcome?.unexpected { cluster.fail("a wallet check failed unexpectedly: \(text)") }
+        // A later check covers a failed read.
         guard let wrong = callOutcome?.found else { return }
         cluster.count("looks at wallets")
         if !wrong.isEmpty { cluster.fail(wrong) }

@@ -5,7 +5,7 @@ internal import NIOConcurrencyHelpers
 internal import Raft
 internal import Simulation
 
-/// The end: faults are over, and everything has to become known.
+/// The closing phase: faults have stopped, and every outcome must be resolved.
 extension DonationWorkload {
     /// How long a request may take once there are no faults.
     private static let bound = Duration.seconds(20)
@@ -28,14 +28,15 @@ extension DonationWorkload {
         count(cluster)
     }
 
-    /// Each gift has one mail. Where it came again, because nobody could record that it was taken, it says so.
+    /// Each donation has one mail. If it was resent because its delivery could not be recorded, it is marked as a
+    /// repeat.
     private func auditMails(_ cluster: SimulatedCluster<MoneyNode>) async throws {
         mailServer.recover()
         let gifts = journal.answers.compactMap { planned, answer -> String? in
             guard case .give = planned.action else { return nil }
             return "donation/" + String(decoding: answer.content, as: UTF8.self).prefix { $0 != " " }
         }
-        // The level may rise at this very moment: what was in the outbox before is not a job yet then.
+        // The level may rise concurrently, in which case earlier outbox entries are not jobs yet.
         let level = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { $0.database.level }
         let hasJobs = level.map { $0 >= 2 } ?? false
         try await emptyOutbox(cluster, hasJobs: hasJobs)
@@ -43,23 +44,25 @@ extension DonationWorkload {
         repeat {
             while try await hasWaitingJobs(cluster) {
                 guard cluster.elapsed - began <= Self.mailBound else {
-                    return cluster.fail("jobs do not come to their end")
+                    return cluster.fail("jobs do not finish")
                 }
                 try await cluster.sleep(.seconds(1))
             }
         } while try await replayDead(cluster)
         let mails = mailServer.mails.sorted { $0.key < $1.key }
-        for (id, mail) in mails where mail.isUnmarkedRepeat { cluster.fail("mail \(id) came again and did not say so") }
+        for (id, mail) in mails where mail.isUnmarkedRepeat {
+            cluster.fail("mail \(id) was repeated without Gala-Repeat")
+        }
         let mailed = mails.map(\.value.about).filter { $0.hasPrefix("donation/") }
         if hasJobs, let missing = Set(gifts).subtracting(mailed).min() {
-            cluster.fail("no mail tells of \(missing)")
+            cluster.fail("no mail for \(missing)")
         }
-        if Set(mailed).count != mailed.count { cluster.fail("a gift has two mails with ids of their own") }
+        if Set(mailed).count != mailed.count { cluster.fail("a gift has two mails with different ids") }
         cluster.count("mails", by: mails.count)
         cluster.count("mails sent twice", by: mails.filter { $0.value.taken > 1 }.count)
     }
 
-    /// A cluster that began at the first feature level has left receipts in the outbox: once it may, they become jobs.
+    /// Converts the outbox receipts of the first feature level into jobs, once the level allows it.
     private func emptyOutbox(_ cluster: SimulatedCluster<MoneyNode>, hasJobs: Bool) async throws {
         try await checkWithRetries(cluster, "the outbox") { node in
             guard !hasJobs || node.database.level >= 2 else { return nil }
@@ -72,14 +75,14 @@ extension DonationWorkload {
 
     private static let mailBound = Duration.seconds(500)
 
-    /// Does what an operator does: jobs whose nodes have died each time are done again once the faults are over.
+    /// Replays the jobs that were dead-lettered after node crashes, as an operator would.
     ///
-    /// - Returns: whether there were any.
+    /// - Returns: Whether there were any.
     private func replayDead(_ cluster: SimulatedCluster<MoneyNode>) async throws -> Bool {
         let replayed = NIOLockedValueBox(0)
         try await checkWithRetries(cluster, "the dead jobs") { node in
             for job in try await MoneyNode.everything({ try await node.jobs.list(.dead, $0) }) {
-                if job.lastError != Jobs.endedNodes { return "job \(job.id) was given up: \(job.lastError ?? "")" }
+                if job.lastError != Jobs.endedNodes { return "job \(job.id) was dead-lettered: \(job.lastError ?? "")" }
                 try await node.jobs.replay(job.id)
                 replayed.withLockedValue { $0 += 1 }
             }
@@ -90,7 +93,7 @@ extension DonationWorkload {
         return count > 0
     }
 
-    /// Whether any job is left, as far as some node can tell. Below the feature level of jobs there are none.
+    /// Also true if the query fails. Below the feature level of jobs there are none.
     private func hasWaitingJobs(_ cluster: SimulatedCluster<MoneyNode>) async throws -> Bool {
         let left = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
             try? await node.jobs.list(.waiting, PageRequest(limit: 1)).items.count
@@ -98,7 +101,7 @@ extension DonationWorkload {
         return (left ?? nil) != 0
     }
 
-    /// Sends a request until it is known what became of it.
+    /// Retries a request until its outcome is known.
     func resolve(
         _ key: String,
         _ planned: Plan.Planned,
@@ -120,13 +123,13 @@ extension DonationWorkload {
             }
             if cluster.isFaultPhase { calmSince = cluster.elapsed }
             guard cluster.elapsed - calmSince <= Self.bound else {
-                return cluster.fail("request \(key) does not come to an end: \(outcome?.brief ?? "no answer")")
+                return cluster.fail("request \(key) does not finish: \(outcome?.brief ?? "no response")")
             }
             try await cluster.sleep(.milliseconds(20))
         }
     }
 
-    /// Whoever asks again what he knows hears the same.
+    /// Resends some finished requests, which must return the same results.
     private func replayRequests(_ cluster: SimulatedCluster<MoneyNode>) async throws {
         let keys = journal.closedKeys
         for key in keys where cluster.draw(keys.count) < 40 {
@@ -148,12 +151,12 @@ extension DonationWorkload {
         }
         let wallets = Set(journal.topUps().map(\.id.rawValue))
         for reference in gateway.taken where !wallets.contains(reference) {
-            cluster.fail("the gateway has taken money under \(reference), and nobody was told of that")
+            cluster.fail("the gateway has charged \(reference), which was never acknowledged")
         }
         check(cluster)
     }
 
-    /// Does something at any node until one can, in time: what it finds wrong is a failure.
+    /// Retries a check on random nodes until it returns a result or times out. A non-empty result is a violation.
     private func checkWithRetries(
         _ cluster: SimulatedCluster<MoneyNode>,
         _ what: String,
@@ -164,10 +167,10 @@ extension DonationWorkload {
             let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
                 await CallOutcome { try await body(node) }
             }
-            if let text = callOutcome?.unexpected { return cluster.fail("\(what) comes to \(text)") }
+            if let text = callOutcome?.unexpected { return cluster.fail("\(what) failed unexpectedly: \(text)") }
             if let text = callOutcome?.found ?? nil { return text.isEmpty ? () : cluster.fail(text) }
             guard cluster.elapsed - began <= Self.bound else {
-                return cluster.fail("\(what) does not come to an end: \(callOutcome?.reason ?? "no answer")")
+                return cluster.fail("\(what) does not finish: \(callOutcome?.reason ?? "no response")")
             }
             try await cluster.sleep(.milliseconds(50))
         }

@@ -5,15 +5,15 @@ internal import KVStore
 internal import Raft
 package import Simulation
 
-/// Donors at a simulated cluster: the services of the domain run on the real store loops of its nodes, while those die,
-/// stand still and lose each other.
+/// Donations on a simulated cluster. The domain services run on real store loops while nodes crash, stall and are
+/// partitioned.
 ///
-///     opening     causes are made, and a little money is in every wallet
-///     troubles    each donor sends most of his plan twice at once, from two places, every request to any node until
-///                 one answers; somebody looks through everything, now and at earlier moments
-///     closing     what nobody knows of is sent until it is known; what is known is asked again, and must be told the same
-///     audit       what is there is what was told, to the last cent; no id came twice; no money was taken for nothing;
-///                 each gift has one receipt in the inbox and one mail, a second one only where an answer was lost
+/// - Opening: creates causes and funds every wallet.
+/// - Faults: two clients send most of each donor's requests concurrently, retrying on any node. A verifier checks
+///   current and historical snapshots.
+/// - Closing: resolves unknown outcomes, and checks that replays return the same results.
+/// - Audit: the store matches the acknowledged requests to the cent, ids are unique, and every charge is credited. Each
+///   donation has one inbox receipt and one mail, which is repeated only after a lost response.
 package final class DonationWorkload: ServiceWorkload {
     let journal = Journal()
     let gateway = RecordingGateway()
@@ -24,14 +24,13 @@ package final class DonationWorkload: ServiceWorkload {
     let leaseLength: Duration
     private let seed: UInt64
 
-    /// A node that dies while it sends a mail leaves a claim of a minute behind, and a mail that fails waits.
+    /// A crash during a delivery leaves a one-minute claim, and failed mails back off.
     package let settlingTime = Duration.seconds(600)
 
     static let organizer = MoneyCampaign.organizer
     /// More requests than a donor can make while there are faults.
     static let longestPlan = 300
 
-    /// The donors of a seed.
     package init(seed: UInt64) {
         var generator = SeededGenerator(seed: seed &* 31 &+ 11)
         func draw(_ count: UInt64) -> Int { Int(generator.next() % count) }
@@ -75,7 +74,7 @@ package final class DonationWorkload: ServiceWorkload {
         try await close(cluster, events)
     }
 
-    /// Makes the causes, whatever happens meanwhile.
+    /// Creates the users and causes, retrying after every failure.
     private func open(_ cluster: SimulatedCluster<MoneyNode>) async throws -> [EventID] {
         for user in users {
             var isKnown = false
@@ -101,7 +100,7 @@ package final class DonationWorkload: ServiceWorkload {
         return events
     }
 
-    /// What `galactl verify` does, again and again, at one moment each.
+    /// Runs the checks of `galactl verify` on current and historical snapshots.
     private func verifyRepeatedly(_ cluster: SimulatedCluster<MoneyNode>) async throws {
         var timestamps: [Timestamp] = []
         while cluster.isFaultPhase {
@@ -110,7 +109,7 @@ package final class DonationWorkload: ServiceWorkload {
             let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
                 await CallOutcome { try await Verification(node.database).run(at: earlier) }
             }
-            if let text = callOutcome?.unexpected { cluster.fail("a verification comes to \(text)") }
+            if let text = callOutcome?.unexpected { cluster.fail("a verification failed unexpectedly: \(text)") }
             guard let report = callOutcome?.found else {
                 cluster.count("verifications in vain")
                 continue
@@ -124,7 +123,7 @@ package final class DonationWorkload: ServiceWorkload {
         }
     }
 
-    /// Nothing that was said may contradict what was said before.
+    /// Fails the run on contradictory results or invalid ids.
     func check(_ cluster: SimulatedCluster<MoneyNode>) {
         if let failure = journal.failure { cluster.fail(failure) }
         if let wrong = minted.wrong { cluster.fail(wrong) }
@@ -132,6 +131,6 @@ package final class DonationWorkload: ServiceWorkload {
 }
 
 extension SimulatedCluster {
-    /// One of the nodes, whether it runs or not.
+    /// A random node, which may be down.
     var anyNode: NodeID { nodes[draw(nodes.count)] }
 }

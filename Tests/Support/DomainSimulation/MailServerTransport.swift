@@ -3,14 +3,14 @@ internal import NIOConcurrencyHelpers
 internal import Raft
 internal import Simulation
 
-/// The mail server of a simulated cluster: it refuses, stalls, and loses its answers, and remembers what it has taken.
+/// The simulated mail server. It refuses, stalls and loses responses, and records the mails that it accepts.
 final class MailServer: Sendable {
-    /// What became of one mail, by its `Message-ID`.
+    /// The deliveries of one `Message-ID`.
     struct Mail {
         var about = ""
-        /// How often it was taken.
+        /// The number of accepted deliveries.
         var taken = 0
-        /// True where it came again and did not say so.
+        /// Whether a duplicate arrived without `Gala-Repeat`.
         var isUnmarkedRepeat = false
     }
 
@@ -26,7 +26,7 @@ final class MailServer: Sendable {
 
     var mails: [String: Mail] { state.withLockedValue { $0.mails } }
 
-    /// From now on it takes everything.
+    /// Stops injecting faults.
     func recover() { state.withLockedValue { $0.isFaultPhase = false } }
 
     enum Behavior { case healthy, busy, stallsBeforeData, stallsAfterAccepting, losesData }
@@ -44,7 +44,7 @@ final class MailServer: Sendable {
         }
     }
 
-    /// Takes a mail; the caller does not know it yet.
+    /// Accepts a mail, before the sender gets a response.
     func take(_ mail: OutgoingMail) {
         let fields = String(decoding: mail.message, as: UTF8.self).split(separator: "\r\n")
         func value(_ name: String) -> String {
@@ -61,7 +61,7 @@ final class MailServer: Sendable {
     }
 }
 
-/// The way from one node to the mail server.
+/// One node's connection to the mail server.
 struct MailServerTransport: OutboundTransport {
     let node: SimulatedNode
     let server: MailServer
@@ -80,7 +80,7 @@ struct MailServerTransport: OutboundTransport {
                 try await node.sleep(.seconds(30))
                 return .unanswered(reason: "no reply")
             case .losesData:
-                // It had all data, and has lost them.
+                // The server received the whole mail and lost it.
                 try await node.sleep(.seconds(30))
                 return .unanswered(reason: "no reply")
             case .healthy:
@@ -89,7 +89,7 @@ struct MailServerTransport: OutboundTransport {
                 return .done
             }
         } catch {
-            // The process is dead: nobody hears this.
+            // The process has crashed, so the result is discarded.
             return .unanswered(reason: "dead")
         }
     }

@@ -7,14 +7,13 @@ internal import PaymentSandbox
 internal import Raft
 package import Simulation
 
-/// Payments from cards at a simulated cluster, with the rules of `gala sandbox` as their gateway: while nodes die and lose each
-/// other, the gateway loses requests and answers, answers late or twice, and its callbacks reach any node.
+/// Card payments on a simulated cluster, with the rules of `gala sandbox` as the gateway. While nodes crash and are
+/// partitioned, the gateway loses requests and responses, responds late or twice, and sends callbacks to any node.
 ///
-///     troubles    payers give and top up from all kinds of cards, each request until one node answers; organizers refund;
-///                 recurring gifts are made and changed; payments are given up while they are made; somebody looks
-///                 through everything
-///     closing     what nobody knows of is sent until it is known, and everything comes to its end
-///     audit       all rules hold, the gateway has as much as the accounts say, and nobody was told anything else
+/// - Faults: payers donate and top up with all kinds of cards and retry, organizers refund, recurring gifts are created
+///   and changed, and payments in flight are abandoned. A verifier checks snapshots.
+/// - Closing: resolves unknown outcomes, and waits until everything has settled.
+/// - Audit: all invariants hold, the gateway's balance matches the ledger, and no response contradicts the store.
 package final class PaymentWorkload: ServiceWorkload {
     private static let organizer = UserID(99)
     private static let bound = Duration.seconds(400)
@@ -30,7 +29,7 @@ package final class PaymentWorkload: ServiceWorkload {
     private struct State {
         var generator: SeededGenerator
         var isFaultPhase = true
-        /// Requests by their keys, and the last that was said about each.
+        /// Requests and their latest results, by idempotency key.
         var requests: [String: Request] = [:]
         var failure: String?
     }
@@ -125,11 +124,11 @@ package final class PaymentWorkload: ServiceWorkload {
         }
         guard case .answered(let answer) = made.conclusion,
             let id = EventID(String(decoding: answer.content, as: UTF8.self))
-        else { throw CampaignFailure("an event cannot be made") }
+        else { throw CampaignFailure("cannot create an event") }
         return id
     }
 
-    // MARK: Troubles
+    // MARK: Fault phase
 
     private func pay(_ user: UserID, _ causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
         var number = 0
@@ -156,7 +155,7 @@ package final class PaymentWorkload: ServiceWorkload {
                 given[cluster.draw(given.count)],
                 amount: cluster.draw(2) == 0 ? nil : Int64(1 + cluster.draw(60))
             )
-        // The gateway keeps a hundredth: there is a fee from 100 on.
+        // The gateway's fee is 1 %, so it applies from 100 upwards.
         case 0..<5: return .take(Money(Int64(1 + cluster.draw(190)), PaymentNode.currency), card: card)
         default:
             let parts = causes.prefix(1 + cluster.draw(causes.count)).map { event in
@@ -166,7 +165,7 @@ package final class PaymentWorkload: ServiceWorkload {
         }
     }
 
-    /// Donations of which a payer was told.
+    /// The payer's acknowledged donations.
     private func gifts(of user: UserID) -> [DonationID] {
         state.withLockedValue { state in
             state.requests.sorted { $0.key < $1.key }.compactMap { key, request in
@@ -178,19 +177,19 @@ package final class PaymentWorkload: ServiceWorkload {
         }
     }
 
-    /// - Returns: whether it is known what became of the request.
+    /// - Returns: Whether the outcome is known.
     @discardableResult
     private func send(_ key: String, _ cluster: SimulatedCluster<PaymentNode>) async throws -> Bool {
         guard let order = state.withLockedValue({ $0.requests[key]?.order }) else { return true }
         let began = cluster.elapsed
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
             await CallOutcome { () -> RequestResult? in
-                // Before an upgrade is finalized no card can pay.
+                // Card payments require a finalized upgrade.
                 guard node.database.level >= 2 else { return nil }
                 return try await Self.execute(order, key, node)
             }
         }
-        if let text = answer?.unexpected { cluster.fail("request \(key) comes to \(text)") }
+        if let text = answer?.unexpected { cluster.fail("request \(key) failed unexpectedly: \(text)") }
         guard let found = answer?.found else {
             cluster.ended(answer == nil ? .unknown : .refused, since: began)
             return false
@@ -199,7 +198,7 @@ package final class PaymentWorkload: ServiceWorkload {
         cluster.ended(.answered, since: began)
         state.withLockedValue { state in
             if let before = state.requests[key]?.lastResult, before != lastResult {
-                state.failure = state.failure ?? "request \(key) is answered \(before), and then \(lastResult)"
+                state.failure = state.failure ?? "request \(key) returned \(before), and then \(lastResult)"
             }
             state.requests[key]?.lastResult = lastResult
         }
@@ -245,7 +244,7 @@ package final class PaymentWorkload: ServiceWorkload {
         }
     }
 
-    /// Delivers callbacks to any node, some of them twice; what no node takes comes again.
+    /// Delivers callbacks to random nodes, some of them twice. Failed deliveries are retried.
     private func callBack(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(100 + cluster.draw(900))))
@@ -265,7 +264,7 @@ package final class PaymentWorkload: ServiceWorkload {
         }
     }
 
-    /// Gives up payments that have just begun, as does who has nothing to pay for any more.
+    /// Abandons recently started payments, as happens when their purpose ends.
     private func giveUp(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(10 + cluster.draw(700))))
@@ -288,7 +287,7 @@ package final class PaymentWorkload: ServiceWorkload {
             let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
                 await CallOutcome { try await Verification(node.database).run() }
             }
-            if let text = callOutcome?.unexpected { cluster.fail("a verification comes to \(text)") }
+            if let text = callOutcome?.unexpected { cluster.fail("a verification failed unexpectedly: \(text)") }
             guard let report = callOutcome?.found else { continue }
             cluster.count("verifications")
             if let breach = report.breaches.first { cluster.fail("\(breach.rule): \(breach.detail)") }
@@ -300,7 +299,7 @@ package final class PaymentWorkload: ServiceWorkload {
         if let wrong = minted.wrong { cluster.fail(wrong) }
     }
 
-    // MARK: The end
+    // MARK: Closing
 
     private func close(_ cluster: SimulatedCluster<PaymentNode>, _ causes: [EventID]) async throws {
         for clients in otherClients { try await clients.finish(users, cluster) }
@@ -309,7 +308,7 @@ package final class PaymentWorkload: ServiceWorkload {
         for key in keys where state.withLockedValue({ $0.requests[key]?.lastResult }) == nil || cluster.draw(6) == 0 {
             while try await !send(key, cluster) {
                 guard cluster.elapsed - began < Self.bound else {
-                    return cluster.fail("request \(key) does not come to an end")
+                    return cluster.fail("request \(key) does not finish")
                 }
                 try await cluster.sleep(.milliseconds(50))
             }
@@ -321,7 +320,7 @@ package final class PaymentWorkload: ServiceWorkload {
             }
             if wrong == .some("") { break }
             guard cluster.elapsed - began < Self.bound else {
-                return cluster.fail((wrong ?? nil) ?? "the audit does not come to an end")
+                return cluster.fail((wrong ?? nil) ?? "the audit does not finish")
             }
             try await cluster.sleep(.seconds(2))
         }
@@ -343,7 +342,7 @@ package final class PaymentWorkload: ServiceWorkload {
         }
     }
 
-    /// - Returns: what is not yet as it has to be in the end; nothing where all is.
+    /// - Returns: The first unmet final condition, or an empty string.
     private func audit(_ node: PaymentNode, _ causes: [EventID]) async throws -> String {
         let report = try await Verification(node.database).run()
         if let breach = report.breaches.first { return "\(breach.rule): \(breach.detail)" }
@@ -351,8 +350,8 @@ package final class PaymentWorkload: ServiceWorkload {
         let now = Int64(node.database.estimatedNow.milliseconds)
         let balance = sandbox.with { $0.balance(at: now) }.reduce(0) { $0 + $1.amount }
         let clearing = try await node.platformBalance(.gatewayClearing)
-        guard -clearing == balance else { return "the gateway has \(balance), the accounts say \(-clearing)" }
-        guard try await node.platformBalance(.suspense) == 0 else { return "money belongs to nobody" }
+        guard -clearing == balance else { return "the gateway has \(balance), the ledger has \(-clearing)" }
+        guard try await node.platformBalance(.suspense) == 0 else { return "the suspense account is not empty" }
         for clients in otherClients {
             if let violation = try await clients.audit(users, node) { return violation }
         }
@@ -362,7 +361,9 @@ package final class PaymentWorkload: ServiceWorkload {
             else { continue }
             let donation = try await node.donations.donation(id, for: gift.donor, isPrivileged: false).record
             if donation.status == .processing { return "gift \(key) is still processing" }
-            if answer.status == 201, donation.status != .succeeded { return "gift \(key) was told to have succeeded" }
+            if answer.status == 201, donation.status != .succeeded {
+                return "gift \(key) was acknowledged but has not succeeded"
+            }
         }
         return ""
     }

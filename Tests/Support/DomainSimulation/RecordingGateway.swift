@@ -1,14 +1,14 @@
 internal import Domain
 internal import NIOConcurrencyHelpers
 
-/// The gateway of a whole cluster, which remembers whose money it has taken: that must end in a wallet.
+/// The cluster's gateway. It records charges, each of which must reach a wallet.
 final class RecordingGateway: BuiltInGateway {
     private let sandbox = SandboxGateway()
     private let charges = NIOLockedValueBox<Set<UInt64>>([])
 
     var sources: String { sandbox.sources }
 
-    /// References under which money was taken, or will have been.
+    /// The references of all charges that have succeeded or will succeed.
     var taken: [UInt64] { charges.withLockedValue { $0.sorted() } }
 
     func accepts(_ source: String) -> Bool { sandbox.accepts(source) }

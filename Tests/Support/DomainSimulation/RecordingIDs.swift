@@ -1,7 +1,7 @@
 internal import Domain
 internal import NIOConcurrencyHelpers
 
-/// Every id that was minted in a cluster, whatever process it was for.
+/// Every id that any process of the cluster has minted.
 final class MintedIDs: Sendable {
     private struct State {
         var seen: Set<UInt64> = []
@@ -11,10 +11,9 @@ final class MintedIDs: Sendable {
 
     private let state = NIOLockedValueBox(State())
 
-    /// What is wrong with an id: it came twice, or names another home than the one that it was minted for.
+    /// The first violation: a duplicate id, or one that encodes the wrong home.
     var wrong: String? { state.withLockedValue { $0.wrong } }
     var count: Int { state.withLockedValue { $0.seen.count } }
-    /// The last of them.
     var recent: [UInt64] { state.withLockedValue { $0.recent } }
 
     func note(_ ids: [UInt64]) {
@@ -34,7 +33,7 @@ final class MintedIDs: Sendable {
     }
 }
 
-/// A process's ids, noted as they are minted.
+/// Records the ids of one process as they are minted.
 struct RecordingIDs: IdentifierSource {
     let source: any IdentifierSource
     let minted: MintedIDs

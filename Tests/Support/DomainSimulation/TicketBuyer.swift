@@ -4,14 +4,13 @@ internal import KVStore
 internal import PaymentSandbox
 internal import Simulation
 
-/// What is sold.
 struct TicketSale: Sendable {
     let event: EventID
-    /// The first costs something, the second is free.
+    /// A paid type, then a free one.
     let types: [TicketTypeID]
 }
 
-/// One user who reserves places, pays most of them from the wallet or a card, gives some back, and waits where everything is sold
+/// A user that reserves places, pays for most by wallet or card, returns some, and joins the waitlist if they are sold
 /// out.
 struct TicketBuyer: Sendable {
     let user: UserID
@@ -20,7 +19,7 @@ struct TicketBuyer: Sendable {
 
     private var cluster: SimulatedCluster<PaymentNode> { client.cluster }
 
-    /// Goes on as long as there are faults.
+    /// Runs until the fault phase ends.
     func run() async throws {
         var number = 0
         while cluster.isFaultPhase {
@@ -64,8 +63,8 @@ struct TicketBuyer: Sendable {
         }
     }
 
-    /// Once everything is calm, there is a place to be had and paid, or all are taken. A leader may still be missing for as long as
-    /// a hold lasts.
+    /// After the faults, a place must be purchasable unless all are taken. It retries because a leader may still be
+    /// missing for the length of a hold.
     func buyAfterFaults() async throws {
         for attempt in 1...5 {
             let name = "\(user)-last-\(attempt)"
@@ -75,7 +74,7 @@ struct TicketBuyer: Sendable {
         cluster.fail("places are held, there is money, and they cannot be paid")
     }
 
-    /// Nothing is sold any more, whatever nodes remember of the sale.
+    /// A cancelled event sells nothing, even on nodes that have cached its sale.
     func expectNoSale() async throws {
         for attempt in 1...6 {
             guard case .answered = try await reserve(sale.types[1], 1, seconds: 3, "\(user)-late-\(attempt)") else {
@@ -85,7 +84,7 @@ struct TicketBuyer: Sendable {
         }
     }
 
-    /// Pays what is held, gives it back, does both at once, or forgets it.
+    /// Pays for a hold, releases it, does both concurrently, or lets it expire.
     private func end(_ id: ReservationID, _ name: String) async throws {
         switch cluster.draw(10) {
         case 0: return
@@ -118,7 +117,7 @@ struct TicketBuyer: Sendable {
     }
 
     /// - Parameter card: Nil for the wallet.
-    /// - Returns: what was sold; nil where nothing was, or nobody knows yet.
+    /// - Returns: The sale; nil if it was refused or is still processing.
     private func pay(_ id: ReservationID, _ name: String, from card: String?) async throws -> Sold? {
         let key = RequestKey(caller: user, route: "POST /payment/\(id)", key: name, fingerprint: [2])
         let paid = try await client.sendUntilKnown("\(name) pays \(id)") { node in
@@ -161,7 +160,7 @@ struct TicketBuyer: Sendable {
         if case .answered = refunded { client.journal.gaveBack(sold.codes, at: cluster.elapsed) }
     }
 
-    // MARK: Waiting
+    // MARK: Waitlist
 
     private func wait(for type: TicketTypeID, _ name: String) async throws {
         let (user, event, quantity) = (user, sale.event, Int64(1 + cluster.draw(2)))
@@ -187,9 +186,9 @@ struct TicketBuyer: Sendable {
         }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// Counts a request by what it came to: its own name where it was carried out, else the reason.
+    /// Counts a success under `name`, and a refusal under its error code.
     private func count(_ name: String, _ request: () async throws -> RequestResult?) async throws -> RequestResult? {
         let conclusion = try await request()
         switch conclusion {
@@ -205,7 +204,6 @@ struct TicketBuyer: Sendable {
         return RecordedResponse(status: status, content: Array(parts.joined(separator: " ").utf8))
     }
 
-    /// What an answer tells.
     private struct Sold {
         let reservation: ReservationID
         let codes: [String]
@@ -218,7 +216,7 @@ struct TicketBuyer: Sendable {
     }
 }
 
-/// A door that scans whatever tickets it is shown, some of them again and again.
+/// A door that scans random sold tickets, some of them repeatedly.
 struct TicketDoor: Sendable {
     let gate: String
     let client: TicketClient

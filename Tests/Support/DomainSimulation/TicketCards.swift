@@ -6,8 +6,8 @@ internal import PaymentSandbox
 internal import Raft
 internal import Simulation
 
-/// The payment gateway of a simulated ticket sale. While the sale is open and there are faults, it loses requests and answers; its
-/// callbacks reach any node, late and some of them twice.
+/// The gateway of a simulated ticket sale. During the fault phase it loses requests and responses. Its callbacks reach
+/// any node, late and sometimes twice.
 final class TicketCards: Sendable {
     private let sandbox: SandboxWorld
     private let generator: NIOLockedValueBox<SeededGenerator>
@@ -18,7 +18,6 @@ final class TicketCards: Sendable {
         generator = NIOLockedValueBox(SeededGenerator(seed: seed &* 41 &+ 7))
     }
 
-    /// The way from a node to the gateway.
     func client(of node: SimulatedNode) -> SandboxClient {
         let database = Database(node)
         return SandboxClient(
@@ -38,13 +37,11 @@ final class TicketCards: Sendable {
         }
     }
 
-    /// Loses requests and answers from now on.
     func startFaults() { isFaultPhase.withLockedValue { $0 = true } }
 
-    /// Answers everything from now on.
     func stopFaults() { isFaultPhase.withLockedValue { $0 = false } }
 
-    /// Delivers callbacks as long as there are faults.
+    /// Delivers callbacks until the fault phase ends.
     func callBack(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(100 + cluster.draw(900))))
@@ -52,7 +49,7 @@ final class TicketCards: Sendable {
         }
     }
 
-    /// Delivers some callbacks; what no node takes comes again.
+    /// Delivers some callbacks. Failed deliveries stay queued.
     func deliver(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         for event in sandbox.with({ book in Array(book.events.prefix(20)) }) where cluster.draw(3) != 0 {
             let isTaken = try? await cluster.call(cluster.anyNode, timeout: .seconds(8)) { node in
@@ -64,14 +61,14 @@ final class TicketCards: Sendable {
         }
     }
 
-    /// Compares the accounts with the gateway.
+    /// Compares the ledger with the gateway.
     ///
-    /// - Returns: what is wrong; nothing where nothing is.
+    /// - Returns: The difference, or an empty string.
     func audit(_ node: PaymentNode) async throws -> String {
         let now = Int64(node.database.estimatedNow.milliseconds)
         let balance = sandbox.with { $0.balance(at: now) }.reduce(0) { $0 + $1.amount }
         let clearing = try await node.platformBalance(.gatewayClearing)
-        guard -clearing == balance else { return "the gateway has \(balance), the accounts say \(-clearing)" }
-        return try await node.platformBalance(.suspense) == 0 ? "" : "money belongs to nobody"
+        guard -clearing == balance else { return "the gateway has \(balance), the ledger has \(-clearing)" }
+        return try await node.platformBalance(.suspense) == 0 ? "" : "the suspense account is not empty"
     }
 }

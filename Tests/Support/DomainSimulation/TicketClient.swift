@@ -3,7 +3,7 @@ internal import DomainHarness
 internal import KVStore
 internal import Simulation
 
-/// Asks a simulated cluster about tickets: any node, and another one as long as nobody can tell what became of a request.
+/// Sends ticket requests to random nodes of a simulated cluster, and retries until the outcome is known.
 struct TicketClient: Sendable {
     /// How long a request may take once there are no faults.
     private static let bound = Duration.seconds(60)
@@ -11,9 +11,9 @@ struct TicketClient: Sendable {
     let cluster: SimulatedCluster<PaymentNode>
     let journal: TicketJournal
 
-    /// Sends a request with the same key until it is known what it came to.
+    /// Retries with the same idempotency key.
     ///
-    /// - Returns: nil where the cluster does not come to an answer, which is a failure.
+    /// - Returns: Nil if no result arrives in time, which fails the run.
     func sendUntilKnown(
         _ key: String,
         _ request: @escaping @Sendable (PaymentNode) async throws -> RequestResult
@@ -23,10 +23,10 @@ struct TicketClient: Sendable {
         while true {
             let outcome = try? await cluster.call(cluster.anyNode, timeout: timeout()) { node in
                 await RequestSender.observe {
-                    // A node that has not heard yet that an upgrade is finished sells nothing.
+                    // A node sells nothing until it learns that the upgrade is finished.
                     guard node.database.level >= 2 else { return nil }
                     do { return try await request(node) } catch let error as DomainError where error.kind == .gone {
-                        // What is over stays over.
+                        // Expiry is final.
                         return .refused(error)
                     }
                 }
@@ -38,7 +38,7 @@ struct TicketClient: Sendable {
                 if let wrong = journal.wrong { cluster.fail(wrong) }
                 return conclusion
             case .unexpected(let text):
-                cluster.fail("request \(key) comes to what cannot be: \(text)")
+                cluster.fail("request \(key) failed unexpectedly: \(text)")
                 return nil
             case .unknown, .noEffect, nil: break
             }
@@ -46,7 +46,7 @@ struct TicketClient: Sendable {
         }
     }
 
-    /// Looks at something, until a node can tell.
+    /// Retries `body` on random nodes until it succeeds.
     func call<Value: Sendable>(
         _ what: String,
         _ body: @escaping @Sendable (PaymentNode) async throws -> Value
@@ -58,7 +58,7 @@ struct TicketClient: Sendable {
             }
             if let found = callOutcome?.found { return found }
             if let text = callOutcome?.unexpected {
-                cluster.fail("\(what) comes to \(text)")
+                cluster.fail("\(what) failed unexpectedly: \(text)")
                 return nil
             }
             guard try await waitToRetry(&calm, what, callOutcome?.reason) else { return nil }
@@ -70,13 +70,13 @@ struct TicketClient: Sendable {
         return .milliseconds(Int64(cluster.draw(3) == 0 ? 20 + cluster.draw(200) : 1_500))
     }
 
-    /// - Parameter calm: Since when there are no faults, as far as this request has seen.
+    /// - Parameter calm: When this request first saw that the fault phase had ended.
     private func waitToRetry(_ calm: inout Duration?, _ what: String, _ last: String?) async throws -> Bool {
         if !cluster.isFaultPhase {
             let since = calm ?? cluster.elapsed
             calm = since
             guard cluster.elapsed - since <= Self.bound else {
-                cluster.fail("\(what) does not come to an end: \(last ?? "no answer")")
+                cluster.fail("\(what) does not finish: \(last ?? "no response")")
                 return false
             }
         }

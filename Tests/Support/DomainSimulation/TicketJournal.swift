@@ -1,14 +1,14 @@
 internal import Domain
 internal import NIOConcurrencyHelpers
 
-/// What buyers and doors were told: once something is said for good, nothing else may be said.
+/// The results that buyers and doors received. A final result must never change.
 final class TicketJournal: Sendable {
     private struct State {
         var results: [String: RequestResult] = [:]
         var scans: [String: String] = [:]
-        /// The scan with which somebody came in, by the ticket's code.
+        /// The nonce of the admitting scan, by ticket code.
         var entrances: [String: String] = [:]
-        /// Codes of tickets that were given back, and since when their buyers know.
+        /// When each refund was acknowledged, by ticket code.
         var givenBack: [String: Duration] = [:]
         /// Codes of tickets that were sold.
         var codes: [String] = []
@@ -17,15 +17,14 @@ final class TicketJournal: Sendable {
 
     private let state = NIOLockedValueBox(State())
 
-    /// The first thing that was wrong.
+    /// The first violation.
     var wrong: String? { state.withLockedValue { $0.wrong } }
     var codes: [String] { state.withLockedValue { $0.codes } }
 
-    /// Notes what a request came to.
     func note(_ key: String, _ conclusion: RequestResult) {
         state.withLockedValue { state in
             if let before = state.results.updateValue(conclusion, forKey: key), before != conclusion {
-                state.wrong = state.wrong ?? "request \(key) is answered \(before), and then \(conclusion)"
+                state.wrong = state.wrong ?? "request \(key) returned \(before), and then \(conclusion)"
             }
         }
     }
@@ -38,14 +37,14 @@ final class TicketJournal: Sendable {
         }
     }
 
-    /// Notes what a door was told.
+    /// Records a scan's result.
     ///
-    /// - Parameter began: When the door sent the scan for the first time.
+    /// - Parameter began: When the door first sent the scan.
     func scanned(_ code: String, nonce: String, _ result: String, began: Duration) {
         state.withLockedValue { state in
             func fail(_ text: String) { state.wrong = state.wrong ?? text }
             if let before = state.scans.updateValue(result, forKey: nonce), before != result {
-                fail("scan \(nonce) is answered \(before), and then \(result)")
+                fail("scan \(nonce) returned \(before), and then \(result)")
             }
             guard result == "valid" else { return }
             if let before = state.entrances.updateValue(nonce, forKey: code), before != nonce {

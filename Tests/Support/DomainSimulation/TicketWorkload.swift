@@ -5,20 +5,20 @@ internal import KVStore
 internal import Raft
 package import Simulation
 
-/// Buyers and doors at a simulated cluster: few places, many who want them, and nodes that die, stand still and lose each
-/// other.
+/// Many buyers compete for few places on a simulated cluster, while nodes crash, stall and are partitioned.
 ///
-///     opening     an event with two ticket types, and money in every wallet
-///     troubles    users reserve, pay from wallets and cards, forget to pay, give back and wait; doors scan; somebody looks
-///                 through everything, now and at earlier moments
-///     closing     a last place is sold; half of the events are cancelled; then no place is held any more after its time, each user
-///                 has the money that his tickets leave him, the gateway has what the accounts say, and everything adds up
+/// - Opening: creates an event with two ticket types, and funds every wallet.
+/// - Faults: users reserve, pay by wallet or card, let holds expire, return tickets and join the waitlist. Doors scan.
+///   A verifier checks current and historical snapshots.
+/// - Closing: sells a last place, and cancels the event in half of the runs. Then no hold outlives its deadline, each
+///   wallet matches its tickets, the gateway matches the ledger, and all invariants hold.
 package final class TicketWorkload: ServiceWorkload {
-    /// Within what may be unsettled for a user: see ``MoneyNode/limits``.
+    /// Within the limit on unsettled top-ups; see ``MoneyNode/limits``.
     private static let funds: Int64 = 300
     private static let price: Int64 = 7
     private static let settings = TicketSettings(holdSeconds: 3, paymentSeconds: 2, offerSeconds: 4)
-    /// How long after the last fault places may still be held, and money. A job whose node has died is due again after a minute.
+    /// How long places and money may stay held after the last fault. The job of a crashed node is due again after a
+    /// minute.
     private static let bound = Duration.seconds(400)
     static let organizer = MoneyCampaign.organizer
 
@@ -33,7 +33,6 @@ package final class TicketWorkload: ServiceWorkload {
 
     package let settlingTime = Duration.seconds(900)
 
-    /// The sale of a seed.
     package init(seed: UInt64) {
         var generator = SeededGenerator(seed: seed &* 37 &+ 5)
         func draw(_ count: UInt64) -> Int { Int(generator.next() % count) }
@@ -83,7 +82,7 @@ package final class TicketWorkload: ServiceWorkload {
 
     // MARK: Opening
 
-    /// Makes the sale. A cluster of the first release makes none before it was upgraded, which happens amid its troubles.
+    /// Creates the sale. A cluster of the first release must be upgraded first, which happens during the fault phase.
     private func open(_ client: TicketClient) async throws -> TicketSale? {
         try await waitForLevel(client)
         for user in users + [lastUser] {
@@ -93,9 +92,9 @@ package final class TicketWorkload: ServiceWorkload {
                     RecordedResponse(status: 201, content: [])
                 }.conclusion
             }
-            // Nothing would be sold, and nothing proven.
+            // Without funds, the run would sell nothing and prove nothing.
             guard case .answered = funded else {
-                client.cluster.fail("user \(user) gets no money: \(funded.map { "\($0)" } ?? "no answer")")
+                client.cluster.fail("user \(user) gets no money: \(funded.map { "\($0)" } ?? "no response")")
                 return nil
             }
         }
@@ -133,13 +132,13 @@ package final class TicketWorkload: ServiceWorkload {
         while true {
             let level = try await client.call("the feature level") { node in node.database.level }
             guard let level, level < 2 else { return }
-            // A new cluster has its level at once, and makes the sale before there are faults.
+            // A new cluster has its level immediately, and creates the sale before the faults.
             if client.cluster.elapsed - began > .seconds(2) { client.cluster.opened() }
             try await client.cluster.sleep(.milliseconds(200))
         }
     }
 
-    /// Makes something once, and tells its id.
+    /// Creates a resource idempotently, and returns its id.
     private func id(
         _ client: TicketClient,
         _ name: String,
@@ -151,9 +150,9 @@ package final class TicketWorkload: ServiceWorkload {
         return UInt64(String(decoding: answer.content, as: UTF8.self))
     }
 
-    // MARK: Looking
+    // MARK: Verification
 
-    /// What `galactl verify` does, again and again, at one moment each.
+    /// Runs the checks of `galactl verify` on current and historical snapshots.
     private func verifyRepeatedly(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         var timestamps: [Timestamp] = []
         while cluster.isFaultPhase {
@@ -162,7 +161,7 @@ package final class TicketWorkload: ServiceWorkload {
             let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(4)) { node in
                 await CallOutcome { try await Verification(node.database).run(at: earlier) }
             }
-            if let text = callOutcome?.unexpected { cluster.fail("a verification comes to \(text)") }
+            if let text = callOutcome?.unexpected { cluster.fail("a verification failed unexpectedly: \(text)") }
             guard let report = callOutcome?.found else { continue }
             timestamps.append(report.at)
             cluster.count("verifications")
@@ -200,7 +199,7 @@ package final class TicketWorkload: ServiceWorkload {
         if let wrong = minted.wrong { cluster.fail(wrong) }
     }
 
-    /// The last buyer's card has paid for a top-up before there were faults, or amid them.
+    /// Waits for the last buyer's top-up, which started before or during the faults.
     private func waitForMoney(_ client: TicketClient) async throws {
         let (began, user) = (client.cluster.elapsed, lastUser)
         while true {
@@ -215,7 +214,7 @@ package final class TicketWorkload: ServiceWorkload {
         }
     }
 
-    /// No place is held after its time, or kept for somebody; of a cancelled event, nothing is paid any more.
+    /// Waits until no place is held or kept for the waitlist, and a cancelled event has no paid reservation.
     private func waitUntilSettled(_ client: TicketClient, _ sale: TicketSale) async throws {
         let cluster = client.cluster
         let (began, users, isCancelled) = (cluster.elapsed, users + [lastUser], isCancelled)
@@ -234,12 +233,12 @@ package final class TicketWorkload: ServiceWorkload {
                     + (money.isEmpty ? "" : ", \(money)")
             }
             guard let open, open != "0 held, 0 returned, 0 paid" else { return }
-            guard cluster.elapsed - began <= Self.bound else { return cluster.fail("places do not come back: \(open)") }
+            guard cluster.elapsed - began <= Self.bound else { return cluster.fail("places are not released: \(open)") }
             try await cluster.sleep(.seconds(2))
         }
     }
 
-    /// A wallet has lost what it has paid for tickets, and what was returned to its owner twice.
+    /// A wallet must equal its funds, less ticket payments, plus refunds.
     private func audit(_ user: UserID, _ client: TicketClient) async throws {
         let wrong = try await client.call("the audit of \(user)") { node in
             let own = try await MoneyNode.everything { try await node.tickets.reservations.list(of: user, $0) }

@@ -1,22 +1,19 @@
-/// How often the model answers with a failure instead of what it was asked for, in a thousand each.
+/// The rates of injected failures, per thousand calls.
 public struct FailureOdds: Hashable, Sendable {
-    /// A commit that somebody came before.
+    /// A commit fails with a conflict.
     public var conflict = 0
-    /// A call that finds no leader.
     public var noLeader = 0
-    /// A call that finds full queues.
     public var overloaded = 0
-    /// A commit that takes effect, and whose answer is lost.
+    /// A commit takes effect, and its response is lost.
     public var unknownWithEffect = 0
-    /// A commit that is lost, and its answer too.
+    /// A commit is lost, and gets no response.
     public var unknownWithoutEffect = 0
-    /// A commit whose answer is lost, and which takes effect at some later call, if it still can.
+    /// A commit gets no response, and takes effect during a later call if it is still valid.
     public var unknownWithLateEffect = 0
 
-    /// No failures.
     public static let none = FailureOdds()
 
-    /// A bad day: every kind, `perMille` in a thousand each.
+    /// Every kind of failure at the same rate.
     public static func each(perMille: Int) -> FailureOdds {
         FailureOdds(
             conflict: perMille,
@@ -28,7 +25,6 @@ public struct FailureOdds: Hashable, Sendable {
         )
     }
 
-    /// Makes odds, none unless told otherwise.
     public init(
         conflict: Int = 0,
         noLeader: Int = 0,

@@ -14,13 +14,12 @@ extension ModelBackend {
         locked { $0.routing = RoutingTable(PartitionLayout(partitions: partitions).descriptors) }
     }
 
-    /// The keys of the partition in which a key lies; see ``divide(into:)``.
+    /// The range of the partition that contains `key`; see ``divide(into:)``.
     public func partitionRange(of key: [UInt8]) -> KeyRange? { locked { $0.routing.descriptor(of: key)?.range } }
 
-    /// The model's time.
     public var estimatedNow: Timestamp { locked { Timestamp(milliseconds: $0.milliseconds) } }
 
-    /// What was written. A call waits in the model's time: until a write, or until ``advance(by:)`` ends its wait.
+    /// Waits in model time, until a write or until ``advance(by:)`` passes the deadline.
     public func changes(
         in ranges: [KeyRange],
         after cursor: Timestamp,

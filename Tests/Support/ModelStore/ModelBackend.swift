@@ -1,20 +1,20 @@
 public import KVStore
 internal import NIOConcurrencyHelpers
 
-/// The store as its contract has it, in the plainest form: everything in memory behind one lock, each commit at once.
+/// A reference implementation of the store's contract for service tests: in memory, under one lock, with immediate
+/// commits.
 ///
-/// It is what services are tried against. It keeps every version, so that any past moment can be read; it answers
-/// `conflict`, `refused` and `unknown` as the contract says, and with ``failures`` also where nothing is wrong, as a
-/// seed decides. Its time stands still but for a little with each call, and for ``advance(by:)``.
+/// It keeps every version for historical reads. It returns `conflict`, `refused` and `unknown` as the contract
+/// requires, and injects seeded ``failures``. Its clock advances slightly with each call, and by ``advance(by:)``.
 public final class ModelBackend: TransactionBackend {
     private let state: NIOLockedValueBox<ModelState>
 
-    /// An empty store.
+    /// Creates an empty store.
     ///
     /// - Parameters:
-    ///   - seed: Decides which calls fail.
-    ///   - startMilliseconds: The first cluster time, counted from 1970.
-    ///   - failures: How often calls fail.
+    ///   - seed: Determines which calls fail.
+    ///   - startMilliseconds: The initial cluster time, since 1970.
+    ///   - failures: The rates of injected failures.
     public init(
         seed: UInt64 = 1,
         startMilliseconds: UInt64 = 1_750_000_000_000,
@@ -25,12 +25,11 @@ public final class ModelBackend: TransactionBackend {
         )
     }
 
-    // MARK: What tests do to it
+    // MARK: Test controls
 
     /// Runs before each timestamp of the current task, so that a test can commit between two snapshots of a request.
     @TaskLocal package static var beforeTimestamp: (@Sendable () async -> Void)?
 
-    /// How often calls fail from now on.
     public var failures: FailureOdds {
         get { locked { $0.failures } }
         set { locked { $0.failures = newValue } }
@@ -42,23 +41,22 @@ public final class ModelBackend: TransactionBackend {
         set { state.withLockedValue { $0.level = newValue } }
     }
 
-    /// Lets time pass.
     public func advance(by duration: Duration) {
         locked { $0.elapsedNanoseconds += UInt64(duration.nanoseconds) }
     }
 
-    /// Makes everything before a moment unreadable, as a sweep of old versions does.
+    /// Makes earlier snapshots unreadable, as garbage collection does.
     public func forget(before timestamp: Timestamp) {
         locked { $0.oldestReadable = max($0.oldestReadable, timestamp) }
     }
 
-    /// Lets every commit that is still to take a late effect take it now, if it still can.
+    /// Applies all delayed commits that are still valid.
     public func settle() { locked { $0.settleLateCommits(all: true) } }
 
-    /// Everything that is there now, in the order of keys.
+    /// All current entries, in key order.
     public var contents: [EntryPage.Entry] { locked { $0.contents } }
 
-    /// Puts something at a key past all rules; nil takes away what is there. For showing that damage is found.
+    /// Writes a key without any checks, to test verification. Nil deletes it.
     public func damage(_ key: [UInt8], _ content: StoredEntry.Content?) {
         locked { _ = $0.write([(key, content)]) }
     }
@@ -70,7 +68,7 @@ public final class ModelBackend: TransactionBackend {
         locked { MonotonicTime(nanoseconds: $0.elapsedNanoseconds) }
     }
 
-    /// A timestamp above all others.
+    /// Returns a timestamp greater than all earlier ones.
     public func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
         await Self.beforeTimestamp?()
         return try await call { state throws(TransactionError) in
@@ -79,7 +77,6 @@ public final class ModelBackend: TransactionBackend {
         }
     }
 
-    /// What keys had.
     public func read(
         _ keys: [[UInt8]],
         at timestamp: Timestamp,
@@ -100,7 +97,6 @@ public final class ModelBackend: TransactionBackend {
         }
     }
 
-    /// What a range had.
     public func scan(
         _ range: KeyRange,
         at timestamp: Timestamp,
@@ -116,7 +112,6 @@ public final class ModelBackend: TransactionBackend {
         }
     }
 
-    /// Commits, refuses, or leaves it open.
     public func commit(
         _ draft: TransactionDraft,
         _ attempt: TransactionAttempt,
@@ -125,7 +120,7 @@ public final class ModelBackend: TransactionBackend {
         try await call { state throws(TransactionError) in try state.commitOrFail(draft, attempt) }
     }
 
-    /// The same without a task.
+    /// The callback form, which the fast path uses.
     public func commit(
         _ draft: TransactionDraft,
         _ attempt: TransactionAttempt,
@@ -148,10 +143,10 @@ public final class ModelBackend: TransactionBackend {
     /// The number of keys that snapshots have read or scanned, including deleted ones.
     package var rowsRead: Int { locked { $0.rowsRead } }
 
-    /// How many commits came without a task.
+    /// The number of commits through the callback form.
     public var directCommits: Int { locked { $0.directCommits } }
 
-    /// Reads a key's last version and keeps it.
+    /// Reads a key's latest version and locks it.
     public func readLocking(
         _ key: [UInt8],
         _ attempt: inout TransactionAttempt,
@@ -164,17 +159,16 @@ public final class ModelBackend: TransactionBackend {
         }
     }
 
-    /// Lets go what an attempt holds.
     public func abandon(_ attempt: TransactionAttempt) {
         locked { $0.release(attempt.id) }
     }
 
-    /// A new attempt.
     public func attempt(age: TransactionAge?) -> TransactionAttempt {
         locked { $0.attempt(age: age) }
     }
 
-    /// One call under the lock. Whoever failed lets others go first, or on one thread it would never be their turn.
+    /// Runs one call under the lock. Yields after a failure, so that a retry loop cannot starve other tasks on its
+    /// thread.
     func call<Value: Sendable>(
         _ body: (inout ModelState) throws(TransactionError) -> Value
     ) async throws(TransactionError) -> Value {
@@ -185,7 +179,7 @@ public final class ModelBackend: TransactionBackend {
         return try result.get()
     }
 
-    /// Runs something under the lock, and resumes calls that waited for it.
+    /// Runs `body` under the lock, then resumes the waiters that it has unblocked.
     func locked<Value>(_ body: (inout ModelState) -> Value) -> Value {
         let (value, awake) = state.withLockedValue { (body(&$0), $0.takeAwakened()) }
         for continuation in awake { continuation.resume() }

@@ -1,7 +1,6 @@
 import KVStore
 import Raft
 
-/// The change feed of the model.
 extension ModelState {
     /// A call that waits for changes.
     struct Follower {
@@ -77,7 +76,7 @@ extension ModelState {
         return follower.continuation
     }
 
-    /// Removes and returns the calls whose range was written to, or whose time is over.
+    /// Removes and returns the calls whose range was written to, or whose deadline has passed.
     mutating func takeAwakened() -> [CheckedContinuation<Void, Never>] {
         defer { written.removeAll() }
         if followers.isEmpty { return [] }

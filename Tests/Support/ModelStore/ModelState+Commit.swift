@@ -2,8 +2,8 @@ internal import KVStore
 
 /// Commits and locks.
 ///
-/// Nobody waits. Where two stand in each other's way, the older goes on, and the younger one's attempt is over: so the
-/// oldest transaction of all comes to its end whatever the others do.
+/// Transactions never wait. In a lock conflict the older one wins and the younger one aborts, so the oldest always
+/// makes progress.
 extension ModelState {
     mutating func commitOrFail(
         _ draft: TransactionDraft,
@@ -30,7 +30,7 @@ extension ModelState {
         return timestamp
     }
 
-    /// Tries what was left open: all, or each with a chance of one in four.
+    /// Applies delayed commits: all, or each with a probability of one in four.
     mutating func settleLateCommits(all: Bool) {
         let waiting = lateCommits
         lateCommits = []
@@ -39,7 +39,7 @@ extension ModelState {
                 lateCommits.append(late)
                 continue
             }
-            // Whatever comes of it, nobody is there any more to be told.
+            // No caller is waiting for the result.
             _ = try? commit(late.draft, late.attempt)
         }
     }
@@ -58,7 +58,7 @@ extension ModelState {
         return write(changes)
     }
 
-    /// What was read must still be so.
+    /// The read set must be unchanged since `start`.
     private func validate(_ draft: TransactionDraft, _ start: Timestamp) throws(TransactionError) {
         for key in draft.reads where hasChanged(key, since: start) { throw .conflict(key: key) }
         for range in draft.ranges {
@@ -103,7 +103,7 @@ extension ModelState {
 
     // MARK: Locks
 
-    /// Reads a key's last version, and keeps others from changing it.
+    /// Reads a key's latest version and locks it.
     mutating func lock(_ key: [UInt8], for attempt: TransactionAttempt) throws(TransactionError) -> StoredEntry? {
         if doomed.contains(attempt.id) { throw .conflict(key: key) }
         try pass(key, attempt)
@@ -119,7 +119,7 @@ extension ModelState {
         doomed.remove(id)
     }
 
-    /// Gets past another's lock, if by age.
+    /// Aborts a younger lock holder, or fails with a conflict.
     private mutating func pass(_ key: [UInt8], _ attempt: TransactionAttempt) throws(TransactionError) {
         guard let holder = locks[key], holder.id != attempt.id else { return }
         guard attempt.age < holder.age else { throw .conflict(key: key) }

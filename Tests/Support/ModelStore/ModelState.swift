@@ -1,15 +1,15 @@
 internal import KVStore
 internal import Raft
 
-/// What the model holds, and its clock.
+/// The model's data and clock.
 struct ModelState {
     struct Version {
         let timestamp: Timestamp
-        /// Nil where there is nothing since then.
+        /// Nil for a tombstone.
         let content: StoredEntry.Content?
     }
 
-    /// A lock, and who has it.
+    /// The holder of a lock.
     struct Holder {
         let id: TransactionID
         let age: TransactionAge
@@ -17,7 +17,6 @@ struct ModelState {
 
     var failures: FailureOdds
     var level = FeatureLevel.newest
-    /// Commits that came without a task.
     var directCommits = 0
     var reads = 0
     var rowsRead = 0
@@ -30,7 +29,6 @@ struct ModelState {
     var lateCommits: [(draft: TransactionDraft, attempt: TransactionAttempt)] = []
     /// Which keys this node leads.
     var leads: @Sendable ([UInt8]) -> Bool = { _ in true }
-    /// How the keys are divided.
     var routing = RoutingTable(PartitionLayout(partitions: 16).descriptors)
     /// Calls that wait for changes, by number.
     var followers: [UInt64: Follower] = [:]
@@ -43,9 +41,9 @@ struct ModelState {
     private let startMilliseconds: UInt64
     private var lastTimestamp: Timestamp
     private var attempts: UInt64 = 0
-    /// Of each key all versions, the oldest first.
+    /// All versions of each key, oldest first.
     private var versions: [[UInt8]: [Version]] = [:]
-    /// All keys that ever were, in order.
+    /// All keys ever written, sorted.
     private var keys: [[UInt8]] = []
 
     private static let nanosecondsPerCall: UInt64 = 20_000
@@ -57,9 +55,9 @@ struct ModelState {
         lastTimestamp = Timestamp(milliseconds: startMilliseconds)
     }
 
-    // MARK: Time and chance
+    // MARK: Time and randomness
 
-    /// Begins a call: a little time passes, late effects may come, and it may end here.
+    /// Starts a call: advances the clock, applies some delayed commits, and may inject a failure.
     mutating func begin() throws(TransactionError) {
         elapsedNanoseconds += Self.nanosecondsPerCall
         settleLateCommits(all: false)
@@ -67,7 +65,7 @@ struct ModelState {
         if draw(failures.overloaded) { throw .overloaded }
     }
 
-    /// True that often in a thousand.
+    /// Returns true with a probability of `perMille` in a thousand.
     mutating func draw(_ perMille: Int) -> Bool {
         perMille > 0 && generator.next() % 1_000 < UInt64(perMille)
     }
@@ -103,7 +101,7 @@ struct ModelState {
         }
     }
 
-    /// What a key had at a timestamp; what it has, without one.
+    /// Reads a key at a timestamp, by default its latest version.
     func entry(_ key: [UInt8], at timestamp: Timestamp = .max) -> StoredEntry? {
         guard let version = versions[key]?.last(where: { $0.timestamp <= timestamp }) else { return nil }
         return version.content.map { StoredEntry($0, version: version.timestamp) }
@@ -118,10 +116,10 @@ struct ModelState {
         (versions[key] ?? []).map(\.timestamp).filter { $0 > timestamp }
     }
 
-    /// The keys of a range, also those at which there is nothing any more.
+    /// The keys of a range, including deleted ones.
     func keys(in range: KeyRange) -> ArraySlice<[UInt8]> { keys[index(of: range.lower)..<index(of: range.upper)] }
 
-    /// Passes over as many keys that had nothing as the store does, and no more.
+    /// Skips at most as many invisible keys as the real store.
     func page(of range: KeyRange, at timestamp: Timestamp, limit: ScanLimit) -> EntryPage {
         let maxSteps = 4 * limit.entries + 256
         var entries: [EntryPage.Entry] = []
@@ -142,7 +140,7 @@ struct ModelState {
         keys.compactMap { key in entry(key).map { EntryPage.Entry(key: key, entry: $0) } }
     }
 
-    /// Gives keys their new versions, at a new timestamp.
+    /// Writes new versions at a new timestamp.
     @discardableResult
     mutating func write(_ changes: [(key: [UInt8], content: StoredEntry.Content?)]) -> Timestamp {
         let timestamp = mint()
@@ -154,7 +152,7 @@ struct ModelState {
         return timestamp
     }
 
-    /// Where a key lies among the keys, or would.
+    /// Returns the key's index or insertion point.
     private func index(of key: [UInt8]) -> Int {
         var low = 0
         var high = keys.count

@@ -5,8 +5,8 @@ internal import PaymentSandbox
 
 /// The final checks of ``CardMoneyWorkload``.
 ///
-/// What payers paid and got back comes from the gateway's records, and where the money went from the ledger's
-/// transfers. The totals that payments and events keep are not trusted.
+/// Charged and returned amounts come from the gateway's records, and their destinations from the ledger's transfers.
+/// The totals that payments and events keep are not trusted.
 struct CardMoneyAudit: Sendable {
     let sandbox: SandboxWorld
     let users: [UserID]
@@ -25,7 +25,7 @@ struct CardMoneyAudit: Sendable {
         let intent: SandboxIntent
         let disputes: [SandboxDispute]
 
-        /// What went back to the card, by refunds and chargebacks.
+        /// The amount returned to the card by refunds and chargebacks.
         var returned: Int64 { intent.refunded + disputes.reduce(0) { $0 + $1.amount - $1.returned } }
     }
 
@@ -150,16 +150,16 @@ struct CardMoneyAudit: Sendable {
         if books.transactions.allSatisfy({ $0.rate == nil }) {
             let balance = sandbox.balance(PaymentNode.currency) - foreign
             let clearing = -books.balance(of: .gatewayClearing)
-            try require(clearing == balance, "the gateway has \(balance), the accounts say \(clearing)")
+            try require(clearing == balance, "the gateway has \(balance), the ledger has \(clearing)")
         }
         for (code, amount) in expected.sorted(by: { $0.key < $1.key }) {
             let clearing = Currency(code).map { -books.balance(of: .gatewayClearing, $0) }
             try require(
                 clearing == amount,
-                "the gateway has moved \(amount) \(code), the accounts say \(clearing ?? 0)"
+                "the gateway has moved \(amount) \(code), the ledger has \(clearing ?? 0)"
             )
         }
-        try require(books.balance(of: .suspense) == 0, "\(books.balance(of: .suspense)) belong to nobody")
+        try require(books.balance(of: .suspense) == 0, "\(books.balance(of: .suspense)) remain in the suspense account")
     }
 
     /// Between card and wallet, a payer gets back at most what they paid, and all that they are owed. An excess on the

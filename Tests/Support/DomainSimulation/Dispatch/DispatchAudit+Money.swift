@@ -136,7 +136,7 @@ extension DispatchAudit {
         let transfers = records.transfers.filter { references.contains($0.reference) && $0.kind != .gatewayFee }
             .filter { ![.writeOff, .writeOffReversal, .repayment].contains($0.label) }
         let cleared = -transfers.net(.gatewayClearing)
-        try require(cleared == kept, "the gateway has kept \(kept) of \(name), and the accounts say \(cleared)")
+        try require(cleared == kept, "the gateway has kept \(kept) of \(name), and the ledger has \(cleared)")
         let earned = Amounts(transfers, of: order, cash: 0)
         let paid = kept - transfers.net { $0 == .wallet(order.requester) }
         try require(earned.total == paid && paid >= 0, "\(name) has earned \(earned.total), and cost its payer \(paid)")

@@ -4,7 +4,7 @@ internal import KVStore
 internal import NIOConcurrencyHelpers
 internal import Simulation
 
-/// What the clients of a run share, and the requests that several of them make.
+/// The shared state and common requests of a run's clients.
 final class DispatchWorld: Sendable {
     /// An acknowledged effect, which every later snapshot must contain.
     typealias Acknowledgment = (name: String, holds: @Sendable (DispatchRecords) -> Bool)

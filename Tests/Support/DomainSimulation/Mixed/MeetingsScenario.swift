@@ -7,7 +7,7 @@ internal import Simulation
 /// Attendees compete for few places while two organizers' clients change the capacity and the time, and remove and
 /// invite a guest. A second meeting keeps getting new reminder times that are already due, and a third ends by itself.
 ///
-/// The audit counts the attendees' records and the notifications, and compares them with what the clients were told.
+/// The audit counts the attendees' records and the notifications, and compares them with the acknowledged requests.
 final class MeetingsScenario: Scenario {
     private static let organizer = ScenarioWorld.organizer
     private static let drifter = MeetingInvitee.guest(email: "drifter@meetings.example", name: "Drifter")
@@ -16,7 +16,7 @@ final class MeetingsScenario: Scenario {
         var contested = MeetingID(1)
         var reminding = MeetingID(1)
         var ending = MeetingID(1)
-        /// The last acknowledged answer of each attendee whom nobody removes.
+        /// The last acknowledged answer of each attendee that is never removed.
         var answers: [AttendeeID: MeetingAnswer] = [:]
         /// The answers that were sent without a definite outcome. Each may take effect at any later time.
         var undecided: [AttendeeID: [MeetingAnswer]] = [:]
@@ -178,7 +178,7 @@ final class MeetingsScenario: Scenario {
         for (id, acknowledged) in journal.answers.sorted(by: { $0.key < $1.key }) {
             guard let stored = page.items.first(where: { $0.id == id })?.answer else { return "attendee \(id) is lost" }
             guard stored == acknowledged || journal.undecided[id]?.contains(stored) == true else {
-                return "attendee \(id) was told \(acknowledged.name), and has \(stored.name)"
+                return "attendee \(id) was acknowledged as \(acknowledged.name), and has \(stored.name)"
             }
         }
         if let last = journal.moves.max(), meeting.sequence < last { return "a move of meeting \(meeting.id) is lost" }
@@ -195,7 +195,7 @@ final class MeetingsScenario: Scenario {
         let changes = count("meeting-changed", of: meeting.id)
         guard changes == meeting.sequence else {
             return
-                "meeting \(meeting.id) was moved \(meeting.sequence) times, and an attendee was told \(changes) times"
+                "meeting \(meeting.id) was moved \(meeting.sequence) times, and an attendee was notified \(changes) times"
         }
         let status = try await meetings.view(as: .user(Self.organizer, of: journal.ending)).meeting.status
         return status == .ended ? nil : "meeting \(journal.ending) is over, and still \(status.name)"

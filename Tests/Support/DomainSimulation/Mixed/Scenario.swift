@@ -6,7 +6,7 @@ internal import Simulation
 protocol Scenario: Sendable {
     init(seed: UInt64)
 
-    /// Creates what the clients need, usually before the faults begin, and returns the clients.
+    /// Creates the clients' records, usually before the faults begin, and returns the clients.
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor]
 
     /// Checks the final state after the faults. It is repeated until it passes, so it may fail while jobs are pending.
@@ -18,7 +18,7 @@ protocol Scenario: Sendable {
 /// A client. It is called with a unique name for each step, after a random pause of at most `pause` milliseconds.
 typealias ScenarioActor = (pause: Int, act: @Sendable (String) async throws -> Void)
 
-/// What all scenarios of a run share.
+/// The shared state of a run's scenarios.
 ///
 /// Each user has an account named `user<id>`, with the address `user<id>@example.org`.
 struct ScenarioWorld: Sendable {

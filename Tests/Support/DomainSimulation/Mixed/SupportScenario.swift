@@ -5,7 +5,7 @@ internal import NIOConcurrencyHelpers
 internal import Simulation
 
 /// Requesters raise cases and write in them, while two agents race to claim, answer, annotate, merge and close them.
-/// The audit compares the store with what the clients were told.
+/// The audit compares the store with the acknowledged requests.
 final class SupportScenario: Scenario {
     private struct Journal {
         var cases: [(id: SupportCaseID, requester: UserID)] = []

@@ -5,17 +5,16 @@ internal import NIOConcurrencyHelpers
 internal import Raft
 internal import Simulation
 
-/// Donors whose gifts are made again every few seconds, from wallets and from cards, and who pause, resume, move and end them
-/// while they are made.
+/// Donors whose gifts recur every few seconds from wallets and cards, and are concurrently paused, resumed, rescheduled
+/// and ended.
 ///
-/// In the end no date was charged twice, and none before it had come.
+/// The audit checks that no date was charged twice or early.
 final class RecurringDonors: PaymentClients {
     let counterName = "recurring gifts"
 
-    /// The most gifts that a donor makes.
     private static let maxGifts = 3
     private static let bound = Duration.seconds(300)
-    /// How far nodes may differ about the time.
+    /// The allowed clock skew between nodes.
     private static let tolerance = Duration.seconds(1)
 
     private struct Request {
@@ -25,7 +24,7 @@ final class RecurringDonors: PaymentClients {
 
     private let requests = NIOLockedValueBox<[String: Request]>([:])
 
-    /// Makes and changes gifts as long as there are faults.
+    /// Creates and changes gifts until the fault phase ends.
     func run(as user: UserID, causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
         var number = 0
         while cluster.isFaultPhase {
@@ -58,12 +57,12 @@ final class RecurringDonors: PaymentClients {
         )
     }
 
-    /// - Returns: whether it is known what became of the request.
+    /// - Returns: Whether the outcome is known.
     private func make(_ name: String, _ cluster: SimulatedCluster<PaymentNode>) async -> Bool {
         guard let draft = requests.withLockedValue({ $0[name]?.draft }) else { return true }
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
             await CallOutcome { () -> RequestResult? in
-                // There are none before an upgrade is finalized.
+                // Recurring gifts require a finalized upgrade.
                 guard node.database.level >= 2 else { return nil }
                 let route = "POST /v1/recurring-gifts"
                 let key = RequestKey(caller: draft.gift.donor, route: route, key: name, fingerprint: [4])
@@ -75,7 +74,7 @@ final class RecurringDonors: PaymentClients {
                 }.conclusion
             }
         }
-        if let text = answer?.unexpected { cluster.fail("request \(name) comes to \(text)") }
+        if let text = answer?.unexpected { cluster.fail("request \(name) failed unexpectedly: \(text)") }
         guard let found = answer?.found else { return false }
         guard let lastResult = found else { return true }
         let before = requests.withLockedValue { requests in
@@ -83,12 +82,12 @@ final class RecurringDonors: PaymentClients {
             return requests[name]?.lastResult
         }
         if let before, before != lastResult {
-            cluster.fail("request \(name) is answered \(before), and then \(lastResult)")
+            cluster.fail("request \(name) returned \(before), and then \(lastResult)")
         }
         return true
     }
 
-    /// Changes one of the donor's gifts. What stands in the way does not matter here.
+    /// Changes one of the donor's gifts, and ignores refusals.
     private func change(_ user: UserID, _ cluster: SimulatedCluster<PaymentNode>) async {
         let (number, choice, delay) = (cluster.draw(Self.maxGifts), cluster.draw(8), 50 + cluster.draw(4_000))
         let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
@@ -111,18 +110,20 @@ final class RecurringDonors: PaymentClients {
                 }
             }
         }
-        if let text = callOutcome?.unexpected { cluster.fail("a change of a recurring gift comes to \(text)") }
+        if let text = callOutcome?.unexpected {
+            cluster.fail("a change of a recurring gift failed unexpectedly: \(text)")
+        }
         if callOutcome?.found == true { cluster.count("changes of recurring gifts") }
     }
 
-    // MARK: The end
+    // MARK: Closing
 
-    /// Sends what nobody knows of until it is known, and then ends all gifts.
+    /// Resolves all unknown outcomes, then ends all gifts.
     func finish(_ users: [UserID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
         let began = cluster.elapsed
         func pause(_ what: String) async throws -> Bool {
             guard cluster.elapsed - began < Self.bound else {
-                cluster.fail("\(what) does not come to an end")
+                cluster.fail("\(what) does not finish")
                 return false
             }
             try await cluster.sleep(.milliseconds(50))
@@ -148,9 +149,7 @@ final class RecurringDonors: PaymentClients {
         return left?.found == 0
     }
 
-    /// Looks at all that was given.
-    ///
-    /// - Returns: what is wrong; nil where nothing is.
+    /// Checks all donations, and returns the first violation.
     func audit(_ users: [UserID], _ node: PaymentNode) async throws -> String? {
         for user in users {
             var dates: Set<String> = []
@@ -166,7 +165,7 @@ final class RecurringDonors: PaymentClients {
         return nil
     }
 
-    /// How many gifts there were in all, with those that followed from others.
+    /// The number of donations from recurring gifts, including renewals.
     func count(_ users: [UserID], _ node: PaymentNode) async throws -> Int {
         var count = 0
         for user in users {
