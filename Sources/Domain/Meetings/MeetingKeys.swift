@@ -1,22 +1,23 @@
 internal import DomainAccounts
-package import DomainCalendar
+internal import DomainCalendar
 package import DomainCore
 
 /// The key layout of meetings. Everything about one meeting is in its bucket, so an answer commits in one partition.
 package enum MeetingKeys {
-    package static func meeting(_ id: MeetingID) -> DomainKey { rows(.meetings, of: id) }
+    static func meeting(_ id: MeetingID) -> DomainKey { rows(.meetings, of: id) }
 
     static func timer(of id: MeetingID) -> DomainKey { rows(.meetingTimers, of: id) }
 
     static func notes(of id: MeetingID) -> DomainKey { rows(.occurrenceNotes, of: id) }
 
-    package static func notes(_ occurrence: LocalDateTime, of id: MeetingID) -> DomainKey {
+    static func notes(_ occurrence: LocalDateTime, of id: MeetingID) -> DomainKey {
         notes(of: id).appending(number(occurrence))
     }
 
+    /// Also for queries, which scan the rows in their own batches.
     package static func attendees(of id: MeetingID) -> DomainKey { rows(.meetingAttendees, of: id) }
 
-    package static func attendee(_ attendee: AttendeeID, of id: MeetingID) -> DomainKey {
+    static func attendee(_ attendee: AttendeeID, of id: MeetingID) -> DomainKey {
         attendees(of: id).appending(attendee)
     }
 
@@ -28,7 +29,7 @@ package enum MeetingKeys {
         rows(.meetingAnswerCounts, of: id).appending(answer.rawValue)
     }
 
-    package static func meetings(of organization: OrganizationID) -> DomainKey {
+    static func meetings(of organization: OrganizationID) -> DomainKey {
         DomainKey(.meetingsOfOrganizations, in: Bucket(of: organization)).appending(organization)
     }
 
@@ -37,9 +38,9 @@ package enum MeetingKeys {
     }
 
     /// Returns the prefix of the meetings to which a user was invited, including those they were removed from.
-    @Sendable package static func invitations(of user: UserID) -> DomainKey { Table.meetingsOfUsers.rows(of: user) }
+    @Sendable static func invitations(of user: UserID) -> DomainKey { Table.meetingsOfUsers.rows(of: user) }
 
-    package static func invitation(to id: MeetingID, of user: UserID) -> DomainKey {
+    static func invitation(to id: MeetingID, of user: UserID) -> DomainKey {
         invitations(of: user).appendingNewestFirst(id)
     }
 

@@ -93,7 +93,7 @@ struct RowBuilder: Sendable {
         of event: EventSummary?
     ) async throws(TransactionError) -> [[QueryValue]] {
         let attendees = try entries.records(of: MeetingAttendee.self).filter { !$0.isRemoved }
-        let name = needs(.meeting) ? try await snapshot.record(Meeting.self, at: MeetingKeys.meeting(meeting)) : nil
+        let name = needs(.meeting) ? try await snapshot.storedMeeting(meeting) : nil
         return rows(for: attendees, of: event) { attendee, field in
             switch field {
             case .id: QueryValue(id: attendee.id)

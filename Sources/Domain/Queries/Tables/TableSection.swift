@@ -101,11 +101,7 @@ enum TableSection: Sendable {
         in snapshot: Snapshot
     ) async throws(TransactionError) -> [TableSection] {
         let eventsByID = Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0) })
-        let listed = try await snapshot.allRecords(
-            MeetingIndexEntry.self,
-            under: MeetingKeys.meetings(of: organization)
-        )
-        return listed.map(\.record)
+        return try await snapshot.meetings(of: organization)
             .sorted { ($0.event?.rawValue ?? .max, $0.meeting) < ($1.event?.rawValue ?? .max, $1.meeting) }
             .map { entry in .meeting(entry.meeting, of: entry.event.flatMap { eventsByID[$0] }) }
     }
