@@ -1,0 +1,20 @@
+import HTTPTypes
+import Testing
+
+@testable import API
+
+@Suite struct MeetingOwnerTests {
+    @Test func everyOpenEventCanBeChosen() async throws {
+        try await MailedSite().test { client in
+            let ada = try await client.user("ada")
+            for number in 1...21 {
+                let body = #"{"name": "Fair \#(number).", "currency": "USD"}"#
+                #expect(try await client.send(.post, "/v1/events", as: ada, body: body).status == 201)
+            }
+            let browser = Browser(client.client)
+            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "ada", "password": ada.password])
+            let form = try await browser.open("/meetings/new").html
+            #expect((1...21).allSatisfy { form.contains("Myself: Fair \($0).") })
+        }
+    }
+}

@@ -1,0 +1,53 @@
+import HTTPTypes
+import Testing
+
+@testable import API
+
+@Suite struct SupportQueueTests {
+    private static func agentsBrowser(_ scene: SupportScene) async throws -> Browser {
+        let browser = Browser(scene.client.client)
+        let login = ["username": scene.gil.username, "password": scene.gil.password]
+        _ = try await browser.send(browser.open("/sign-in").form(), login)
+        return browser
+    }
+
+    @Test func theOldestOf120CasesLeadsTheQueue() async throws {
+        try await SupportScene.run { scene in
+            for number in 1...120 { _ = try await scene.raise("Q\(number).", by: number > 60 ? scene.hana : scene.jo) }
+            let path = SupportScene.cases + "?limit=2"
+            #expect(try await scene.list("subject", path, as: scene.gil) == ["Q120.", "Q119."])
+            #expect(try await scene.list("subject", path + "&order=deadline", as: scene.gil) == ["Q1.", "Q2."])
+            let refused = try await scene.get(path + "&order=oldest", as: scene.gil)
+            #expect(refused.text.contains("must be one of newest, deadline"))
+            let queue = try await Self.agentsBrowser(scene).open("/support").text
+            #expect(queue.contains("Q1.") && queue.contains("Q100.") && !queue.contains("Q101."))
+            #expect(queue.contains("More cases"))
+        }
+    }
+
+    @Test func aConversationShowsTheMessagesBeforeAPosition() async throws {
+        try await SupportScene.run { scene in
+            let path = try await scene.raise()
+            for text in ["Second.", "Third."] { try await scene.say(text, in: path, as: scene.jo) }
+            let page = try await Self.agentsBrowser(scene).open(
+                "/support/cases/\(SupportScene.id(in: path))?all=1&before=2"
+            )
+            #expect(page.text.contains("Second.") && !page.text.contains("Third."))
+        }
+    }
+
+    @Test func aCaseWithTheMostIndexEntriesAndFilesFitsOneCommit() async throws {
+        try await SupportScene.run { scene in
+            func characters(_ range: Range<UInt32>) -> String {
+                String(String.UnicodeScalarView(range.compactMap { Unicode.Scalar(0x4E00 + $0) }))
+            }
+            let name = #"{"name": "\#(characters(0..<100))"}"#
+            #expect(try await scene.patch("/v1/users/me", as: scene.jo, name).status == 200)
+            var files: [String] = []
+            for _ in 0..<20 { files.append(try await scene.upload(as: scene.jo)) }
+            let body =
+                #"{"subject": "\#(characters(0..<150))", "text": "\#(characters(0..<420))", "attachmentIds": \#(files)}"#
+            #expect(try await scene.post(SupportScene.cases, as: scene.jo, body).status == 201)
+        }
+    }
+}

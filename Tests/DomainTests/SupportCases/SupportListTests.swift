@@ -1,0 +1,60 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainAccounts
+@testable import DomainCore
+@testable import DomainSupport
+
+@Suite struct SupportListTests {
+    @Test(arguments: [false, true]) func theQueueIsMostUrgentFirstAcrossPages(isIndexed: Bool) async throws {
+        let world = try await SupportWorld(isIndexed: isIndexed)
+        var all: [SupportCase] = []
+        for number in 0..<120 { all.append(try await world.open("\(number)")) }
+        try await world.edit(all[60]) { $0.priority = .urgent }
+        try await world.edit(all[0]) { $0.priority = .low }
+        try await world.take(.close, in: all[1])
+        for number in [0, 60] { try await world.take(.claim, in: all[number]) }
+        let unassigned = (2..<120).filter { $0 != 60 }.map { "\($0)" }
+        for _ in 0..<2 {
+            #expect(try await world.list { $0.order = .deadline } == ["60"] + unassigned + ["0"])
+            #expect(try await world.list { ($0.order, $0.assignee) = (.deadline, .some(nil)) } == unassigned)
+            #expect(try await world.list { ($0.order, $0.assignee) = (.deadline, world.gil.user) } == ["60", "0"])
+            #expect(try await world.list { ($0.order, $0.priority) = (.deadline, .low) } == ["0"])
+            try await world.backfill()
+        }
+        #expect(try await world.list(as: world.jo) { $0.order = .deadline } == ["60"] + unassigned + ["0"])
+        #expect(try await world.list { _ in } == all.reversed().map(\.subject))
+        #expect(try await world.breaches() == [])
+    }
+
+    @Test func tenTimesTheCasesCostTheSameReads() async throws {
+        let world = try await SupportWorld()
+        let sender = SupportParty.chat("x")
+        try await world.take(.claim, in: world.open("Q", "zyxwick receipt", by: sender))
+        var costs: [[Int]] = []
+        for added in [139, 1_260] {
+            for _ in 0..<added { try await world.open("Q", "receipt", by: sender) }
+            var cost = [try await world.cost(results: 20) { $0.order = .deadline }]
+            cost.append(try await world.cost(results: 1) { ($0.order, $0.assignee) = (.deadline, world.gil.user) })
+            for (words, results) in [("zyxwick", 1), ("receipt", 20), ("receipt zyxwick", 1), ("nowhere", 0)] {
+                cost.append(try await world.cost(results: results) { $0.words = words })
+            }
+            costs.append(cost)
+        }
+        #expect(costs[0] == costs[1])
+    }
+
+    @Test func allOrganizationsOfAUserCount() async throws {
+        let world = try await SupportWorld()
+        for number in 1...1_001 as ClosedRange<UInt64> {
+            let (id, role) = (OrganizationID(1_000_000 + number), number > 1_000 ? OrganizationRole.manager : .member)
+            let membership = Membership(organization: id, user: world.jo.user, role: role, since: .latest)
+            world.model.damage(DomainKey.memberships(world.jo.user).appending(id).bytes, .bytes(membership.encoded))
+        }
+        #expect(
+            try await world.database.snapshot().supportOrganizations(of: world.jo.user) == [OrganizationID(1_001_001)]
+        )
+    }
+}

@@ -1,0 +1,116 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCore
+@testable import DomainSupport
+
+@Suite struct SupportSearchTests {
+    @Test(arguments: [false, true]) func everyPartOfACaseIsSearched(isIndexed: Bool) async throws {
+        let world = try await SupportWorld(isIndexed: isIndexed)
+        let found = try await world.open("Benefizkonzert", "My receipt")
+        try await world.open("Other", "My receipt", by: .mail("zoe@example.org"))
+        for _ in 0..<101 { try await world.say("Well?", in: found) }
+        try await world.say("Café", in: found)
+        try await world.note("fraud", in: found)
+        for category in ["Payouts", "Refunds"] { try await world.edit(found) { $0.category = category } }
+        for _ in 0..<2 {
+            for words in ["konzert", "CAFE", "refund", "anna", "fraud", "joanna rece café benefiz fraud"] {
+                #expect(try await world.search(words) == ["Benefizkonzert"], "\(words)")
+            }
+            #expect(try await world.search("receipt") == ["Other", "Benefizkonzert"])
+            #expect(try await world.search("zoe@example.org") == ["Other"])
+            for words in ["payouts", "zoe café"] { #expect(try await world.search(words) == []) }
+            #expect(try await world.search("receipt cafe", as: world.jo) == ["Benefizkonzert"])
+            #expect(try await world.search("fraud", as: world.jo) == [])
+            try await world.backfill()
+        }
+        #expect(try await world.breaches() == [])
+    }
+
+    @Test func aNoteInAnAgentsOwnCaseChangesNoCursor() async throws {
+        let world = try await SupportWorld()
+        let own = try await world.open("Own")
+        try await world.open("fraud", by: .chat("x"))
+        try await world.note("fraud", in: own)
+        var filter = SupportCaseFilter()
+        filter.words = "fraud"
+        let page = try await world.cases.list(
+            filter,
+            for: Actor(user: world.jo.user, roles: .agent),
+            PageRequest(limit: 1)
+        )
+        #expect(page.items.map(\.record.subject) == ["fraud"] && page.next == nil)
+    }
+
+    @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isIndexed: Bool) async throws {
+        let world = try await SupportWorld(isIndexed: isIndexed)
+        let (a, b, c) = try await (world.open("A"), world.open("B", "banana"), world.open("C", "cherry"))
+        for _ in 0..<SupportIndexer.pageSize { try await world.say("Well?", in: a) }
+        try await world.say("apple", in: a)
+        try await world.merge(a, into: b)
+        try await world.merge(b, into: c)
+        for _ in 0..<2 {
+            #expect(try await world.search("apple") == ["C", "B", "A"])
+            #expect(try await world.search("apple banana cherry") == ["C"])
+            #expect(try await world.breaches() == [])
+            try await world.backfill()
+            try await world.runJobs()
+        }
+        let ofEmptyDesk = try await SupportWorld().cost(results: 0) { $0.words = "nowhere" }
+        #expect(try await world.cost(results: 0) { $0.words = "nowhere" } == ofEmptyDesk)
+    }
+
+    @Test func aRenamedRequesterIsFoundByTheNewName() async throws {
+        let world = try await SupportWorld()
+        for _ in 0...SupportIndexer.pageSize { try await world.open("A") }
+        let accounts = world.registry[Accounts.self]
+        let username = try #require(Username("joanna"))
+        let user = try #require(try await accounts.user(named: username))
+        _ = try await accounts.update(user.record.id, ifVersion: user.version) { $0.name = "Jo Marsh" }
+        try await world.runJobs()
+        #expect(try await world.search("marsh").count == SupportIndexer.pageSize + 1)
+        #expect(try await world.breaches() == [])
+    }
+
+    @Test(arguments: [false, true]) func erasureLeavesNoWord(isMergeIndexed: Bool) async throws {
+        let world = try await SupportWorld()
+        let (a, b) = try await (world.open("insolvency", "diagnosis"), world.open("B"))
+        try await world.note("gambling", in: a)
+        try await world.merge(a, into: b)
+        if isMergeIndexed { try await world.runJobs() }
+        let words = ["insolvency", "diagnosis", "gambling", "joanna"]
+        func stored() -> [String] {
+            let rows = world.model.contents.map { row in
+                if case .bytes(let bytes) = row.entry.content { row.key + bytes } else { row.key }
+            }
+            return words.filter { word in rows.contains { $0.firstRange(of: Array(word.utf8)) != nil } }
+        }
+        #expect(stored() == words)
+        let personalData = world.registry[PersonalData.self]
+        _ = try await personalData.beginErasure(of: world.jo.user, by: world.jo.user)
+        while try await !personalData.continueErasure(of: world.jo.user) {}
+        try await world.runJobs()
+        #expect(stored() == [])
+        #expect(try await world.breaches() == [])
+    }
+
+    @Test(arguments: [SearchTerms.maxEntries, 3_000]) func aLongMessageIsFoundByItsLastWord(count: Int) async throws {
+        let world = try await SupportWorld()
+        try await world.open("Long", (1...count).map { "\($0)x" }.joined(separator: " "))
+        #expect(try await world.search("\(count)x") == ["Long"])
+        #expect(try await world.search("\(count)y") == [])
+    }
+
+    @Test func verificationFindsMissingAndStaleTexts() async throws {
+        let world = try await SupportWorld()
+        var found = try await world.open("A")
+        let subject = SupportSearchText(subjectOf: found)
+        _ = try await world.database.transact { try await $0.remove(subject) }
+        #expect(try await world.breaches() == ["support case \(found.id) lacks a search text"])
+        found.subject = "B"
+        _ = try await world.database.transact { try await $0.index(SupportSearchText(subjectOf: found)) }
+        #expect(try await world.breaches() == ["a search text of support case \(found.id) does not match the case"])
+    }
+}

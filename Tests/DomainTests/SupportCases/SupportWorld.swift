@@ -1,0 +1,184 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import NIOConcurrencyHelpers
+import Testing
+
+@testable import DomainCore
+@testable import DomainSupport
+
+/// Support cases on a model store that counts the rows read, with the requester Jo and the agent Gil.
+struct SupportWorld: Sendable {
+    let model: ModelBackend
+    let registry: ServiceRegistry
+    let jo: Actor
+    let gil: Actor
+    private let backend: CountingBackend
+
+    static let response = RecordedResponse(status: 200, content: [])
+
+    var cases: SupportCases { registry[SupportCases.self] }
+    var database: Database { registry.services.database }
+
+    init(isIndexed: Bool = true) async throws {
+        let fixture = Fixture()
+        model = fixture.backend
+        backend = CountingBackend(model: model)
+        let services = Services(database: Database(backend), ids: fixture.services.ids)
+        let outside = SimulatedOutbound(seed: 1)
+        registry = ServiceRegistry(
+            services,
+            organizers: Organizations(services),
+            secrets: outside,
+            outside: outside,
+            bodies: TestBodies(),
+            signer: PlainSigner(),
+            notifications: NotificationSettings(),
+            payments: PaymentSettings(gateway: nil, builtInGateway: SandboxGateway(), limits: MoneyNode.limits),
+            tickets: TicketSettings()
+        )
+        jo = try await fixture.user("joanna").actor
+        gil = try await fixture.user("gil", roles: [.donor, .agent]).actor
+        if isIndexed { try await backfill() }
+    }
+
+    func backfill() async throws { try await Backfills(database, capabilities: [SupportCapability.self]).complete() }
+
+    /// Runs the jobs that index, and drops notifications.
+    func runJobs() async throws {
+        let dropped = JobHandler.commit(SupportFact.self) { _, _ in { _ in } }
+        let handlers = [SupportMergeIndexing.handler(database), SupportRenameIndexing.handler(database), dropped]
+        try await JobWorkers(registry.services, JobHandlers(handlers), .init(sleep: { _ in })).drain()
+    }
+
+    func breaches() async throws -> [String] { try await Verification(database).run().breaches.map(\.detail) }
+
+    @discardableResult
+    func open(_ subject: String, _ text: String = "Hi", by requester: SupportParty? = nil) async throws -> SupportCase {
+        try await database.transact { try await open(subject, text, by: requester, in: $0) }.value
+    }
+
+    func open(
+        _ subject: String,
+        _ text: String = "Hi",
+        by requester: SupportParty? = nil,
+        in txn: Transaction
+    ) async throws -> SupportCase {
+        let ids = try await registry.services.ids.mint(2)
+        let first = SupportMessageDraft(SupportMessageID(ids[0]), text: text, author: requester ?? .user(jo.user))
+        return try await cases.open(SupportCaseID(ids[1]), subject: subject, first, in: txn)
+    }
+
+    func say(_ text: String, in found: SupportCase) async throws {
+        _ = try await cases.post(.init(text: text), to: found.id, by: jo, once: nil) { _ in Self.response }
+    }
+
+    func note(_ text: String, in found: SupportCase) async throws {
+        _ = try await cases.post(.init(text: text, isInternal: true), to: found.id, by: gil, once: nil) { _ in
+            Self.response
+        }
+    }
+
+    func take(_ step: SupportCases.Step, in found: SupportCase) async throws {
+        _ = try await cases.take(step, in: found.id, by: gil, once: nil) { _ in Self.response }
+    }
+
+    func merge(_ found: SupportCase, into target: SupportCase) async throws {
+        _ = try await cases.merge(found.id, into: target.id, by: gil, once: nil) { _ in Self.response }
+    }
+
+    func edit(_ found: SupportCase, _ change: (inout SupportCases.Edit) -> Void) async throws {
+        var edit = SupportCases.Edit()
+        change(&edit)
+        _ = try await cases.edit(found.id, edit, seen: cases.read(found.id, for: gil).stored.version, by: gil)
+    }
+
+    /// Returns the subjects of a whole list, which it reads in small pages.
+    func list(as actor: Actor? = nil, _ select: (inout SupportCaseFilter) -> Void) async throws -> [String] {
+        var filter = SupportCaseFilter()
+        select(&filter)
+        let all = ListCursor(pageSize: 7) { [filter] in try await cases.list(filter, for: actor ?? gil, $0) }
+        return try await all.collect().map(\.record.subject)
+    }
+
+    func search(_ words: String, as actor: Actor? = nil) async throws -> [String] {
+        try await list(as: actor) { $0.words = words }
+    }
+
+    /// Returns the number of rows read for the agent's first page of 20, and checks the number of results.
+    func cost(results: Int, _ select: (inout SupportCaseFilter) -> Void) async throws -> Int {
+        var filter = SupportCaseFilter()
+        select(&filter)
+        backend.rows.withLockedValue { $0 = 0 }
+        let page = try await cases.list(filter, for: gil, PageRequest(limit: 20))
+        #expect(page.items.count == results && (page.next != nil) == (results == 20))
+        return backend.rows.withLockedValue { $0 }
+    }
+}
+
+private struct CountingBackend: TransactionBackend {
+    let model: ModelBackend
+    let rows = NIOLockedValueBox(0)
+
+    var now: MonotonicTime { model.now }
+    var level: FeatureLevel { model.level }
+    var estimatedNow: Timestamp { model.estimatedNow }
+
+    func read(
+        _ keys: [[UInt8]],
+        at timestamp: Timestamp,
+        patience: Duration
+    ) async throws(TransactionError) -> [StoredEntry?] {
+        rows.withLockedValue { $0 += keys.count }
+        return try await model.read(keys, at: timestamp, patience: patience)
+    }
+
+    func scan(
+        _ range: KeyRange,
+        at timestamp: Timestamp,
+        limit: ScanLimit,
+        patience: Duration
+    ) async throws(TransactionError) -> EntryPage {
+        let page = try await model.scan(range, at: timestamp, limit: limit, patience: patience)
+        rows.withLockedValue { $0 += max(1, page.entries.count) }
+        return page
+    }
+
+    func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
+        try await model.timestamp(patience: patience)
+    }
+
+    func commit(
+        _ draft: TransactionDraft,
+        _ attempt: TransactionAttempt,
+        patience: Duration
+    ) async throws(TransactionError) -> Timestamp {
+        try await model.commit(draft, attempt, patience: patience)
+    }
+
+    func readLocking(
+        _ key: [UInt8],
+        _ attempt: inout TransactionAttempt,
+        patience: Duration
+    ) async throws(TransactionError) -> StoredEntry? {
+        try await model.readLocking(key, &attempt, patience: patience)
+    }
+
+    func changes(
+        in ranges: [KeyRange],
+        after cursor: Timestamp,
+        limit: Int,
+        wait: Duration
+    ) async throws(TransactionError) -> Changes {
+        try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
+    }
+
+    func leads(_ key: [UInt8]) -> Bool { model.leads(key) }
+
+    func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
+
+    func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
+
+    func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
+}
