@@ -1,12 +1,12 @@
 package import DomainCore
-package import DomainDonations
+internal import DomainDonations
 
 package enum RecurringGiftKeys {
     package static func gifts(of donor: UserID) -> DomainKey {
         DomainKey(.recurringGifts, in: Bucket(of: donor)).appending(donor)
     }
 
-    package static func gift(_ id: RecurringGiftID, of donor: UserID) -> DomainKey {
+    static func gift(_ id: RecurringGiftID, of donor: UserID) -> DomainKey {
         gifts(of: donor).appendingNewestFirst(id)
     }
 

@@ -195,5 +195,4 @@ extension Transaction {
         guard let payment = donation.payment else { return nil }
         return try await self.payment(payment, of: donation.donor)?.record
     }
-
 }

@@ -150,7 +150,7 @@ package struct AddedGifts: Sendable {
         draft.order.keptCard = card
         let (order, payment) = (draft, try await draft.payments.prepare(draft.order))
         return { txn in
-            try order.payments.write(payment, in: txn)
+            try await order.payments.insert(payment, in: txn)
             try donations.hold(order.donation, paidBy: payment, in: txn)
             try await link(order.donation, job, in: txn)
             try txn.schedule(job.next, at: run.home, due: run.now.advanced(by: Self.pollInterval))

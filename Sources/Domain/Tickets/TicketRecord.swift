@@ -135,9 +135,13 @@ enum TicketRecord {
             )
         }
         for refund in reservation.refunds where refund.amount > 0 {
-            let key = RefundKeys.refund(refund.id, of: reservation.holder)
             expected.append(
-                Expectation("refund", key, "refund \(refund.id) of reservation \(id)") { (found: Refund) in
+                Expectation(
+                    "refund",
+                    refund: refund.id,
+                    of: reservation.holder,
+                    "refund \(refund.id) of reservation \(id)"
+                ) { (found: Refund) in
                     found.money == Money(refund.amount, reservation.currency)
                         && found.purpose == Payment.Purpose(.reservation, id) && found.payment == reservation.payment
                 }
@@ -154,9 +158,9 @@ enum TicketRecord {
             )
         }
         if let payment = reservation.payment {
-            let key = PaymentKeys.payment(payment, of: reservation.holder)
             expected.append(
-                Expectation("payment", key, "the payment of reservation \(id)") { (payment: Payment) in
+                Expectation("payment", payment: payment, of: reservation.holder, "the payment of reservation \(id)") {
+                    (payment: Payment) in
                     let status: Payment.Status? =
                         reservation.isSold ? .succeeded : reservation.sale == nil ? nil : .processing
                     return payment.purpose == Payment.Purpose(.reservation, id)

@@ -117,9 +117,7 @@ package struct MatchingPledges: Sendable {
     }
 
     private func organized(_ id: EventID, by user: UserID, in view: some RecordView) async throws -> Event {
-        guard let event = try await view.event(id) else {
-            throw DomainError.notFound
-        }
+        guard let event = try await view.event(id) else { throw DomainError.notFound }
         guard try await organizers.mayOrganize(user, event, in: view) else { throw DomainError.forbidden }
         return event
     }

@@ -217,16 +217,16 @@ public struct Payment: Record, Hashable {
     }
 }
 
-package enum PaymentKeys {
-    package static func history(of payer: UserID) -> DomainKey {
+enum PaymentKeys {
+    static func history(of payer: UserID) -> DomainKey {
         DomainKey(.payments, in: Bucket(of: payer)).appending(payer)
     }
 
-    package static func payment(_ id: PaymentID, of payer: UserID) -> DomainKey {
+    static func payment(_ id: PaymentID, of payer: UserID) -> DomainKey {
         history(of: payer).appendingNewestFirst(id)
     }
 
-    package static func payer(of id: PaymentID) -> DomainKey { DomainKey(.payers, in: id.bucket).appending(id) }
+    static func payer(of id: PaymentID) -> DomainKey { DomainKey(.payers, in: id.bucket).appending(id) }
 
     static func unmatched(_ intent: String) -> DomainKey {
         DomainKey(.unmatchedIntents, in: Bucket(of: intent)).appending(intent)

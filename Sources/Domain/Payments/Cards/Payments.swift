@@ -144,16 +144,6 @@ public struct Payments: Sendable {
         return payment
     }
 
-    package func write(_ payment: Payment, in txn: Transaction) throws(TransactionError) {
-        if let weight = payment.unsettledWeight {
-            try txn.add(weight, to: WalletKeys.unsettled(payment.payer).bytes, ceiling: limits.unsettledAmount)
-        }
-        txn.requireNotErased(payment.payer)
-        try txn.insert(payment.encoded, at: PaymentKeys.payment(payment.id, of: payment.payer).bytes)
-        try txn.insert(PayerOf(payment.payer), at: PaymentKeys.payer(of: payment.id))
-        try txn.schedule(PaymentJob(payment), at: Home(namedBy: payment.id), due: payment.firstPoll)
-    }
-
     /// Writes a new payment and the job that drives it to completion.
     package func insert(_ payment: Payment, in txn: Transaction) async throws(TransactionError) {
         if let weight = payment.unsettledWeight {

@@ -128,7 +128,6 @@ extension RecordView {
         )
         return Int64(clamping: Int128(earnings) + Int128(min(0, wallet)))
     }
-
 }
 
 extension DomainError {

@@ -77,9 +77,7 @@ public struct Payouts: Sendable {
         _ plan: Result<Withdrawal, DomainError>,
         in txn: Transaction
     ) async throws -> Payout {
-        guard let event = try await txn.event(order.event) else {
-            throw DomainError.notFound
-        }
+        guard let event = try await txn.event(order.event) else { throw DomainError.notFound }
         let now = try await txn.now()
         if order.purse == .sales, let refusal = Self.refusal(ofSalesOf: event, at: now) { throw refusal }
         let withdrawal = try plan.get()
@@ -279,9 +277,7 @@ public struct Payouts: Sendable {
 
     private func event(_ id: EventID, for user: UserID, isPrivileged: Bool) async throws -> Event {
         let snapshot = try await services.database.snapshot()
-        guard let event = try await snapshot.event(id) else {
-            throw DomainError.notFound
-        }
+        guard let event = try await snapshot.event(id) else { throw DomainError.notFound }
         if isPrivileged { return event }
         guard try await organizers.mayOrganize(user, event, in: snapshot) else { throw DomainError.forbidden }
         return event

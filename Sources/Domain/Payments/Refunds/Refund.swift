@@ -195,19 +195,19 @@ public struct Refund: Record, Hashable {
 }
 
 package enum RefundKeys {
-    package static func refund(_ id: RefundID, of payer: UserID) -> DomainKey {
+    static func refund(_ id: RefundID, of payer: UserID) -> DomainKey {
         refunds(to: payer).appendingNewestFirst(id)
     }
 
     static func refunds(to payer: UserID) -> DomainKey { DomainKey(.refunds, in: Bucket(of: payer)).appending(payer) }
 
-    package static func payer(of id: RefundID) -> DomainKey { DomainKey(.refundPayers, in: id.bucket).appending(id) }
+    static func payer(of id: RefundID) -> DomainKey { DomainKey(.refundPayers, in: id.bucket).appending(id) }
 
     package static func refunds(of event: EventID) -> DomainKey {
         DomainKey(.refundsOfEvents, in: Bucket(of: event)).appending(event)
     }
 
-    package static func refund(_ id: RefundID, of event: EventID) -> DomainKey {
+    static func refund(_ id: RefundID, of event: EventID) -> DomainKey {
         refunds(of: event).appendingNewestFirst(id)
     }
 }

@@ -129,9 +129,7 @@ extension Refunds {
         _ isPrivileged: Bool,
         in snapshot: Snapshot
     ) async throws -> Event {
-        guard let event = try await snapshot.event(id) else {
-            throw DomainError.notFound
-        }
+        guard let event = try await snapshot.event(id) else { throw DomainError.notFound }
         if isPrivileged { return event }
         guard try await organizers.mayOrganize(user, event, in: snapshot) else { throw DomainError.forbidden }
         return event
