@@ -23,6 +23,7 @@ public struct HTTPService: Service {
     let routes: [(method: HTTPRequest.Method, path: String)]
     /// Likewise for the pages.
     let pages: [(method: HTTPRequest.Method, path: String)]
+    let pageServices: PageServices
     /// The documentation of the routes.
     let chapters: [APIChapter]
     private let onServing: @Sendable (Int) async -> Void
@@ -88,15 +89,6 @@ public struct HTTPService: Service {
         if let platform { router.add(middleware: RestoreMiddleware(platform.restoreGate, sessions)) }
         let awaited = options.awaitsConfiguration ? platform?.configurationFollower : nil
         if let awaited { router.add(middleware: ConfigurationGate(awaited)) }
-        let authenticated = router.group()
-            .add(middleware: sessions.authentication)
-            .add(middleware: users)
-            .add(middleware: ProblemMiddleware())
-        let admins = authenticated.group().add(middleware: RequiredRole(role: .admin))
-        ClusterRoutes(inspector: inspector, cluster: operations, bodies: bodies, platform: platform).add(to: admins)
-        let keys = KeyValueRoutes(store: store, bodies: bodies, writeTimeout: options.writeTimeout)
-        keys.add(to: admins)
-        if let database { TransactionRoutes(database: database, keys: keys, bodies: bodies).add(to: admins) }
         let signUps = RateLimiter(
             .init(name: "sign-up", quota: options.signUpsPerMinute, windowSeconds: 60),
             now: options.now
@@ -107,11 +99,6 @@ public struct HTTPService: Service {
             guestVisits.setQuota(settings[ifSet: .guestsPerMinute])
             sessions.apply(settings)
         }
-        let open = router.group()
-            .add(middleware: OptionalAuthentication(required: sessions.authentication))
-            .add(middleware: users)
-            .add(middleware: ProblemMiddleware())
-        platform?.add(operators: admins)
         let services = APIServices(
             sessions: sessions,
             signUps: signUps,
@@ -124,6 +111,21 @@ public struct HTTPService: Service {
         )
         let declared = RouteCatalog.routes(of: RouteCatalog.all + Pages.routeGroups, services)
         chapters = declared.chapters
+        let authentication = sessions.authentication.admittingGuests(to: declared.routes)
+        let authenticated = router.group()
+            .add(middleware: authentication)
+            .add(middleware: users)
+            .add(middleware: ProblemMiddleware())
+        let admins = authenticated.group().add(middleware: RequiredRole(role: .admin))
+        ClusterRoutes(inspector: inspector, cluster: operations, bodies: bodies, platform: platform).add(to: admins)
+        let keys = KeyValueRoutes(store: store, bodies: bodies, writeTimeout: options.writeTimeout)
+        keys.add(to: admins)
+        if let database { TransactionRoutes(database: database, keys: keys, bodies: bodies).add(to: admins) }
+        let open = router.group()
+            .add(middleware: OptionalAuthentication(required: authentication))
+            .add(middleware: users)
+            .add(middleware: ProblemMiddleware())
+        platform?.add(operators: admins)
         let health = HealthRoutes(
             cluster: inspector,
             requests: metrics,
@@ -144,17 +146,14 @@ public struct HTTPService: Service {
                 )
             )
         routes = router.routes.map { ($0.method, $0.path.description) }
-        Pages.add(
-            to: router,
-            PageServices(
-                api: services,
-                sessions: pages.sessions,
-                inspector: inspector,
-                operations: operations,
-                bodies: bodies
-            ),
-            pages
+        pageServices = PageServices(
+            api: services,
+            sessions: pages.sessions,
+            inspector: inspector,
+            operations: operations,
+            bodies: bodies
         )
+        Pages.add(to: router, pageServices, pages)
         let paths = Set(routes.map(\.path))
         self.pages = router.routes.map { ($0.method, $0.path.description) }.filter { !paths.contains($0.1) }
         responder = PathNormalizer(next: router.buildResponder())

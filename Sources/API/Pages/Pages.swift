@@ -21,6 +21,10 @@ package enum Pages {
     /// Documented API routes that respond with pages.
     package static var routeGroups: [any RouteGroup.Type] { providers.flatMap { $0.pageRouteGroups } }
 
+    static func routes(_ services: PageServices) -> [PageRoute] {
+        all.compactMap { $0.init(services) }.flatMap(\.routes)
+    }
+
     /// Adds the routes of all pages and assets to a router.
     package static func add(
         to router: some RouterMethods<APIContext>,
@@ -28,7 +32,7 @@ package enum Pages {
         _ dispatcher: PageDispatcher
     ) {
         router.resource(RouterPath(PageAssets.path), [.get: { _, context in try PageAssets.response(context) }])
-        for route in all.compactMap({ $0.init(services) }).flatMap(\.routes) {
+        for route in routes(services) {
             let handler = { @Sendable (request: Request, context: APIContext) async throws -> Response in
                 await dispatcher.respond(to: route, request, context)
             }

@@ -37,12 +37,6 @@ import Testing
         return "/" + parts.joined(separator: "/")
     }
 
-    @Test func everyRouteForGuestsIsDeclared() async throws {
-        let operations = try await TestServer().service.chapters.flatMap(\.operations)
-        let declared = Set(operations.map { "\($0.method.rawValue) \($0.path)" })
-        #expect(Set(GuestAccess.routes.keys).subtracting(declared) == [])
-    }
-
     @Test(arguments: Intruder.allCases)
     func noRouteShowsOrChangesAnythingElseOfTheAddress(intruder: Intruder) async throws {
         try await GuestScene.run { scene in
@@ -69,7 +63,7 @@ import Testing
                 case .users, .admins:
                     let answer = try await send("Bearer \(token)", ids)
                     let expected: Set<Int> =
-                        switch GuestAccess.routes[name] {
+                        switch GuestAccessTests.routes[name] {
                         case nil, .address: [403]
                         case .creating: intruder == .stranger ? [422] : [403]
                         case .object, .outcome: [404]
@@ -90,7 +84,7 @@ import Testing
         try await GuestScene.run { scene in
             let token = try await scene.visit()
             let ids = try await scene.history(token)
-            for (name, access) in GuestAccess.routes where name.hasPrefix("GET ") {
+            for (name, access) in GuestAccessTests.routes where name.hasPrefix("GET ") {
                 guard case .object = access else { continue }
                 let answer = try await scene.send(.get, Self.uri(String(name.dropFirst(4)), ids), token)
                 #expect(answer.status == 200, "\(name): \(answer.text)")
@@ -124,7 +118,7 @@ import Testing
                 let uri = Self.uri(pattern, ids)
                 let answer = try await request(method, uri, token)
                 for secret in Self.secrets { #expect(!answer.text.contains(secret), "\(method) \(uri)") }
-                switch GuestPageAccess(path: pattern) {
+                switch GuestAccessTests.pages[pattern] {
                 case .filtered:
                     #expect(!answer.text.contains("/me/recurring/\(ids["gift"] ?? "")/"), "\(method) \(uri)")
                     #expect(answer.status == (method == .get ? 200 : 404), "\(method) \(uri)")

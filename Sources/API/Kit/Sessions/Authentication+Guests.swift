@@ -5,6 +5,15 @@ internal import KVStore
 
 /// Decides, before a route runs, whether a caller may act as a guest user. The route then sees an ordinary user.
 extension Authentication {
+    /// Returns the middleware that admits guests as these routes declare, and to no others.
+    package func admittingGuests(to routes: [Route]) -> Authentication {
+        var admitting = self
+        for operation in routes.map(\.operation) {
+            admitting.guestRoutes[Endpoint(method: operation.method, path: operation.path)] = operation.guestAccess
+        }
+        return admitting
+    }
+
     /// Returns the caller for a guest's token.
     ///
     /// - Throws: 401 for an invalid token, 403 on a route that is not for it, and 404 for an object that it does not
@@ -13,7 +22,7 @@ extension Authentication {
         guard let pass = tokens.guests.pass(in: token), let snapshot = try await database?.snapshot(),
             try await snapshot.isValid(pass)
         else { throw Problem.invalidToken }
-        guard let access = Self.guestAccess(request, context), access.admits(pass) else { throw Problem.forbidden }
+        guard let access = guestAccess(request, context), access.admits(pass) else { throw Problem.forbidden }
         guard try await access.reaches(pass, context, snapshot) else { throw Problem.notFound() }
         return Caller(pass)
     }
@@ -21,7 +30,7 @@ extension Authentication {
     /// Returns the guest user of an account if the request addresses one of their records, and otherwise the account.
     func owner(for account: Caller, _ request: Request, _ context: APIContext) async throws -> Caller {
         guard account.session != nil, let user = account.user, let database,
-            let access = Self.guestAccess(request, context), access != .creating, access != .address,
+            let access = guestAccess(request, context), access != .creating, access != .address,
             // Sales at a large event must not pay for these reads. A guest's hold is paid with the guest's token.
             context.endpointPath != "/v1/reservations/{reservation}/payment"
         else { return account }
@@ -31,10 +40,10 @@ extension Authentication {
         return account.acting(with: pass)
     }
 
-    private static func guestAccess(_ request: Request, _ context: APIContext) -> GuestAccess? {
+    private func guestAccess(_ request: Request, _ context: APIContext) -> GuestAccess? {
         guard let path = context.endpointPath else { return nil }
         let method = request.method == .head ? .get : request.method
-        return GuestAccess.routes[Endpoint(method: method, path: path).idempotencyScope]
+        return guestRoutes[Endpoint(method: method, path: path)]
     }
 }
 

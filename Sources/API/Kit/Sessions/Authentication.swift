@@ -13,6 +13,8 @@ package struct Authentication: RouterMiddleware {
     package let revocations: RevocationFollower?
     /// Holds the records of guests. Nil on a node without users.
     let database: Database?
+    /// See ``admittingGuests(to:)``.
+    var guestRoutes: [Endpoint: GuestAccess] = [:]
 
     package func handle(
         _ request: Request,

@@ -31,7 +31,7 @@ package struct GuestAdmission: Sendable {
         _ context: APIContext,
         _ sessions: PageSessions
     ) async throws -> Caller? {
-        guard let access = GuestPageAccess(path: route.path) else { return nil }
+        guard let access = route.guestAccess else { return nil }
         let held = sessions.guestPasses(in: request)
         let account = context.caller
         guard case .object(let kind) = access else {

@@ -1,0 +1,92 @@
+import Domain
+import HTTPTypes
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIPages
+
+/// Anybody can get a guest's token for any address, so opening a route or a page to guests must be deliberate.
+@Suite struct GuestAccessTests {
+    static let routes: [String: GuestAccess] = [
+        "POST /v1/donations": .creating,
+        "POST /v1/recurring-gifts": .creating,
+        "POST /v1/reservations": .creating,
+        "GET /v1/outcomes/{outcome}": .outcome,
+        "GET /v1/donations/{donation}": .object(.donation),
+        "GET /v1/donations/{donation}/receipt": .object(.donation),
+        "GET /v1/transactions/{transaction}": .object(.transaction),
+        "GET /v1/payments/{payment}": .object(.payment),
+        "POST /v1/payments/{payment}/cancel": .object(.payment),
+        "GET /v1/refunds/{refund}": .object(.refund),
+        "GET /v1/recurring-gifts/{gift}": .object(.recurringGift),
+        "DELETE /v1/recurring-gifts/{gift}": .object(.recurringGift),
+        "PATCH /v1/recurring-gifts/{gift}": .confirmedObject(.recurringGift),
+        "POST /v1/recurring-gifts/{gift}/card": .confirmedObject(.recurringGift),
+        "GET /v1/reservations/{reservation}": .object(.reservation),
+        "DELETE /v1/reservations/{reservation}": .object(.reservation),
+        "POST /v1/reservations/{reservation}/payment": .object(.reservation),
+        "PUT /v1/reservations/{reservation}/attendees": .object(.reservation),
+        "PUT /v1/reservations/{reservation}/gift": .object(.reservation),
+        "DELETE /v1/reservations/{reservation}/gift": .object(.reservation),
+        "POST /v1/reservations/{reservation}/refunds": .confirmedObject(.reservation),
+        "GET /v1/tickets/{ticket}": .object(.ticket),
+        "GET /v1/tickets/{ticket}/qr": .object(.ticket),
+        "GET /v1/tickets/{ticket}/paper": .object(.ticket),
+        "PUT /v1/tickets/{ticket}/attendee": .object(.ticket),
+        "POST /v1/tickets/{ticket}/transfer": .confirmedObject(.ticket),
+        "GET /v1/users/me/donations": .address,
+        "GET /v1/users/me/donations/statement": .address,
+        "GET /v1/users/me/recurring-gifts": .address,
+        "GET /v1/users/me/reservations": .address,
+        "GET /v1/users/me/statements": .address,
+        "GET /v1/users/me/statements/{organization}": .address,
+        "GET /v1/users/me/tickets": .address,
+        "GET /v1/guests/me/export": .address,
+        "DELETE /v1/guests/me": .address,
+    ]
+
+    static let pages: [String: GuestPageAccess] = [
+        "/causes/{event}/card": .visit,
+        "/guest/data": .address,
+        "/guest/data/export.json": .address,
+        "/me/gifts": .address,
+        "/me/gifts/by/{attempt}": .visit,
+        "/me/gifts/{donation}": .object(.donation),
+        "/me/gifts/{donation}/receipt": .object(.donation),
+        "/me/gifts/{donation}/receipt.pdf": .object(.donation),
+        "/me/recurring": .filtered,
+        "/me/recurring/{gift}": .object(.recurringGift),
+        "/me/recurring/{gift}/card": .object(.recurringGift),
+        "/me/recurring/{gift}/change": .object(.recurringGift),
+        "/me/recurring/{gift}/end": .object(.recurringGift),
+        "/me/statements": .address,
+        "/me/statements/{organization}/statement.pdf": .address,
+        "/me/tickets": .address,
+        "/payments/{payment}/cancel": .object(.payment),
+        "/reservations/{reservation}": .object(.reservation),
+        "/reservations/{reservation}/card": .object(.reservation),
+        "/reservations/{reservation}/confirm": .object(.reservation),
+        "/reservations/{reservation}/release": .object(.reservation),
+        "/reservations/{reservation}/total": .object(.reservation),
+        "/tickets/{ticket}": .object(.ticket),
+        "/tickets/{ticket}/details": .object(.ticket),
+        "/tickets/{ticket}/give-back": .object(.ticket),
+        "/tickets/{ticket}/pass-on": .object(.ticket),
+        "/tickets/{ticket}/ticket.pdf": .object(.ticket),
+    ]
+
+    @Test func onlyTheListedRoutesAdmitGuests() async throws {
+        let open = try await TestServer().service.chapters.flatMap(\.operations).compactMap { operation in
+            operation.guestAccess.map { ("\(operation.method.rawValue) \(operation.path)", $0) }
+        }
+        #expect(Dictionary(uniqueKeysWithValues: open) == Self.routes)
+    }
+
+    @Test func onlyTheListedPagesAdmitGuests() async throws {
+        let pages = try await Pages.routes(TestServer().service.pageServices)
+        let open = pages.compactMap { page in page.guestAccess.map { (page.path, $0) } }
+        #expect(Dictionary(uniqueKeysWithValues: open) == Self.pages)
+        #expect(pages.filter(\.admitsGuests).map(\.path).sorted() == ["/causes/{event}", "/events/{event}"])
+    }
+}
