@@ -53,11 +53,11 @@ struct ConsolePages: PageGroup {
 
     /// Returns the number of dead jobs as text; nil if there are none or the read fails.
     private func deadJobs() async throws -> String? {
-        guard let jobs = platform?.jobs, let page = try? await jobs.list(.dead, PageRequest(limit: 100)) else {
-            return nil
-        }
-        if page.items.isEmpty { return nil }
-        return page.next == nil ? "\(page.items.count)" : "More than \(page.items.count)"
+        guard let jobs = platform?.jobs else { return nil }
+        let limit = PageRequest.usualLimit
+        let dead = ListCursor(pageSize: limit + 1) { try await jobs.list(.dead, $0) }
+        guard let count = try? await dead.collect(limit: limit + 1).items.count, count > 0 else { return nil }
+        return count > limit ? "More than \(limit)" : "\(count)"
     }
 
     /// The cluster's time, such as `15:41:07 UTC`. It is rendered here because `page.js` only has the browser's clock.
