@@ -20,7 +20,7 @@ import Testing
     private func join(_ user: UserID, _ id: UInt64, as role: OrganizationRole, isAsked: Bool = true) async throws {
         var member = Membership(organization: OrganizationID(id), user: user, role: role, since: platform.services.now)
         member.addedBy = isAsked ? nil : friend
-        _ = try await platform.services.database.transact { [member] txn in txn.put(member) }
+        _ = try await platform.services.database.transact { [member] in try await $0.save(member, replacing: nil) }
     }
 
     /// The organizations share a manager, which does not relate them.
