@@ -65,7 +65,7 @@ import Testing
     @Test func aRenamedRequesterIsFoundByTheNewName() async throws {
         let world = try await SupportWorld()
         for _ in 0...SupportIndexer.pageSize { try await world.open("A") }
-        let accounts = world.registry[Accounts.self]
+        let accounts = Accounts(world.registry.services, secrets: SeededSecrets(), capabilities: Capabilities.all)
         let username = try #require(Username("joanna"))
         let user = try #require(try await accounts.user(named: username))
         _ = try await accounts.update(user.record.id, ifVersion: user.version) { $0.name = "Jo Marsh" }
