@@ -15,21 +15,30 @@ import Testing
         }
     }
 
-    /// Tables are not listed anywhere at run time, so this searches the sources.
-    @Test func everyTableIsAccountedFor() throws {
+    /// A declaration has to state its personal data, so this searches the sources for numbers that have none.
+    @Test func everyTableIsDeclared() throws {
         let root = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Sources/Domain").standardized
-        let covered = Set(Self.parts.flatMap(\.coveredTables).map(\.rawValue))
-        var declared: Set<UInt8> = []
+        let declared = Set(TableCatalog(Capabilities.all).declarations.map(\.table))
+        var found: Set<Table> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: root.path) where path.hasSuffix(".swift") {
             let source = try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)
             for rest in source.components(separatedBy: "= Table(0x").dropFirst() {
-                let table = try #require(UInt8(rest.prefix(2), radix: 16))
-                declared.insert(table)
-                if covered.contains(table) { continue }
-                Issue.record("table 0x\(rest.prefix(2)) in \(path) is in no PersonalDataPart")
+                found.insert(Table(try #require(UInt8(rest.prefix(2), radix: 16))))
+            }
+            for rest in source.components(separatedBy: ".extended(").dropFirst() {
+                if let number = UInt16(rest.prefix(while: \.isNumber)) { found.insert(.extended(number)) }
             }
         }
-        #expect(declared.isSuperset(of: covered), "the search misses declarations")
+        #expect(found.subtracting(declared) == [], "these tables have no declaration")
+        #expect(declared.subtracting(found) == [], "the search misses these tables")
+    }
+
+    @Test func tablesThatAreDeclaredAsDeletedHaveAnErasureStep() {
+        let deleted = Self.parts.compactMap {
+            if case .delete(let prefix) = $0 { prefix(UserID(1)).table } else { nil }
+        }
+        let promised = TableCatalog(Capabilities.all).declarations.filter { $0.personalData == .deleted }
+        #expect(promised.filter { !deleted.contains($0.table) }.map(\.name) == [])
     }
 
     @Test func sectionsHaveDistinctNames() {
