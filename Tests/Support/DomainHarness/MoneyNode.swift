@@ -66,8 +66,10 @@ package struct MoneyNode: Sendable {
 
     /// Creates a user whose mail address begins with their id. Idempotent.
     package func createUser(_ user: UserID) async throws {
-        let key = DomainKey(Table(0x10), in: Bucket(of: user)).appending(user)
-        _ = try await database.transact { txn in txn.put(PlainUser(id: user), at: key) }
+        let record = try User(encoded: PlainUser(id: user).encoded)
+        _ = try await database.transact { txn in
+            if try await !txn.userExists(user) { try await txn.insert(record) }
+        }
     }
 
     /// Creates a cause, idempotently by `number`. Throws if the outcome is unknown.
