@@ -38,9 +38,9 @@ import Testing
         let database = Database(model)
         let before = model.contents
         #expect(before.count > 3_000)
-        #expect(try await Verification(database).run().breaches == [])
+        for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
         try await Backfills(database, capabilities: Capabilities.all).complete()
-        #expect(try await Verification(database).run().breaches == [])
+        for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
 
         let after = Dictionary(uniqueKeysWithValues: model.contents.map { ($0.key, $0.entry.content) })
         let undeclared = try after.keys.filter { try catalog.position(of: KeyReader($0)) == nil }
