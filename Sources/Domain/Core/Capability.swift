@@ -21,8 +21,6 @@ package protocol Capability: Sendable {
 }
 
 extension Capability {
-    package static var tables: [any DeclaredTables] { [] }
-
     package static var backfillScans: [BackfillScan] { [] }
 
     package static func verificationRules() -> [any VerificationRule] { [] }

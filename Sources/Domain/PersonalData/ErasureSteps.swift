@@ -26,7 +26,7 @@ struct ErasureSteps: Sendable {
             case .jobs(let kind, let isSelected):
                 let previous = selectors.updateValue(isSelected, forKey: kind.rawValue)
                 precondition(previous == nil, "two parts drop jobs of kind \(kind.name)")
-            case .tables, .section, .concealed, .begin: break
+            case .section, .concealed, .begin: break
             }
         }
         // Last, because the other steps add to the homes that it searches.

@@ -42,6 +42,7 @@ extension SupportCase: TableRecord {
         key: { SupportKeys.supportCase($0.id) }
     )
 
+    /// Records missed targets, closes a case that has been pending for too long, and archives a closed one.
     static let timer = RecordTimer<SupportCase>(
         JobKind(150, "support-timer"),
         subject: { $0.id.rawValue },

@@ -138,7 +138,7 @@ package struct StatementRoutes: RouteGroup {
 
     private static let list = ResponseSchema<[YearlyStatement]>(
         "YearlyStatements",
-        [.member("items", .list(of: summary), "Covers the caller's latest 10,000 donations.") { $0 }]
+        [.member("items", .list(of: summary)) { $0 }]
     )
 
     private static let mailing = ResponseSchema<StatementMailing>(

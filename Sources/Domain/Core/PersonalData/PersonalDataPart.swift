@@ -6,16 +6,13 @@ package protocol PersonalDataProvider: Capability {
     static var personalData: [PersonalDataPart] { get }
 }
 
-/// One statement about the data of a user: how to export it, how to erase it, or why it stays.
+/// One statement about the data of a user: how to export it or how to erase it.
 ///
 ///     package static let personalData: [PersonalDataPart] = [
 ///         .export("pledges", under: PledgeKeys.pledges(of:)) { (pledge: Pledge) in ["note": .init(pledge.note)] },
 ///         .delete(under: PledgeKeys.pledges(of:)),
-///         .tables([.pledgeTotals], "sums per event"),
 ///     ]
 package enum PersonalDataPart: Sendable {
-    /// Declares tables whose rows stay, or are handled by a step. The text says why they then hold no personal data.
-    case tables([Table], String)
     case section(ExportSection)
     /// Returns the ids of records that nobody but the user may connect with them. An export for an admin omits
     /// every row that mentions one.
@@ -37,15 +34,6 @@ package enum PersonalDataPart: Sendable {
 }
 
 extension PersonalDataPart {
-    /// The tables that this part accounts for.
-    package var coveredTables: [Table] {
-        switch self {
-        case .tables(let tables, _): tables
-        case .delete(let prefix): [prefix(UserID(1)).table]
-        case .section, .concealed, .begin, .step, .jobs: []
-        }
-    }
-
     // MARK: Export
 
     /// Exports the records under a prefix as a list.
