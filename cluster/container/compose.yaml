@@ -22,7 +22,7 @@ x-node: &node
   # A node hands over what it leads before it ends.
   stop_grace_period: 45s
   healthcheck:
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/7001 && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep -q ^ready <&3"]
+    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/7001 && printf 'GET /readyz HTTP/1.0\r\nConnection: close\r\n\r\n' >&3 && grep -q ^ready <&3"]
     interval: 2s
     timeout: 2s
     retries: 30

@@ -9,7 +9,8 @@ from harness import PASSWORD, Cluster, Sandbox, catalog, gift, reserve_port
 from openapi_spec_validator import validate
 
 HERE = pathlib.Path(__file__).resolve().parent
-CALLERS = {"administrator": ["donor", "admin"], "user": ["donor"]}
+# The administrator runs last, because their requests may block or erase the other caller.
+CALLERS = {"user": ["donor"], "administrator": ["donor", "admin"]}
 
 
 class Receiver(BaseHTTPRequestHandler):

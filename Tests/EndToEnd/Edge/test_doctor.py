@@ -5,6 +5,7 @@ peers do not know. There is no backup, and then there is one.
 """
 
 import re
+import time
 
 import pytest
 from harness import (
@@ -18,8 +19,20 @@ from harness import (
 @pytest.fixture(scope="module")
 def cluster(host):
     cluster = Cluster(host).configure({"store": {"partitions": 2}}, certificates=True, defaults=None).bootstrap()
+    eventually(lambda: has_stable_leaders(cluster), "the new cluster has balanced its leaders")
     eventually(lambda: passes(cluster), "doctor passes")
     return cluster
+
+
+def has_stable_leaders(cluster):
+    """During a transfer a partition has no leader, which doctor reports."""
+
+    def leaders():
+        return [partition.get("leader") for partition in cluster.operator.must("GET", "/v1/cluster")["partitions"]]
+
+    before = leaders()
+    time.sleep(5)
+    return all(before) and leaders() == before
 
 
 def passes(cluster):

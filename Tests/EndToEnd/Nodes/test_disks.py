@@ -114,7 +114,8 @@ def heal(node):
 def fail_reads(node):
     node.restart()
     link = node.directory / "fail-read"
-    link.symlink_to(table(node))
+    # A symbolic link would also break a rebuilt table that gets the same name.
+    link.hardlink_to(table(node))
     node.cluster.run("galactl partition compare", code=None)
     wait_for(lambda: (node.id, 75) in node.cluster.supervisor.exits, "the node to exit")
     link.unlink()
