@@ -6,11 +6,12 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import DomainTickets
 @testable import galactl
 
 /// The table declarations against the rows in the backup of release `a32339c`, which hand-written code has stored.
 @Suite struct ReleasedRowsTests {
-    private let model = ModelBackend(seed: 1)
+    private let model: ModelBackend
     private let catalog = TableCatalog(Capabilities.all)
 
     init() throws {
@@ -25,10 +26,12 @@ import Testing
         )
         var rows: [BackupRow] = []
         while let row = try reader.next() { rows.append(row) }
-        for row in rows.sorted(by: { $0.version < $1.version }) where row.key.first == DomainKey.space {
+        model = ModelBackend(seed: 1, startMilliseconds: Timestamp(rows.map(\.version).max() ?? 0).milliseconds + 1)
+        for row in rows where row.key.first == DomainKey.space {
+            let (key, version) = (Array(row.key), Timestamp(row.version))
             switch row.content {
-            case .bytes(let value): model.damage(Array(row.key), .bytes(Array(value)))
-            case .counter(let value): model.damage(Array(row.key), .counter(value))
+            case .bytes(let value): model.restore(key, StoredEntry(.bytes(Array(value)), version: version))
+            case .counter(let value): model.restore(key, StoredEntry(.counter(value), version: version))
             case .deleted: break
             }
         }
@@ -51,6 +54,9 @@ import Testing
 
     @Test func verificationNamesAMissingAndADanglingEntryOfEveryIndex() async throws {
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
+        // Pending listings exist only until their job has run, so the backup has none.
+        let row = try #require(try model.contents.map { try ScannedEntry($0) }.first { $0.table == .tickets })
+        _ = try await Database(model).transact { try await $0.scheduleListing(ofChanged: row.record(), at: $0.now()) }
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")

@@ -4,6 +4,8 @@ import Testing
 
 @Suite struct ProfileObserverTests {
     private enum Recorder: ProfileObserver {
+        static let tables: [any DeclaredTables] = []
+
         static let key = DomainKey(.settings, in: Bucket(0)).appending("observed").bytes
 
         static func register(in registry: inout ServiceRegistry) {}

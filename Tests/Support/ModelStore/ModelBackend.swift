@@ -61,6 +61,9 @@ public final class ModelBackend: TransactionBackend {
         locked { _ = $0.write([(key, content)]) }
     }
 
+    /// Adds a key of a backup, with its version.
+    package func restore(_ key: [UInt8], _ entry: StoredEntry) { locked { $0.restore(key, entry) } }
+
     // MARK: The contract
 
     /// Time since the model began.

@@ -152,6 +152,13 @@ struct ModelState {
         return timestamp
     }
 
+    /// Adds a new key with a version from the past.
+    mutating func restore(_ key: [UInt8], _ entry: StoredEntry) {
+        precondition(versions[key] == nil, "a restored key is new")
+        keys.insert(key, at: index(of: key))
+        versions[key] = [Version(timestamp: entry.version, content: entry.content)]
+    }
+
     /// Returns the key's index or insertion point.
     private func index(of key: [UInt8]) -> Int {
         var low = 0
