@@ -46,7 +46,7 @@ PARTS = {
     "mutations": Part(
         "a random sample of seeded defects",
         ["make mutants OPTIONS='--sample 5'"],
-        ["make mutants OPTIONS='--sample 3 --set raft --set payments'"],
+        ["make mutants OPTIONS='--sample 7 --set raft --set indexes'"],
     ),
     "fuzz": Part("each decoder under libFuzzer", ["make fuzz TIME=600"], ["make fuzz TIME=10"]),
     "builds": Part("the packages in Benchmarks and Examples; fuzz builds Fuzz", BUILDS, BUILDS),
