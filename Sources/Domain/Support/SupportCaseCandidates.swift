@@ -16,6 +16,7 @@ enum SupportCaseCandidates {
         switch filter.order {
         case .newest:
             if isGlobal, !search.isEmpty, try await snapshot.state(of: .supportWords) == .readable,
+                !filter.matchesSubstrings,
                 let words = try await WordSearch(search, scopes: [SupportKeys.words], in: snapshot)
             {
                 self = .words(words)

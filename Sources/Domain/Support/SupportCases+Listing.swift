@@ -19,7 +19,7 @@ extension SupportCases {
         let search = TextSearch(filter.words ?? "")
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         let candidates = try await SupportCaseCandidates(filter, search, for: actor, snapshot)
-        var matcher = SupportCaseMatcher(search)
+        var matcher = SupportCaseMatcher(search, matchesSubstrings: filter.matchesSubstrings)
         var (items, places) = ([Stored<SupportCase>](), [[UInt8]]())
         // `passed` is the last case that counts as examined.
         var (after, passed, scanned) = (page.after, page.after, 0)
@@ -53,6 +53,7 @@ extension SupportCases {
             after = part.next
             scanned += size
         } while after != nil && scanned < Self.scanLimit
+        if case .words = candidates, after != nil, passed != page.after { after = passed }
         return Page(items: items, places: places, next: after)
     }
 

@@ -19,6 +19,8 @@ import Testing
             for words in ["konzert", "CAFE", "refund", "anna", "fraud", "joanna rece café benefiz fraud"] {
                 #expect(try await world.search(words) == ["Benefizkonzert"], "\(words)")
             }
+            let inside = try await world.list(as: nil) { ($0.words, $0.matchesSubstrings) = ("raud rt", true) }
+            #expect(inside == ["Benefizkonzert"])
             #expect(try await world.search("receipt") == ["Other", "Benefizkonzert"])
             #expect(try await world.search("zoe@example.org") == ["Other"])
             for words in ["payouts", "zoe café"] { #expect(try await world.search(words) == []) }

@@ -19,6 +19,11 @@ struct SupportCaseRoutes: RouteGroup {
     private static let assignee = QueryParameter("assigneeId", .id(UserID.self), "Only this agent's cases.")
     private static let escalated = QueryParameter("escalated", .flag, "Only cases that missed a target, or the others.")
     private static let organization = QueryParameter("organizationId", .id(OrganizationID.self), "Only its cases.")
+    private static let prefix = QueryParameter(
+        "prefix",
+        .flag,
+        "Match `q` only at the beginnings of words in messages, which uses an index."
+    )
     private static let words = QueryParameter(
         "q",
         .bytes(0...800, example: "refund"),
@@ -63,7 +68,7 @@ struct SupportCaseRoutes: RouteGroup {
                 for: .users,
                 query: [
                     Self.status, Self.category, Self.priority, Self.team, Self.assignee, Self.escalated,
-                    Self.organization, Self.words, Self.order,
+                    Self.organization, Self.words, Self.prefix, Self.order,
                 ],
                 reply: .page(SupportSchemas.supportCase.stored)
             ) { call in
@@ -102,6 +107,7 @@ struct SupportCaseRoutes: RouteGroup {
         filter.isEscalated = try call.parameter(escalated)
         filter.organization = try call.parameter(organization)
         filter.words = try call.parameter(words)
+        filter.matchesSubstrings = try call.parameter(prefix) != true
         filter.order = try call.parameter(order) ?? .newest
         return filter
     }

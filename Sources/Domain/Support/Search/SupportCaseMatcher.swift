@@ -9,10 +9,14 @@ struct SupportCaseMatcher {
     private static let maxBytes = 8 << 20
 
     private let words: [String]
+    private let matchesSubstrings: Bool
     private var cases = 0
     private var bytes = 0
 
-    init(_ search: TextSearch) { words = search.words }
+    init(_ search: TextSearch, matchesSubstrings: Bool) {
+        words = search.words
+        self.matchesSubstrings = matchesSubstrings
+    }
 
     var isExhausted: Bool { cases >= Self.maxCases || bytes >= Self.maxBytes }
 
@@ -21,8 +25,11 @@ struct SupportCaseMatcher {
         let found = reader.record
         var missing = words
         func completes(_ text: SupportSearchText) -> Bool {
-            let terms = text.terms
-            missing.removeAll { terms.matches($0) }
+            if matchesSubstrings {
+                missing.removeAll { TextSearch($0).matches(text.text) }
+            } else {
+                missing.removeAll(where: text.terms.matches)
+            }
             return missing.isEmpty
         }
         if completes(SupportSearchText(subjectOf: found)) { return true }
