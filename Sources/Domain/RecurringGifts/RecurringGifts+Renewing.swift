@@ -27,7 +27,7 @@ extension RecurringGifts {
         let donation = prepared
         let wallet = LedgerKeys.balance(of: .wallet(known.gift.donor), known.gift.currency).bytes
         return { txn in
-            guard let old = try await job.due(in: txn) else { return }
+            guard let old = try await job.begin(in: txn) else { return }
             var gift = old
             let now = try await txn.now()
             let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
@@ -57,7 +57,7 @@ extension RecurringGifts {
         let order = try await order(of: known)
         let copied = try await run.snapshot.record(Effects.Setting.self, at: Effects.key)?.record.copiedUntil
         _ = try await database.transact { txn in
-            guard let old = try await job.due(in: txn) else { return }
+            guard let old = try await job.begin(in: txn) else { return }
             var gift = old
             let now = try await txn.now()
             let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
@@ -91,7 +91,7 @@ extension RecurringGifts {
 
     /// Lets a date pass without a donation.
     private func skip(_ job: Renewal<some RenewalPayer>, _ txn: Transaction) async throws {
-        guard let old = try await job.due(in: txn) else { return }
+        guard let old = try await job.begin(in: txn) else { return }
         var gift = old
         let now = try await txn.now()
         try gift.wait(for: gift.interval.dates(until: now, from: gift.date, day: gift.day).next, in: txn)
@@ -194,5 +194,19 @@ extension Transaction {
     func payment(of donation: Donation) async throws(TransactionError) -> Payment? {
         guard let payment = donation.payment else { return nil }
         return try await self.payment(payment, of: donation.donor)?.record
+    }
+}
+
+extension Renewal {
+    /// Returns the recurring gift if this job is its current timer and is due.
+    ///
+    /// An operator can replay a job that is still waiting. That must not charge the donor early, so the timer is set again.
+    fileprivate func begin(in txn: Transaction) async throws(TransactionError) -> RecurringGift? {
+        guard let old = try await due(in: txn) else { return nil }
+        if try await old.nextTry <= txn.now() { return old }
+        var gift = old
+        try gift.wait(for: gift.date, until: gift.nextTry, in: txn)
+        try await txn.save(gift, replacing: old)
+        return nil
     }
 }
