@@ -25,7 +25,7 @@ extension Table {
     package static let activity = Table(0x57)
     package static let guestAddresses = Table(0x72)
     package static let reservedGuestIDs = Table(0x75)
-    static let agentBackfill = Table(0xAB)
+    package static let agentBackfill = Table(0xAB)
     package static let agentIndex = Table(0xAF)
 }
 

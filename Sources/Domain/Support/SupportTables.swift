@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 
 extension Table {
@@ -12,7 +13,8 @@ extension Table {
     static let supportCasesOfOrganizations = Table(0xA8)
     static let supportMessagesOfUsers = Table(0xA9)
     static let supportTeams = Table(0xAA)
-    static let supportCaseCount = Table(0xAB)
+    /// A release stored both under one number; the first byte of the key tells them apart.
+    static let supportCaseCount = agentBackfill
     static let supportFileOwners = Table(0xAC)
     static let supportRatingsOfUsers = Table(0xAD)
     static let inboundReceipts = Table(0xB4)
