@@ -80,6 +80,7 @@ enum RouteAccess: Sendable {
         "POST /v1/events/:event/debt/write-off": .admins, "POST /v1/events/:event/debt/repayment": .admins,
         "GET /v1/cluster/checks": .admins, "POST /v1/cluster/clock/confirm": .admins,
         "GET /v1/cluster/diagnostics": .admins, "GET /v1/cluster/comparison": .admins,
+        "GET /v1/cluster/backfills": .admins,
         "POST /v1/cluster/comparison": .admins, "POST /v1/cluster/recovery": .admins,
         "GET /v1/ledger/reconciliation": .admins, "POST /v1/ledger/reconciliation": .admins,
         "POST /v1/ledger/reconciliation/accept": .admins, "GET /v1/ledger/mode": .admins,
