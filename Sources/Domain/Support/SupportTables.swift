@@ -13,7 +13,7 @@ extension Table {
     static let supportCasesOfOrganizations = Table(0xA8)
     static let supportMessagesOfUsers = Table(0xA9)
     static let supportTeams = Table(0xAA)
-    /// A release stored both under one number; the first byte of the key tells them apart.
+    /// Shares its released number with `agentBackfill`. The next byte of a key identifies the table.
     static let supportCaseCount = agentBackfill
     static let supportFileOwners = Table(0xAC)
     static let supportRatingsOfUsers = Table(0xAD)
