@@ -46,8 +46,7 @@ PARTS = {
     "mutations": Part(
         "a random sample of seeded defects",
         ["make mutants OPTIONS='--sample 5'"],
-        # The other sets need another optimized build of the store and the domain, for which two hours leave no time.
-        ["make mutants OPTIONS='--sample 7 --set raft'"],
+        ["make mutants OPTIONS='--sample 3 --set raft --set payments'"],
     ),
     "fuzz": Part("each decoder under libFuzzer", ["make fuzz TIME=600"], ["make fuzz TIME=10"]),
     "builds": Part("the packages in Benchmarks and Examples; fuzz builds Fuzz", BUILDS, BUILDS),
