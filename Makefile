@@ -15,8 +15,8 @@ PACKAGES = librocksdb-dev liblz4-dev libssl-dev libcurl4-openssl-dev libqrencode
 	libgmime-3.0-dev libxml2-dev libcmark-dev libvips-tools zlib1g-dev $(FONTS)
 # Fonts for receipts and tickets: most scripts, Chinese, Japanese, Korean and emoji.
 FONTS = fonts-linuxlibertine fonts-noto-core fonts-noto-cjk fonts-noto-color-emoji
-# Tests read PDF files and QR codes with these.
-TEST_PACKAGES = poppler-utils zbar-tools
+# Tests read PDF files, time zones and QR codes with these.
+TEST_PACKAGES = poppler-utils tzdata zbar-tools
 # Optional for the chaos runs, which skip the faults that need them and say so.
 CHAOS_PACKAGES = iproute2 nftables faketime
 

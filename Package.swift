@@ -108,7 +108,7 @@ let domain: [Target] = [
     .module("MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
     .module("Outbound", ["CCurl", "Domain", .crypto, .locks, .nio("Posix")]),
     .module("PaymentSandbox", []),
-    .module("PDF", ["CPango", .locks, .nio("Posix")]),
+    .module("PDF", ["CPango", "DomainCalendar", "DomainCore", .locks, .nio("Posix")]),
 ]
 
 let api: [Target] = [

@@ -13,7 +13,8 @@ extension RestoreInspector: NodeDiagnostics {
 
 extension NodeControl: NodeDiagnostics {
     func diagnostics() async -> [SetupCheck] {
-        CertificateChecks(configuration: configuration, now: Date()).all + (await connectionChecks())
+        CertificateChecks(configuration: configuration, now: Date()).all + [SystemTimeZones.check]
+            + (await connectionChecks())
     }
 
     /// A node sends on its own connections and receives on its peers'. So a peer that nobody can reach is still heard,

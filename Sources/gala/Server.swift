@@ -37,6 +37,7 @@ struct Server {
         LoggingSystem.bootstrap { JSONLogHandler(label: $0, following: level, metadata: ["node": "\(node)"]) }
         let logger = Logger(label: "gala")
         let files = try readFiles()
+        SystemTimeZones.install()
         let descriptors = FileDescriptors.raiseLimit()
         let connections = min(configuration.httpConnections, FileDescriptors.connections(of: descriptors))
         if connections < configuration.httpConnections {

@@ -1,4 +1,5 @@
-internal import Foundation
+internal import DomainCalendar
+internal import DomainCore
 
 /// A date and time in a time zone.
 public struct LocalTime: Hashable, Sendable {
@@ -12,26 +13,21 @@ public struct LocalTime: Hashable, Sendable {
     private let second: Int
     /// The IANA time zone name; nil for UTC.
     public let zone: String?
-    private let offsetSeconds: Int
+    private let rules: NamedTimeZone
 
     /// - Parameters:
     ///   - milliseconds: The time since 1970, UTC.
     ///   - zone: An IANA time zone name. An unknown name falls back to UTC.
     public init(milliseconds: Int64, zone: String?) {
-        let known = zone.flatMap { TimeZone(identifier: $0) }
-        self.zone = known == nil ? nil : zone
-        var calendar = Calendar(identifier: .gregorian)
-        calendar.timeZone = known ?? .gmt
-        let date = Date(timeIntervalSince1970: Double(milliseconds / 1_000))
-        let parts = calendar.dateComponents([.year, .month, .day, .weekday, .hour, .minute, .second], from: date)
-        offsetSeconds = calendar.timeZone.secondsFromGMT(for: date)
-        year = parts.year ?? 1970
-        month = parts.month ?? 1
-        day = parts.day ?? 1
-        weekday = (parts.weekday ?? 1) - 1
-        hour = parts.hour ?? 0
-        minute = parts.minute ?? 0
-        second = parts.second ?? 0
+        let known = zone.flatMap { NamedTimeZone($0) }
+        self.zone = known?.name
+        rules = known ?? .utc
+        let offset = rules.offsetSeconds(at: Instant(milliseconds: UInt64(clamping: milliseconds)))
+        let seconds = Int(milliseconds / 1_000) + offset
+        let secondOfDay = (seconds % 86_400 + 86_400) % 86_400
+        let date = CalendarDate(daysSince1970: 0).adding(days: (seconds - secondOfDay) / 86_400)
+        (year, month, day, weekday) = (date.year, date.month, date.day, (date.dayOfWeek.rawValue + 1) % 7)
+        (hour, minute, second) = (secondOfDay / 3_600, secondOfDay / 60 % 60, secondOfDay % 60)
     }
 
     func isOnSameDay(as other: LocalTime) -> Bool { (year, month, day) == (other.year, other.month, other.day) }
@@ -70,17 +66,10 @@ public struct LocalTime: Hashable, Sendable {
         }
     }
 
-    /// The zone's name, or the offset of a fixed zone, whose name has the opposite sign: `UTC−5` for `Etc/GMT+5`.
-    var zoneLabel: String? {
-        guard zone?.hasPrefix("Etc/") == true else { return zone }
-        return offsetSeconds == 0 ? "UTC" : "UTC\(offsetSeconds < 0 ? "−" : "+")\(abs(offsetSeconds) / 3_600)"
-    }
+    var zoneLabel: String? { zone == nil ? nil : rules.label }
 
-    /// The zone's city: `New York` for `America/New_York`; nil for UTC and zones without one.
-    var place: String? {
-        guard let zone, let slash = zone.lastIndex(of: "/"), !zone.hasPrefix("Etc/") else { return nil }
-        return String(zone[zone.index(after: slash)...]).replacing("_", with: " ")
-    }
+    /// The zone's city; nil for UTC and zones without one.
+    var place: String? { rules.city }
 
     private static func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
 

@@ -62,6 +62,7 @@ struct Doctor: AsyncParsableCommand {
             }
             guard isAnyReached else { throw Failure.unreachable("no node can be reached: \(findings.map(\.text))") }
             if views.isEmpty { return findings }
+            findings += compareTimeZones(in: findings)
             let waiting = await cluster.pendingWork().lines
             return findings + compare(views) + waiting.map { Finding(subject: "jobs", isGood: false, text: $0) }
                 + merged(setup, nodeCount: views.count)
@@ -121,6 +122,12 @@ struct Doctor: AsyncParsableCommand {
                 isWarning: $0.status == "warning"
             )
         }
+    }
+
+    private func compareTimeZones(in findings: [Finding]) -> [Finding] {
+        let versions = Set(findings.filter { $0.text.hasPrefix("time-zones: ") }.map { $0.text.prefix { $0 != "," } })
+        let text = "the nodes use different time zone rules: install the same tzdata on all, and restart them"
+        return versions.count > 1 ? [Finding(subject: "cluster", isGood: true, text: text, isWarning: true)] : []
     }
 
     /// Lists a finding that all nodes share only once.
