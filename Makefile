@@ -200,7 +200,7 @@ chaos-programs: chaos-packages programs
 chaos-packages:
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="$(CHAOS_PACKAGES)"
 
-fuzz: packages ## fuzz the store's decoders: TIME=60
+fuzz: packages ## fuzz the decoders and parsers: TIME=60
 	SWIFT_BUILD="$(SWIFT) build" TIME=$(TIME) Fuzz/run.sh
 
 example: packages # build and run a program that uses the libraries through a git URL

@@ -329,6 +329,23 @@ let package = Package(
     ].flatMap { $0 }
 )
 
+if Build.current == .fuzzing {
+    package.targets += [
+        .target(name: "CFuzzer", path: "Fuzz/Sources/CFuzzer"),
+        .module("FuzzSupport", in: "Fuzz/Sources/FuzzSupport", ["CFuzzer"]),
+        .executableTarget(
+            name: "fuzz-parsers",
+            dependencies: [
+                "APIKit", "APIPages", "APIRoutes", "BackupFormat", "Domain", "FuzzSupport", "galactl",
+                .nio("Core"), .nio("Embedded"), .nio("HTTP1"),
+            ],
+            path: "Fuzz/Sources/Parsers",
+            swiftSettings: Build.settings,
+            linkerSettings: [.unsafeFlags(["-sanitize=fuzzer"])]
+        ),
+    ]
+}
+
 // SwiftPM recompiles a target only if a direct dependency has changed. `Domain` re-exports the capabilities and may stay
 // the same when they change, which would leave its users compiled against outdated struct layouts.
 for target in package.targets {
@@ -345,7 +362,7 @@ for target in package.targets {
 
 // MARK: Build settings
 
-/// The Makefile's two optimized builds, selected by `GALA_BUILD`.
+/// The Makefile's builds, selected by `GALA_BUILD`.
 ///
 /// They differ only in the settings of this package's targets, so they share the compiled dependencies. The equivalent
 /// command-line flags would apply to every package. Without the variable, no library product has unsafe flags.
@@ -354,6 +371,8 @@ enum Build: String {
     case staticRuntime = "static"
     /// Allows `@testable`, and leaves most test code unoptimized: optimizing it takes longer than running it.
     case testing
+    /// Adds libFuzzer's instrumentation to the domain and the API of a debug build.
+    case fuzzing
 
     static let current = Context.environment["GALA_BUILD"].flatMap(Build.init)
 
@@ -377,6 +396,9 @@ enum Build: String {
 
     /// All other modules are optimized for size, which compiles faster.
     static func settings(for module: String) -> [SwiftSetting] {
+        if current == .fuzzing, module.hasPrefix("Domain") || module.hasPrefix("API") {
+            return settings + [.unsafeFlags(["-sanitize=fuzzer"])]
+        }
         guard current != nil, !hotModules.contains(module) else { return settings }
         return settings + [.unsafeFlags(["-Osize"], .when(configuration: .release))]
     }

@@ -5,16 +5,32 @@
 cd "$(dirname "$0")" || exit 2
 
 time=${TIME:-60}
-targets=${TARGETS:-frames messages commands requests log snapshots applied-states}
-# lld: gold cannot link the address sanitizer's instrumentation. Testability: most decoders are internal.
-${SWIFT_BUILD:-swift build} -c release -Xswiftc -enable-testing -Xswiftc -sanitize=fuzzer,address \
-    -Xswiftc -use-ld=lld -Xcc -fsanitize=address || exit 2
+decoders='frames messages commands requests log snapshots applied-states'
+parsers='http-heads json records multipart csv icalendar zones'
+targets=${TARGETS:-$decoders $parsers}
+
+# overlap WORDS WORDS
+overlap() { echo "$1" | grep -qwE "$(echo "$2" | tr ' ' '|')"; }
+
+if overlap "$targets" "$decoders"; then
+    # lld: gold cannot link the address sanitizer's instrumentation. Testability: most decoders are internal.
+    ${SWIFT_BUILD:-swift build} -c release -Xswiftc -enable-testing -Xswiftc -sanitize=fuzzer,address \
+        -Xswiftc -use-ld=lld -Xcc -fsanitize=address || exit 2
+fi
+if overlap "$targets" "$parsers"; then
+    # A debug build checks the bounds of unsafe buffers too. With these flags it shares the dependencies of `make check`.
+    GALA_BUILD=fuzzing ${SWIFT_BUILD:-swift build} --package-path .. --product fuzz-parsers -debug-info-format none \
+        -Xswiftc -use-ld=lld || exit 2
+    mkdir -p var/release && tar -xf ../Tests/Releases/a32339c/backup.tar.xz -C var/release || exit 2
+fi
 
 mkdir -p var/findings
 status=0
 printf '%-16s %12s %9s %9s  %s\n' decoder executions edges corpus result
 for target in $targets; do
     program=.build/release/fuzz-$target
+    if overlap "$target" "$parsers"; then program=../.build/debug/fuzz-parsers; fi
+    export FUZZ_PARSER="$target"
     corpus=var/corpus/$target
     mkdir -p "$corpus"
     SWIFT_BACKTRACE=enable=no "$program" seeds "$corpus" || exit 2
