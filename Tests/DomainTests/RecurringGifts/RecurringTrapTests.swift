@@ -196,6 +196,24 @@ import Testing
         try await platform.workers.drain()
         #expect(try await platform.outcomes().count == 2)
     }
+
+    @Test(arguments: [nil, "tok_ok"])
+    func aReplayedRenewalChargesNoGiftEarly(card: String?) async throws {
+        let money = TestPlatform()
+        let platform = RecurringPlatform(CardPlatform(money))
+        try await money.take(1_000, key: "t")
+        _ = try await platform.make([(money.cause(), 10)], .weekly, from: card)
+        try await platform.workers.drain()
+        let jobs = Jobs(platform.cards.services, JobHandlers(platform.gifts.handlers))
+        let kind = try #require(jobs.kind(named: card == nil ? "recurring-gift" : "recurring-gift-by-card"))
+        try await jobs.replay(#require(await jobs.list(.waiting, kind: kind, PageRequest()).items.first).id)
+        money.model.advance(by: .seconds(60))
+        try await platform.workers.drain()
+        #expect(try await platform.outcomes().count == 1)
+        money.model.advance(by: .seconds(7 * 86_400))
+        try await platform.workers.drain()
+        #expect(try await platform.outcomes().count == 2)
+    }
 }
 
 /// Tries to charge a saved card.
