@@ -12,7 +12,7 @@ package struct OccurrenceSeries: Hashable, Sendable {
 
     package let start: LocalDateTime
     package let zone: NamedTimeZone
-    /// Nil for a single occurrence.
+    /// Nil for a single occurrence. Its end is never a local time.
     package let rule: RecurrenceRule?
     private let pattern: DayPattern
     /// No occurrence is after this day.
@@ -20,19 +20,19 @@ package struct OccurrenceSeries: Hashable, Sendable {
 
     /// - Throws: If the rule is unsupported, or the start is not its first occurrence.
     package init(start: LocalDateTime, zone: NamedTimeZone, rule: RecurrenceRule?) throws(RecurrenceError) {
+        let rule = try rule?.resolved(start: start, zone: zone)
         let effective = rule ?? RecurrenceRule(frequency: .daily, end: .count(1))
-        try effective.validate()
         self.start = start
         self.zone = zone
         self.rule = rule
         pattern = DayPattern(start: start.date, rule: effective)
-        guard pattern.first(onOrAfter: start.daysSince1970) == start.daysSince1970 else {
+        guard pattern.contains(start.daysSince1970) else {
             throw RecurrenceError(
                 "The start must be one of the rule's days, but it is \(start.date.dayOfWeek.name), \(start.date.inWords)."
             )
         }
         switch effective.end {
-        case .never: break
+        case .never, .untilLocal: break
         case .count(let count): lastDay = pattern.day(ofOccurrence: count) ?? lastDay
         case .until(let until):
             guard let last = last(before: until.advanced(by: .milliseconds(1))) else {
@@ -94,7 +94,7 @@ package struct OccurrenceSeries: Hashable, Sendable {
     /// Returns whether the rule gives this local time.
     package func contains(_ local: LocalDateTime) -> Bool {
         let day = local.daysSince1970
-        return local.minuteOfDay == start.minuteOfDay && day <= lastDay && pattern.first(onOrAfter: day) == day
+        return local.minuteOfDay == start.minuteOfDay && day <= lastDay && pattern.contains(day)
     }
 
     private func occurrence(on day: Int) -> Occurrence {

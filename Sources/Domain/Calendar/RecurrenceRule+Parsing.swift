@@ -1,7 +1,10 @@
 internal import DomainCore
 
 extension RecurrenceRule {
-    private static let supportedParts = ["FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY", "BYMONTHDAY"]
+    private static let supportedParts = [
+        "FREQ", "INTERVAL", "COUNT", "UNTIL", "BYDAY", "BYMONTHDAY", "BYYEARDAY", "BYWEEKNO", "BYMONTH", "BYSETPOS",
+        "WKST", "BYHOUR", "BYMINUTE", "BYSECOND",
+    ]
 
     /// Parses a rule. Case, spaces, the order of its parts and a leading `RRULE:` do not matter.
     package init(parsing text: String) throws(RecurrenceError) {
@@ -10,22 +13,19 @@ extension RecurrenceRule {
             throw RecurrenceError("FREQ must be DAILY, WEEKLY, MONTHLY or YEARLY.")
         }
         guard let interval = Int(parts["INTERVAL"] ?? "1") else { throw .interval }
-        var weekdays: [DayOfWeek] = []
-        var monthlyDay: MonthlyDay?
-        if let days = parts["BYDAY"] {
-            switch frequency {
-            case .weekly: weekdays = try Self.weekdays(days)
-            case .monthly: monthlyDay = try Self.monthlyWeekday(days)
-            case .daily, .yearly: throw .weekdayFrequency
-            }
-        }
-        if let day = parts["BYMONTHDAY"] {
-            guard monthlyDay == nil else { throw RecurrenceError("A rule can have BYDAY or BYMONTHDAY, not both.") }
-            guard let day = Int(day) else { throw .monthDay }
-            monthlyDay = .day(day)
-        }
-        let end = try Self.end(count: parts["COUNT"], until: parts["UNTIL"])
-        self.init(frequency: frequency, interval: interval, end: end, weekdays: weekdays, monthlyDay: monthlyDay)
+        self.init(
+            frequency: frequency,
+            interval: interval,
+            end: try Self.end(count: parts["COUNT"], until: parts["UNTIL"])
+        )
+        if let days = parts["BYDAY"] { try readWeekdays(days) }
+        monthDays = try Self.numbers("BYMONTHDAY", in: parts)
+        yearDays = try Self.numbers("BYYEARDAY", in: parts)
+        weekNumbers = try Self.numbers("BYWEEKNO", in: parts)
+        months = try Self.numbers("BYMONTH", in: parts)
+        setPositions = try Self.numbers("BYSETPOS", in: parts)
+        try readTime(parts)
+        if let code = parts["WKST"] { try readWeekStart(code) }
         try validate()
     }
 
@@ -42,7 +42,7 @@ extension RecurrenceRule {
                 let isName = (1...12).contains(pair[0].count) && pair[0].allSatisfy { $0.isASCII && $0.isLetter }
                 throw RecurrenceError(
                     (isName ? "\(pair[0]) is not supported. " : "")
-                        + "A rule can have FREQ, INTERVAL, COUNT, UNTIL, BYDAY and BYMONTHDAY."
+                        + "A rule can have \(supportedParts.joined(separator: ", "))."
                 )
             }
             guard parts.updateValue(pair[1], forKey: pair[0]) == nil else {
@@ -52,20 +52,41 @@ extension RecurrenceRule {
         return parts
     }
 
-    private static func weekdays(_ text: String) throws(RecurrenceError) -> [DayOfWeek] {
-        let codes = text.split(separator: ",", omittingEmptySubsequences: false)
-        let days = codes.compactMap { DayOfWeek(code: $0) }
-        guard days.count == codes.count else {
-            throw RecurrenceError("In a weekly rule, BYDAY must list days from MO, TU, WE, TH, FR, SA and SU.")
-        }
-        return days
+    private static func numbers(_ name: String, in parts: [String: String]) throws(RecurrenceError) -> [Int] {
+        guard let items = parts[name]?.split(separator: ",", omittingEmptySubsequences: false) else { return [] }
+        let numbers = items.compactMap { Int($0) }
+        guard numbers.count == items.count else { throw RecurrenceError("\(name) must list whole numbers.") }
+        return Set(numbers).sorted()
     }
 
-    private static func monthlyWeekday(_ text: String) throws(RecurrenceError) -> MonthlyDay {
-        guard let weekday = DayOfWeek(code: text.suffix(2)), let ordinal = Int(text.dropLast(2)) else {
-            throw .monthlyWeekday
+    private mutating func readWeekdays(_ text: String) throws(RecurrenceError) {
+        for item in text.split(separator: ",", omittingEmptySubsequences: false) {
+            let position = Int(item.dropLast(2))
+            guard let day = DayOfWeek(code: item.suffix(2)), position != nil || item.count == 2 else {
+                throw RecurrenceError("BYDAY must list days such as MO,TH, or days with positions such as 2TU,-1FR.")
+            }
+            if let position {
+                nthWeekdays.append(NthWeekday(position: position, day: day))
+            } else {
+                weekdays.append(day)
+            }
         }
-        return .weekday(ordinal, weekday)
+        (weekdays, nthWeekdays) = (Set(weekdays).sorted(), Set(nthWeekdays).sorted())
+    }
+
+    private mutating func readTime(_ parts: [String: String]) throws(RecurrenceError) {
+        let (hours, minutes) = (try Self.numbers("BYHOUR", in: parts), try Self.numbers("BYMINUTE", in: parts))
+        guard hours.count <= 1, minutes.count <= 1, Int(parts["BYSECOND"] ?? "0") == 0 else {
+            throw RecurrenceError("BYHOUR, BYMINUTE and BYSECOND can only repeat the time of the start.")
+        }
+        (hour, minute) = (hours.first, minutes.first)
+    }
+
+    /// Drops a `WKST` that has no effect, so that adding it does not make another rule.
+    private mutating func readWeekStart(_ code: String) throws(RecurrenceError) {
+        guard let day = DayOfWeek(code: code) else { throw RecurrenceError("WKST must be a day such as MO or SU.") }
+        let groupsByWeek = frequency == .weekly && weekdays.count > 1 && (interval > 1 || !setPositions.isEmpty)
+        if groupsByWeek || !weekNumbers.isEmpty { weekStart = day }
     }
 
     private static func end(count: String?, until: String?) throws(RecurrenceError) -> End {
@@ -76,10 +97,12 @@ extension RecurrenceRule {
             guard let count = Int(count) else { throw .count }
             return .count(count)
         case (nil, let until?):
-            guard let instant = Instant(basicFormat: until) else {
-                throw RecurrenceError("UNTIL must be a time in UTC, such as 20271231T235959Z.")
+            if let instant = Instant(basicFormat: until) { return .until(instant) }
+            // Calendars write a date for all-day events, and a local time for events without a zone.
+            guard let wall = Instant(basicFormat: until + (until.count == 8 ? "T235959Z" : "Z")) else {
+                throw RecurrenceError("UNTIL must be a time such as 20271231T235959Z, or a date such as 20271231.")
             }
-            return .until(instant)
+            return .untilLocal(NamedTimeZone.utc.localTime(at: wall))
         }
     }
 }

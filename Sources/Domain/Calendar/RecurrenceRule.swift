@@ -1,6 +1,8 @@
 package import DomainCore
 
-/// The supported subset of an iCalendar `RRULE` (RFC 5545, section 3.3.10). A rule has at most one occurrence a day.
+/// An iCalendar `RRULE` (RFC 5545, section 3.3.10) with at most one occurrence a day.
+///
+/// Lists are in ascending order, and an empty one is absent. Negative positions count from the end: -1 is the last.
 package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
     package enum Frequency: String, Hashable, Sendable, CaseIterable {
         case daily = "DAILY"
@@ -24,37 +26,43 @@ package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
         case count(Int)
         /// The latest instant at which an occurrence may start.
         case until(Instant)
+        /// The same as a local time, which ``OccurrenceSeries`` converts to an instant.
+        case untilLocal(LocalDateTime)
     }
 
-    /// A day of each month. Negative numbers count from the month's end: -1 is the last.
+    /// One day of each month.
     package enum MonthlyDay: Hashable, Sendable {
         case day(Int)
         case weekday(Int, DayOfWeek)
-
-        /// Returns the day in the month of a date, or nil if that month does not have it.
-        package func date(inMonthOf date: CalendarDate) -> CalendarDate? {
-            let day: Int
-            switch self {
-            case .day(let number): day = number > 0 ? number : date.daysInMonth + 1 + number
-            case .weekday(let ordinal, let weekday):
-                let first = 1 + (weekday.rawValue - date.start(of: .month).dayOfWeek.rawValue).modulo(7)
-                let count = (date.daysInMonth - first) / 7 + 1
-                day = first + 7 * (ordinal > 0 ? ordinal - 1 : count + ordinal)
-            }
-            return CalendarDate(year: date.year, month: date.month, day: day)
-        }
     }
 
-    package static let intervals = 1...99
+    /// An element of `BYDAY` such as `2TU`. It counts within the month, or the year in a yearly rule without `BYMONTH`.
+    struct NthWeekday: Hashable, Comparable, Sendable {
+        let position: Int
+        let day: DayOfWeek
+
+        static func < (a: Self, b: Self) -> Bool { (a.position, a.day) < (b.position, b.day) }
+    }
+
+    package static let intervals = 1...999
     package static let counts = 1...1_000
 
     package let frequency: Frequency
     package let interval: Int
     package var end: End
-    /// The days of a weekly rule, in ascending order. If empty, the start's day.
-    package let weekdays: [DayOfWeek]
-    /// The day of a monthly rule. If nil, the start's day of the month.
-    package let monthlyDay: MonthlyDay?
+    /// `BYDAY` without positions.
+    package internal(set) var weekdays: [DayOfWeek]
+    var nthWeekdays: [NthWeekday] = []
+    package internal(set) var monthDays: [Int] = []
+    var yearDays: [Int] = []
+    var weekNumbers: [Int] = []
+    package internal(set) var months: [Int] = []
+    /// Selects among the days that the other parts give in one period.
+    package internal(set) var setPositions: [Int] = []
+    var weekStart = DayOfWeek.monday
+    /// `BYHOUR` and `BYMINUTE`, which may only repeat the start's time.
+    var hour: Int?
+    var minute: Int?
 
     /// Creates a rule from its parts, which ``OccurrenceSeries`` validates.
     package init(
@@ -68,44 +76,79 @@ package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
         self.interval = interval
         self.end = end
         self.weekdays = DayOfWeek.allCases.filter(weekdays.contains)
-        self.monthlyDay = monthlyDay
-    }
-
-    /// Returns whether the two rules differ at most in their ends.
-    package func hasSamePattern(as other: RecurrenceRule) -> Bool {
-        (frequency, interval, weekdays, monthlyDay)
-            == (other.frequency, other.interval, other.weekdays, other.monthlyDay)
-    }
-
-    func validate() throws(RecurrenceError) {
-        guard Self.intervals.contains(interval) else { throw .interval }
-        if case .count(let count) = end, !Self.counts.contains(count) { throw .count }
-        guard weekdays.isEmpty || frequency == .weekly else { throw .weekdayFrequency }
         switch monthlyDay {
         case nil: break
-        case .day(let day):
-            guard frequency == .monthly else { throw RecurrenceError("BYMONTHDAY needs FREQ=MONTHLY.") }
-            guard day == -1 || (1...31).contains(day) else { throw .monthDay }
-        case .weekday(let ordinal, _):
-            guard frequency == .monthly else { throw .weekdayFrequency }
-            guard (1...5).contains(ordinal.magnitude) else { throw .monthlyWeekday }
+        case .day(let day): monthDays = [day]
+        case .weekday(let position, let day): nthWeekdays = [NthWeekday(position: position, day: day)]
         }
+    }
+
+    /// The day of a monthly rule that names exactly one.
+    package var monthlyDay: MonthlyDay? {
+        let days = monthDays.map(MonthlyDay.day) + nthWeekdays.map { .weekday($0.position, $0.day) }
+        return frequency == .monthly && days.count == 1 ? days[0] : nil
+    }
+
+    /// Whether storing the rule needs feature level 4, because older nodes cannot parse it.
+    package var isExtended: Bool {
+        if case .untilLocal = end { return true }
+        let basic = RecurrenceRule(
+            frequency: frequency,
+            interval: min(interval, 99),
+            end: end,
+            weekdays: frequency == .weekly ? weekdays : [],
+            monthlyDay: monthlyDay
+        )
+        return self != basic || monthDays.contains { $0 < -1 }
+    }
+
+    var namesDays: Bool { !(weekdays.isEmpty && nthWeekdays.isEmpty && monthDays.isEmpty && yearDays.isEmpty) }
+
+    /// Returns the rule without its end, and with the days that it takes from the start spelled out.
+    package func pattern(from start: CalendarDate) -> RecurrenceRule {
+        var rule = self
+        rule.end = .never
+        if namesDays { return rule }
+        switch frequency {
+        case .daily: break
+        case .weekly: rule.weekdays = [start.dayOfWeek]
+        case .monthly: rule.monthDays = [start.day]
+        case .yearly: (rule.monthDays, rule.months) = ([start.day], months.isEmpty ? [start.month] : months)
+        }
+        return rule
+    }
+
+    /// Returns a rule that takes the last day of a month that lacks this rule's only day, instead of skipping it.
+    package func clampingToMonthEnd(from start: CalendarDate) -> RecurrenceRule {
+        var rule = pattern(from: start)
+        guard rule.monthDays.count == 1, rule.monthDays[0] > 28, frequency == .monthly || rule.months.count == 1,
+            weekdays.isEmpty, nthWeekdays.isEmpty, yearDays.isEmpty, setPositions.isEmpty
+        else { return self }
+        (rule.monthDays, rule.setPositions, rule.end) = (Array(28...rule.monthDays[0]), [-1], end)
+        return rule
     }
 
     /// The canonical text, such as `FREQ=WEEKLY;INTERVAL=2;BYDAY=MO,FR;COUNT=10`.
     package var description: String {
         var parts = ["FREQ=\(frequency.rawValue)"]
-        if interval != 1 { parts.append("INTERVAL=\(interval)") }
-        if !weekdays.isEmpty { parts.append("BYDAY=" + weekdays.map(\.code).joined(separator: ",")) }
-        switch monthlyDay {
-        case nil: break
-        case .day(let day): parts.append("BYMONTHDAY=\(day)")
-        case .weekday(let ordinal, let weekday): parts.append("BYDAY=\(ordinal)\(weekday.code)")
+        func add(_ name: String, _ values: [some CustomStringConvertible]) {
+            if !values.isEmpty { parts.append(name + "=" + values.map(\.description).joined(separator: ",")) }
         }
+        if interval != 1 { add("INTERVAL", [interval]) }
+        add("BYMONTH", months)
+        add("BYWEEKNO", weekNumbers)
+        add("BYYEARDAY", yearDays)
+        add("BYMONTHDAY", monthDays)
+        add("BYDAY", weekdays.map(\.code) + nthWeekdays.map { "\($0.position)\($0.day.code)" })
+        if let hour { add("BYHOUR", [hour]) }
+        if let minute { add("BYMINUTE", [minute]) }
+        add("BYSETPOS", setPositions)
+        if weekStart != .monday { add("WKST", [weekStart.code]) }
         switch end {
         case .never: break
-        case .count(let count): parts.append("COUNT=\(count)")
-        case .until(let instant): parts.append("UNTIL=\(instant.basicFormat)")
+        case .count(let count): add("COUNT", [count])
+        case .until(let instant): add("UNTIL", [instant.basicFormat])
+        case .untilLocal(let local): add("UNTIL", [local.basicFormat])
         }
         return parts.joined(separator: ";")
     }
@@ -118,11 +161,6 @@ package struct RecurrenceError: Error, Hashable, Sendable {
 
     package init(_ reason: String) { self.reason = reason }
 
-    static let interval = RecurrenceError("INTERVAL must be a number from 1 to 99.")
+    static let interval = RecurrenceError("INTERVAL must be a number from 1 to 999.")
     static let count = RecurrenceError("COUNT must be a number from 1 to 1000.")
-    static let monthDay = RecurrenceError("BYMONTHDAY must be one number from 1 to 31, or -1 for the last day.")
-    static let weekdayFrequency = RecurrenceError("BYDAY needs FREQ=WEEKLY or FREQ=MONTHLY.")
-    static let monthlyWeekday = RecurrenceError(
-        "In a monthly rule, BYDAY must be one day with its position, such as 2TU or -1FR."
-    )
 }

@@ -86,6 +86,7 @@ import Testing
             (["repeat": "weekly", "on-FR": "yes", "on-TU": "yes", "times": "9"], "FREQ=WEEKLY;BYDAY=TU,FR;COUNT=9"),
             (["repeat": "monthly", "monthly": "lastWeekday"], "FREQ=MONTHLY;BYDAY=-1TU"),
             (["repeat": "monthly", "monthly": "weekday"], "FREQ=MONTHLY;BYDAY=5TU"),
+            (["repeat": "weekly", "rule": "freq=monthly; byday=1tu,5tu"], "FREQ=MONTHLY;BYDAY=1TU,5TU"),
             (["repeat": "yearly", "until": "2030-03-30"], "FREQ=YEARLY;UNTIL=20300330T225959Z"),
         ]
         for (fields, text) in rules {
@@ -97,8 +98,8 @@ import Testing
         }
         let errors: [(fields: [String: String], name: String)] = [
             (["repeat": "hourly"], "repeat"), (["repeat": "weekly", "on-FR": "yes"], "weekdays"),
-            (["repeat": "monthly", "monthly": "lastDay"], "monthly"), (["repeat": "daily", "every": "100"], "every"),
-            (["repeat": "daily", "until": "2027-03-29"], "until"),
+            (["repeat": "monthly", "monthly": "lastDay"], "monthly"), (["repeat": "daily", "every": "1000"], "every"),
+            (["repeat": "daily", "until": "2027-03-29"], "until"), (["repeat": "daily", "rule": "often"], "rule"),
             (["repeat": "daily", "until": "2027-04-29", "times": "2"], "until"),
         ]
         for (fields, name) in errors {

@@ -18,6 +18,22 @@ import Testing
             "Every 2 weeks on Monday and Friday, 3 times"
         ),
         ("2027-01-01", "FREQ=DAILY;UNTIL=20270102T090000Z", "2027-01-02", "Every day, until 2 January 2027"),
+        (
+            "2027-01-05", "FREQ=MONTHLY;BYDAY=1TU,3TU", "2027-01-19 2027-02-02 2027-02-16",
+            "Every month on the first Tuesday and the third Tuesday"
+        ),
+        (
+            "2027-05-11", "FREQ=YEARLY;BYMONTH=5;BYDAY=2TU", "2028-05-09 2029-05-08 2030-05-14",
+            "Every year on the second Tuesday in May"
+        ),
+        (
+            "2027-01-31", "FREQ=MONTHLY;BYDAY=SA,SU;BYSETPOS=-1", "2027-02-28 2027-03-28 2027-04-25",
+            "Every month on the last Saturday or Sunday"
+        ),
+        (
+            "1997-08-05", "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU,SU;WKST=SU", "1997-08-17 1997-08-19 1997-08-31",
+            "Every 2 weeks on Tuesday and Sunday"
+        ),
     ])
     func aRuleGivesItsDays(start: String, rule: String, following: String, words: String) throws {
         let series = try Self.series(start + "T10:00", rule)
@@ -26,18 +42,35 @@ import Testing
         #expect(series.summary == words && series.rule?.description == rule)
     }
 
+    @Test(arguments: [
+        ("FREQ=WEEKLY;WKST=SU;BYDAY=FR", "FREQ=WEEKLY;BYDAY=FR", false),
+        ("FREQ=MONTHLY;BYMONTHDAY=1;BYMINUTE=0;BYHOUR=10", "FREQ=MONTHLY;BYMONTHDAY=1", false),
+        ("FREQ=DAILY;UNTIL=20270105", "FREQ=DAILY;UNTIL=20270105T225900Z", false),
+        ("FREQ=DAILY;INTERVAL=100", "FREQ=DAILY;INTERVAL=100", true),
+        ("FREQ=DAILY;BYDAY=FR", "FREQ=DAILY;BYDAY=FR", true),
+        ("FREQ=YEARLY;BYDAY=FR;BYSETPOS=1;BYMONTH=1", "FREQ=YEARLY;BYMONTH=1;BYDAY=FR;BYSETPOS=1", true),
+    ])
+    func rulesOfCalendarProgramsAreNormalized(written: String, stored: String, isExtended: Bool) throws {
+        let rule = try #require(try Self.series("2027-01-01T10:00", written).rule)
+        #expect(rule.description == stored && rule.isExtended == isExtended)
+    }
+
     @Test func spellingDoesNotMatter() throws {
         let rule = try RecurrenceRule(parsing: "rrule:count=4; byday=fr,mo,fr; freq=weekly; interval=1;")
         #expect(rule.description == "FREQ=WEEKLY;BYDAY=MO,FR;COUNT=4")
     }
 
     @Test(arguments: [
-        ("", "FREQ"), ("FREQ=HOURLY", "FREQ"), ("weekly", "NAME=VALUE"), ("FREQ=DAILY;INTERVAL=100", "INTERVAL"),
+        ("", "FREQ"), ("FREQ=HOURLY", "FREQ"), ("weekly", "NAME=VALUE"), ("FREQ=DAILY;INTERVAL=1000", "INTERVAL"),
         ("FREQ=DAILY;COUNT=1001", "COUNT"), ("FREQ=DAILY;COUNT=2;UNTIL=20280101T000000Z", "not both"),
-        ("FREQ=DAILY;UNTIL=20280101", "UNTIL"), ("FREQ=DAILY;UNTIL=20270101T085959Z", "before its start"),
-        ("FREQ=DAILY;BYDAY=FR", "BYDAY"), ("FREQ=WEEKLY;BYDAY=1FR", "BYDAY"), ("FREQ=MONTHLY;BYDAY=FR", "position"),
-        ("FREQ=MONTHLY;BYDAY=6FR", "position"), ("FREQ=MONTHLY;BYMONTHDAY=-2", "BYMONTHDAY"),
+        ("FREQ=DAILY;UNTIL=20280132", "UNTIL"), ("FREQ=DAILY;UNTIL=20270101T085959Z", "before its start"),
+        ("FREQ=DAILY;BYDAY=FRI", "BYDAY"), ("FREQ=WEEKLY;BYDAY=1FR", "BYDAY"),
+        ("FREQ=MONTHLY;BYDAY=FR,1MO", "position"),
+        ("FREQ=MONTHLY;BYDAY=6FR", "position"), ("FREQ=MONTHLY;BYMONTHDAY=-32", "BYMONTHDAY"),
         ("FREQ=MONTHLY;BYSETPOS=1", "BYSETPOS"), ("FREQ=DAILY;FREQ=DAILY", "once"),
+        ("FREQ=DAILY;BYHOUR=11", "BYHOUR"), ("FREQ=DAILY;BYMINUTE=0,30", "BYMINUTE"), ("FREQ=DAILY;WKST=1", "WKST"),
+        ("FREQ=YEARLY;BYMONTH=13", "BYMONTH"), ("FREQ=YEARLY;BYWEEKNO=53", "needs BYDAY"),
+        ("FREQ=WEEKLY;BYMONTHDAY=1", "WEEKLY"), ("FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30", "The start"),
         ("FREQ=WEEKLY;BYDAY=MO", "Friday, 1 January 2027"),
     ])
     func aRefusalNamesTheRule(rule: String, words: String) {
@@ -95,7 +128,8 @@ import Testing
         let pieces = [
             "FREQ=MONTHLY", "FREQ=WEEKLY", ";", ";", ";BYDAY=", ";BYMONTHDAY=", ";COUNT=", ";INTERVAL=", ";UNTIL=", "-",
             "1",
-            "MO", ",", "-9223372036854775808", "20270101T", "100000", "Z", "é", "=", "2027-03-08 ", ":30", "pm",
+            ";BYSETPOS=", ";BYMONTH=", ";WKST=", ";BYHOUR=", "MO", ",", "-9223372036854775808", "20270101T", "100000",
+            "Z", "é", "=", "2027-03-08 ", ":30", "pm",
         ]
         var accepted = 0
         for _ in 0..<2_000 {

@@ -4,7 +4,8 @@ internal import Domain
 /// The fields with which people choose a recurrence rule, for the partial `recurrence-picker`.
 ///
 /// The rule takes its day from the start, so the two cannot disagree, except in the ticked days of a weekly rule. Fields
-/// that do not belong to the chosen frequency are hidden by the style sheet, and ignored.
+/// that do not belong to the chosen frequency are hidden by the style sheet, and ignored. A rule that the
+/// fields cannot express is entered as text, which overrides them.
 struct RecurrencePicker: Sendable {
     struct Day: Sendable {
         let field: String
@@ -38,6 +39,7 @@ struct RecurrencePicker: Sendable {
     /// - Parameter start: Nil if that field has an error.
     static func read(_ form: inout Form, start: LocalDateTime?, zone: NamedTimeZone) -> RecurrenceRule? {
         guard let choice = form.text("repeat"), choice != "once" else { return nil }
+        if let text = form.text("rule") { return start.flatMap { read(text, &form, start: $0, zone: zone) } }
         guard let frequency = RecurrenceRule.Frequency.allCases.first(where: { name($0) == choice }) else {
             form.refuse("repeat", "Repeats", "Please choose one of the options.")
             return nil
@@ -58,6 +60,20 @@ struct RecurrencePicker: Sendable {
             return try OccurrenceSeries(start: start, zone: zone, rule: rule).rule
         } catch {
             form.refuse("repeat", "Repeats", error.reason)
+            return nil
+        }
+    }
+
+    private static func read(
+        _ text: String,
+        _ form: inout Form,
+        start: LocalDateTime,
+        zone: NamedTimeZone
+    ) -> RecurrenceRule? {
+        do throws(RecurrenceError) {
+            return try OccurrenceSeries(start: start, zone: zone, rule: RecurrenceRule(parsing: text)).rule
+        } catch {
+            form.refuse("rule", "Calendar rule", error.reason)
             return nil
         }
     }
@@ -111,6 +127,7 @@ struct RecurrencePicker: Sendable {
     static func suggest(_ rule: RecurrenceRule?, start: LocalDateTime, zone: NamedTimeZone, in form: inout Form) {
         form.suggest(rule.map { name($0.frequency) } ?? "once", for: "repeat")
         guard let rule else { return }
+        if rule.isExtended { return form.suggest(rule.description, for: "rule") }
         form.suggest("\(rule.interval)", for: "every")
         for day in rule.weekdays { form.suggest("yes", for: field(day)) }
         let monthly: MonthlyChoice =
@@ -122,7 +139,7 @@ struct RecurrencePicker: Sendable {
             }
         form.suggest(monthly.rawValue, for: "monthly")
         switch rule.end {
-        case .never: break
+        case .never, .untilLocal: break
         case .count(let count): form.suggest("\(count)", for: "times")
         case .until(let instant):
             // The last day is the one on which an occurrence can still start.
