@@ -31,7 +31,7 @@ extension Table {
 
 extension AccountsCapability {
     package static let tables: [any DeclaredTables] = [
-        User.table, Membership.table, UserBlock.table,
+        User.table, Membership.table, UserBlock.table, HiddenOrganization.table,
         TableDeclaration(
             .credentials,
             "credentials",

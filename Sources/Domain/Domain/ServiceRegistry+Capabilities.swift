@@ -41,6 +41,6 @@ extension ServiceRegistry {
             registry.add(printer, as: (any ReportPrinter).self)
         }
         let personalData = PersonalData(self)
-        add(personalData, jobHandlers: personalData.handlers)
+        add(personalData, jobHandlers: personalData.handlers + [RightsSweep.handler(self)])
     }
 }

@@ -36,6 +36,7 @@ extension ProblemKind {
     )
     package static let insufficientFunds = ProblemKind("insufficient-funds", 409, "There is not enough money.")
     package static let notPaid = ProblemKind("not-paid", 409, "Nothing was paid, or the payment has not succeeded.")
+    package static let organizationHidden = ProblemKind("organization-hidden", 403, "The organization is hidden.")
     package static let organizationNotApproved = ProblemKind(
         "organization-not-approved",
         403,

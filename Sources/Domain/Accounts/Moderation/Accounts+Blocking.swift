@@ -14,6 +14,7 @@ extension Accounts {
             let credentials = try await Self.credentials(user, txn)
             if try await !txn.isBlocked(user) {
                 try await txn.save(UserBlock(user, by: actor.user, since: txn.now()), replacing: nil)
+                try await txn.sweepRights(of: .user(user), at: services.now)
             }
             return try await Self.endSessions(of: user, credentials, txn)
         }.value
@@ -25,7 +26,10 @@ extension Accounts {
     package func unblock(_ user: UserID, _ actor: Actor) async throws {
         try actor.require(.admin)
         _ = try await services.database.transact { txn in
-            if try await txn.isBlocked(user) { return try await txn.removeBlock(of: user) }
+            if try await txn.isBlocked(user) {
+                try await txn.removeBlock(of: user)
+                return try await txn.sweepRights(of: .user(user), at: services.now)
+            }
             _ = try await Self.credentials(user, txn)
         }
     }

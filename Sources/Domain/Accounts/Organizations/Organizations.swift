@@ -16,16 +16,14 @@ public struct Organizations: Sendable {
 
     // MARK: Authorization
 
-    /// Returns a user's role in an organization, or nil for a non-member. If `view` is a transaction, it commits only
-    /// if the role is unchanged.
+    /// Returns a user's role in an organization, or nil for a non-member and a blocked user. If `view` is a
+    /// transaction, it commits only if the role is unchanged.
     public func role(
         of user: UserID,
         in organization: OrganizationID,
         _ view: some RecordView
     ) async throws(TransactionError) -> OrganizationRole? {
-        if organization == .personal(user) { return .owner }
-        let key = DomainKey.members(organization).appending(user)
-        return try await view.record(Membership.self, at: key)?.record.role
+        try await view.presentRole(of: user, in: organization)
     }
 
     // MARK: Organizations

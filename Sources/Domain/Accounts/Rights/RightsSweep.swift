@@ -1,0 +1,103 @@
+package import DomainCore
+internal import KVStore
+
+/// Whose rights an admin has ended or restored.
+package enum RightsHolder: Hashable, Sendable {
+    /// A user who was blocked or unblocked.
+    case user(UserID)
+    /// An organization that was hidden or shown.
+    case organization(OrganizationID)
+}
+
+/// Brings a capability's records in line with a holder's rights, one page for each commit.
+///
+/// The sweeps of two changes can overlap. A step is therefore not told what changed: it reads the present right in its
+/// transaction.
+package struct RightsSweep: Sendable {
+    /// Plans one page. The cursor is nil for the first page, and `next` for the last. Returns nil if there is no work.
+    package typealias Step =
+        @Sendable (RightsHolder, _ cursor: [UInt8]?, JobRun) async throws -> (changes: JobChanges, next: [UInt8]?)?
+
+    /// Stored in jobs, so it is unique and never changes.
+    package let name: String
+    let step: Step
+
+    package init(_ name: String, step: @escaping Step) {
+        self.name = name
+        self.step = step
+    }
+
+    /// Returns the handler that runs the sweeps of all capabilities, which must have been registered.
+    package static func handler(_ registry: ServiceRegistry) -> JobHandler {
+        let sweeps = registry.capabilities.flatMap { ($0 as? any RightsProvider.Type)?.rightsSweeps(registry) ?? [] }
+        precondition(Set(sweeps.map(\.name)).count == sweeps.count, "sweeps have distinct names")
+        return JobHandler.commit(RightsChanged.self) { job, run in
+            guard let name = job.sweep else {
+                let first = zip(sweeps, try await run.mint(max(1, sweeps.count))).map {
+                    RightsChanged(job.holder, sweep: $0.name, revision: $1)
+                }
+                return { txn in for page in first { try txn.schedule(page, at: job.home, due: run.now) } }
+            }
+            guard let sweep = sweeps.first(where: { $0.name == name }) else {
+                throw RecordError("unknown sweep \(name)")
+            }
+            guard let page = try await sweep.step(job.holder, job.cursor, run) else { return { _ in } }
+            guard let cursor = page.next else { return page.changes }
+            let next = RightsChanged(job.holder, sweep: name, cursor: cursor, revision: try await run.mint(1)[0])
+            return { txn in
+                try await page.changes(txn)
+                try txn.schedule(next, at: job.home, due: run.now)
+            }
+        }
+    }
+}
+
+/// Starts every `RightsSweep` after a user was blocked or an organization hidden, or runs one page of a sweep.
+struct RightsChanged: Job {
+    static let kind = JobKind(108, "rights-changed")
+    let holder: RightsHolder
+    let sweep: String?
+    let cursor: [UInt8]?
+    /// Stored only in the job's key.
+    private(set) var revision: UInt64 = 0
+    var unknownFields = UnknownFields()
+
+    var subject: UInt64 {
+        switch holder {
+        case .user(let id): id.rawValue
+        case .organization(let id): id.rawValue
+        }
+    }
+
+    var home: Home { Home(of: UserID(subject)) }
+
+    init(_ holder: RightsHolder, sweep: String? = nil, cursor: [UInt8]? = nil, revision: UInt64) {
+        self.holder = holder
+        self.sweep = sweep
+        self.cursor = cursor
+        self.revision = revision
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        let id = try reader.number(1)
+        holder = try reader.flag(2) ? .user(UserID(id)) : .organization(OrganizationID(id))
+        sweep = try reader.text(ifPresent: 3)
+        cursor = try reader.bytes(ifPresent: 4)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.number(1, subject)
+        writer.flag(2, holder == .user(UserID(subject)))
+        writer.text(3, sweep)
+        writer.bytes(4, cursor)
+    }
+}
+
+extension Transaction {
+    /// Starts the sweeps after the commit. Below their feature level, only the checks at each use apply.
+    func sweepRights(of holder: RightsHolder, at now: Instant) async throws(TransactionError) {
+        guard level >= .endedRights else { return }
+        let job = RightsChanged(holder, revision: try await startTimestamp().rawValue)
+        try schedule(job, at: job.home, due: now)
+    }
+}
