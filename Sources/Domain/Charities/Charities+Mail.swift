@@ -16,13 +16,16 @@ extension CharitiesCapability {
         case Notices.teamInvitation.rawValue:
             guard let organization = mail.organization else { return nil }
             let key = TeamInvitation.keys(of: organization).appending(mail.subject.id)
-            guard let invitation = try await mail.snapshot.record(TeamInvitation.self, at: key)?.record else {
+            guard let invitation = try await mail.snapshot.record(TeamInvitation.self, at: key)?.record,
+                try await mail.snapshot.mayMail(invitation)
+            else {
                 return nil
             }
             let inviter = try await mail.snapshot.user(invitation.inviter)?.profile.name
             content.arguments = ["link": site + invitation.path, "inviter": inviter ?? mail.text("organization") ?? ""]
             content.organization = organization
         case Notices.yearlyStatement.rawValue:
+            if let sender = mail.organization, try await mail.snapshot.isSuspended(sender) { return nil }
             content.organization = mail.organization
             content.documents = [MailDocument(kind: MailDocument.statement, id: mail.subject.id)]
             if mail.user?.isGuest == false { content.paragraphs = [site + "/me/statements"] }

@@ -29,6 +29,17 @@ package struct OrganizationProfiles: Sendable {
         return Details(identity: identity, texts: texts ?? OrganizationTexts())
     }
 
+    /// Throws `not-found` if the organization is suspended, except for its members and admins.
+    ///
+    /// - Parameter actor: Nil for a visitor who has not signed in.
+    package func requireVisible(_ id: OrganizationID, to actor: Actor?) async throws {
+        let snapshot = try await services.database.snapshot()
+        guard actor?.isAdmin != true, try await snapshot.isSuspended(id) else { return }
+        guard let actor, try await snapshot.presentRole(of: actor.user, in: id) != nil else {
+            throw DomainError.notFound
+        }
+    }
+
     /// Returns the organization with this id, slug or former slug, or nil if there is none.
     package func find(_ name: String) async throws -> OrganizationIdentity? {
         let snapshot = try await services.database.snapshot()

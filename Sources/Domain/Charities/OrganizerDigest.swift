@@ -118,7 +118,7 @@ struct OrganizerDigest: Job {
     }
 
     private func recipients(_ snapshot: Snapshot) async throws -> [UserID] {
-        let managers = try await snapshot.managers(of: organization)
+        let managers = try await snapshot.unblocked(snapshot.managers(of: organization))
         let standard = try await AlertFrequency.standard(of: organization, snapshot)
         let keys = managers.map { AlertChoice.key(of: $0, organization) }
         let chosen = try zip(keys, await snapshot.entries(at: keys)).map { key, entry in

@@ -132,7 +132,8 @@ struct StatementMailingStep: Job {
         mailing.cursor = page.next
         if page.next == nil { mailing.phase = .finished }
         var mails: [JobChanges] = []
-        for item in page.items {
+        let isSuspended = try await run.snapshot.isSuspended(mailing.organization)
+        for item in page.items where !isSuspended {
             let recipient = try Stored<StatementRecipient>(item.entry, at: item.key).record
             if let mail = try await mail(to: recipient, mailing, notifier, run) { mails.append(mail) }
         }

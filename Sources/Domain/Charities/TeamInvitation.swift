@@ -24,6 +24,8 @@ package struct TeamInvitation: Record, Hashable {
     let isByAdmin: Bool
     /// 16 random bytes.
     private let secret: [UInt8]
+    /// The end of the token in another owner's copy. It is not stored.
+    private var holderSuffix: String?
     package var unknownFields = UnknownFields()
 
     static let lifetime = Duration.seconds(14 * 86_400)
@@ -70,8 +72,25 @@ package struct TeamInvitation: Record, Hashable {
     }
 
     /// `ORGANIZATION-INVITATION-SECRET`. The secret is hexadecimal, so that a link never ends in punctuation.
-    package var token: String {
-        "\(organization)-\(id)-" + secret.map { String($0 / 16, radix: 16) + String($0 % 16, radix: 16) }.joined()
+    package var token: String { "\(organization)-\(id)-" + (holderSuffix ?? Self.hexadecimal(secret)) }
+
+    /// Returns the invitation as a user may see it. Only the inviter gets the token that was mailed. Others get
+    /// `ORGANIZATION-INVITATION-DIGEST-USER`, which also ends with their own right to invite.
+    func copy(for user: UserID, _ secrets: any SecretMaker) -> TeamInvitation {
+        guard user != inviter else { return self }
+        var copy = self
+        let digest = secrets.digest(Array(user.description.utf8), key: secret).prefix(secret.count)
+        copy.holderSuffix = "\(Self.hexadecimal(Array(digest)))-\(user)"
+        return copy
+    }
+
+    /// Returns the user for whom a token claims to be made.
+    func holder(ofToken token: String) -> UserID {
+        token.split(separator: "-").dropFirst(3).first.flatMap { UserID(String($0)) } ?? inviter
+    }
+
+    private static func hexadecimal(_ bytes: [UInt8]) -> String {
+        bytes.map { String($0 / 16, radix: 16) + String($0 % 16, radix: 16) }.joined()
     }
 
     /// The address of the page that accepts it. The token is in the query, because paths are logged.
@@ -91,10 +110,22 @@ package struct TeamInvitation: Record, Hashable {
 
     static func key(ofToken token: String) -> DomainKey? {
         let parts = token.split(separator: "-").map(String.init)
-        guard parts.count == 3, let organization = OrganizationID(parts[0]), let id = TeamInvitationID(parts[1]) else {
+        guard (3...4).contains(parts.count), let organization = OrganizationID(parts[0]),
+            let id = TeamInvitationID(parts[1])
+        else {
             return nil
         }
         return keys(of: organization).appending(id)
+    }
+}
+
+extension Snapshot {
+    /// Returns whether an invitation's mail may still leave. An admin's role is checked only when the link is used,
+    /// because jobs do not know the operator accounts.
+    func mayMail(_ invitation: TeamInvitation) async throws -> Bool {
+        if try await isHidden(invitation.organization) { return false }
+        if invitation.isByAdmin { return try await !isBlocked(invitation.inviter) }
+        return try await presentRole(of: invitation.inviter, in: invitation.organization) == .owner
     }
 }
 

@@ -37,7 +37,7 @@ package struct Teams: Sendable {
 
     /// Invites somebody by mail. It replaces an open invitation to the same address. Requires an owner.
     ///
-    /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-invitations`, ``TooManyAttempts``, or a store error.
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-invitations`, or a store error.
     package func invite(
         _ email: String,
         as role: OrganizationRole,
@@ -50,11 +50,11 @@ package struct Teams: Sendable {
         let (number, secret): (TeamInvitationID, _) = (try await services.ids.mint(), secrets.random(16))
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             try await services.requireOwner(of: id, actor, txn)
+            try await txn.requireNotHidden(id)
             let open = try await txn.allRecords(TeamInvitation.self, under: TeamInvitation.keys(of: id)).map(\.record)
             let replaced = open.filter { FoldedAddress($0.email) == FoldedAddress(email) }
             guard open.count - replaced.count < Self.invitationLimit else { throw DomainError.tooManyInvitations }
             let now = try await txn.now()
-            try await Allowance.invitations(by: actor.user).require(at: now, txn)
             for old in replaced { try await txn.remove(old) }
             let new = TeamInvitation(number, to: id, email: email, role: role, by: actor, secret: secret, at: now)
             try await txn.insert(new)
@@ -70,7 +70,7 @@ package struct Teams: Sendable {
         }
     }
 
-    /// Returns the open invitations, oldest first. Requires an owner, because they hold their tokens.
+    /// Returns the open invitations, oldest first. Requires an owner, because they hold the caller's tokens.
     package func invitations(
         of id: OrganizationID,
         _ page: PageRequest,
@@ -80,7 +80,8 @@ package struct Teams: Sendable {
     > {
         let snapshot = try await services.database.snapshot()
         try await services.require(.owner, in: id, actor, snapshot)
-        return try await snapshot.records(under: TeamInvitation.keys(of: id), page)
+        let found: Page<Stored<TeamInvitation>> = try await snapshot.records(under: TeamInvitation.keys(of: id), page)
+        return found.map { Stored($0.record.copy(for: actor.user, secrets), version: $0.version) }
     }
 
     /// Withdraws an invitation, if it is still open. Requires an owner.
@@ -142,23 +143,27 @@ package struct Teams: Sendable {
     ) async throws -> TeamInvitation {
         guard let key = TeamInvitation.key(ofToken: token),
             let found = try await view.record(TeamInvitation.self, at: key)?.record,
-            found.hasToken(token), now < found.expiresAt, try await isAuthorized(found, operators, view)
+            now < found.expiresAt, try await !view.isHidden(found.organization)
         else { throw DomainError.invitationEnded }
-        return found
+        let holder = found.holder(ofToken: token)
+        let copy = found.copy(for: holder, secrets)
+        guard copy.hasToken(token), try await isAuthorized(found.inviter, found, operators, view),
+            try await isAuthorized(holder, found, operators, view)
+        else { throw DomainError.invitationEnded }
+        return copy
     }
 
-    /// Returns whether the inviter could still make the invitation. A kept token must not restore a lost right.
+    /// Returns whether a user could still make the invitation. A kept token must not restore a lost right.
     private func isAuthorized(
+        _ user: UserID,
         _ invitation: TeamInvitation,
         _ operators: any OperatorDirectory,
         _ view: some RecordView
     ) async throws -> Bool {
-        let inviter = invitation.inviter
-        guard try await !view.isBlocked(inviter) else { return false }
-        let user = try await view.user(inviter)
-        guard let roles = user?.roles ?? operators.roles(of: inviter) else { return false }
-        if invitation.isByAdmin, roles.contains(.admin) { return true }
-        return try await Organizations(services).role(of: inviter, in: invitation.organization, view) == .owner
+        guard try await !view.isBlocked(user), let roles = try await view.user(user)?.roles ?? operators.roles(of: user)
+        else { return false }
+        if roles.contains(.admin), invitation.isByAdmin || user != invitation.inviter { return true }
+        return try await view.presentRole(of: user, in: invitation.organization) == .owner
     }
 
     // MARK: Activity

@@ -48,6 +48,7 @@ package struct YearlyStatements: Sendable {
     ) async throws -> IdempotentResult {
         try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             try await services.require(.manager, in: id, actor, txn)
+            try await txn.requireNotHidden(id)
             let profile = try await txn.profile(of: id)
             try check(year, profile, isApproved: await txn.isApproved(id))
             let mailing = StatementMailing(id, year: year, startedAt: try await txn.now())

@@ -44,6 +44,7 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
         var content = MailContent()
         content.organization = organization
         if mail.notice.rawValue == Notices.offlineGiftReceipt.rawValue {
+            if try await mail.snapshot.isSuspended(organization) { return nil }
             let key = DonorKeys.gift(OfflineGiftID(mail.subject.id), of: organization)
             guard try await mail.snapshot.record(OfflineGift.self, at: key)?.record.isVoid == false else { return nil }
             content.documents = [MailDocument(kind: receiptDocument, id: mail.subject.id)]
@@ -51,7 +52,7 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
         }
         let key = DonorKeys.message(OrganizerMessageID(mail.subject.id), of: organization)
         guard let message = try await mail.snapshot.record(OrganizerMessage.self, at: key)?.record,
-            message.status != .stopped
+            message.status != .stopped, try await mail.snapshot.maySend(message)
         else { return nil }
         content.arguments["text"] = message.draft.text
         return content

@@ -15,7 +15,10 @@ public struct Event: Record, Hashable {
     public internal(set) var status: Status
     /// The creation time, or nil if the event was created by the commit that wrote this record.
     public internal(set) var made: Instant?
-    package internal(set) var isHiddenByAdmin = false
+    /// Whether an admin has hidden this event in particular.
+    package internal(set) var isHiddenItself = false
+    /// A copy of its organization's state, because donations and reservations do not read the organization.
+    package internal(set) var isHiddenWithOrganization = false
     /// Whether the event has not been published yet.
     package internal(set) var isDraft = false
     package internal(set) var picture: EventPicture?
@@ -78,10 +81,11 @@ public struct Event: Record, Hashable {
         status = try reader.choice(5)
         details = try reader.record(6)
         made = try reader.instant(ifPresent: 7)
-        isHiddenByAdmin = try reader.flag(ifPresent: 8) ?? false
+        isHiddenItself = try reader.flag(ifPresent: 8) ?? false
         isDraft = try reader.flag(ifPresent: 9) ?? false
         picture = try reader.record(ifPresent: 10)
         slugs = try reader.texts(11)
+        isHiddenWithOrganization = try reader.flag(ifPresent: 12) ?? false
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -92,10 +96,11 @@ public struct Event: Record, Hashable {
         writer.choice(5, status)
         writer.record(6, details)
         writer.instant(7, made)
-        writer.flag(8, isHiddenByAdmin ? true : nil)
+        writer.flag(8, isHiddenItself ? true : nil)
         writer.flag(9, isDraft ? true : nil)
         writer.record(10, picture)
         writer.texts(11, slugs)
+        writer.flag(12, isHiddenWithOrganization ? true : nil)
     }
 }
 
@@ -184,6 +189,8 @@ public struct EventDetails: Record, Hashable {
 extension Event {
     /// Whether only its organizers and admins see the event. It then takes no money.
     package var isHidden: Bool { isHiddenByAdmin || isDraft }
+
+    package var isHiddenByAdmin: Bool { isHiddenItself || isHiddenWithOrganization }
 
     /// The path of the event's main page.
     package var pagePath: String { details.starts == nil ? "/causes/\(id)" : "/events/\(id)" }

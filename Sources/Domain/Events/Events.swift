@@ -179,6 +179,7 @@ public struct Events: Sendable {
         return try await requests.run(key, .init(.event, id)) { txn in
             var event = new
             try await checkOrganizer(draft.owner, of: event, in: txn)
+            event.isHiddenWithOrganization = try await txn.isHidden(event.organizationID)
             if draft.derivesSlug, services.database.level >= .realMoney {
                 try await EventSlug.derive(for: &event, in: txn)
             }

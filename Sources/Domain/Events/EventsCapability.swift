@@ -5,7 +5,10 @@ package import KVStore
 
 /// Events, and their accounts as causes.
 package enum EventsCapability: NotificationProvider {
-    package static let templates = [Notices.eventHidden, Notices.eventShown, Notices.organizerApproved]
+    package static let templates = [
+        Notices.eventHidden, Notices.eventShown, Notices.organizerApproved, Notices.organizationHidden,
+        Notices.organizationShown,
+    ]
 
     package static func register(in registry: inout ServiceRegistry) {
         let organizers = registry[(any Organizers).self]

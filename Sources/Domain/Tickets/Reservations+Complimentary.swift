@@ -36,6 +36,7 @@ extension Reservations {
             if let receiver, try await !txn.userExists(receiver) {
                 throw DomainError.invalid("/userId", "unknown-user", "must be a user that exists")
             }
+            if event.isHiddenByAdmin { throw DomainError.hiddenEvent }
             guard event.status != .cancelled else { throw DomainError.salesClosed(event.status) }
             let now = try await txn.now()
             let items = try await take(draft, in: txn)

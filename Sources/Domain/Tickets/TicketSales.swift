@@ -30,6 +30,8 @@ struct TicketSales: Record, Hashable {
     var questions: TicketQuestions?
     /// The due time of the latest ``EventMoved``. Belongs to feature level 3.
     var moveAnnouncedAt: Instant?
+    /// Whether the holders must be told of a move once the event is shown again. Belongs to feature level 4.
+    var isMoveWithheld = false
     var unknownFields = UnknownFields()
 
     /// The size used if no limit is set. It exceeds anything that can be sold.
@@ -59,6 +61,7 @@ struct TicketSales: Record, Hashable {
         hasWaitlist = try reader.flag(ifPresent: 9) ?? false
         questions = try reader.record(ifPresent: 10)
         moveAnnouncedAt = try reader.instant(ifPresent: 11)
+        isMoveWithheld = try reader.flag(ifPresent: 12) ?? false
         isHidden = try reader.flag(ifPresent: 105) ?? false
     }
 
@@ -74,6 +77,7 @@ struct TicketSales: Record, Hashable {
         writer.flag(9, hasWaitlist ? true : nil)
         writer.record(10, questions)
         writer.instant(11, moveAnnouncedAt)
+        writer.flag(12, isMoveWithheld ? true : nil)
         writer.flag(105, isHidden ? true : nil)
     }
 }
@@ -112,7 +116,10 @@ extension Transaction {
         sales.isHidden = event.isHidden
         sales.capacity = event.details.capacity
         sales.ends = try await endOfSales(of: event)
+        let announcesMove = sales.isMoveWithheld && !event.isHiddenByAdmin
+        if announcesMove { sales.isMoveWithheld = false }
         put(sales, at: key)
+        if announcesMove { try await EventMoved.announce(event.id, at: now, in: self) }
         if delta != 0 { try change(places: delta, of: event.id, hasWaitlist: sales.hasWaitlist) }
         guard sales.hasWaitlist, delta > 0 || isOver else { return }
         try schedule(PlacesReturned(event.id, cause: 0), at: Home(of: event.id), due: now)

@@ -4,8 +4,11 @@ import NIOHTTP1
 struct OrganizerCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "organizer",
-        abstract: "Approve organizers for the start page.",
-        subcommands: [OrganizerList.self, OrganizerApprove.self, OrganizerUnapprove.self]
+        abstract: "Approve organizers for the start page, or hide them.",
+        subcommands: [
+            OrganizerList.self, OrganizerApprove.self, OrganizerUnapprove.self, OrganizerHide.self, OrganizerShow.self,
+            OrganizerHidden.self,
+        ]
     )
 }
 
@@ -82,6 +85,81 @@ struct OrganizerUnapprove: AsyncParsableCommand {
     func run() async throws {
         try await connection.withCluster { try await $0.post("unapprove", toOrganizer: organizer) }
         try Done(done: "\(organizer.onOneLine) is not approved").write(connection.output)
+    }
+}
+
+struct OrganizerHide: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "hide",
+        abstract: "Hide an organizer's pages, events, meetings and services.",
+        discussion: """
+            Its messages and invitations stop, and its owners are notified. No money moves.
+
+            EXAMPLES
+              galactl organizer hide amelie
+              galactl organizer hide 263882790666240
+            """
+    )
+
+    @Argument(help: "An organization ID, or a username or user ID for what that user organizes personally.")
+    var organizer: String
+    @OptionGroup var connection: ConnectionOptions
+
+    func run() async throws {
+        try await connection.withCluster { try await $0.post("hide", toOrganizer: organizer) }
+        try Done(done: "\(organizer.onOneLine) is hidden").write(connection.output)
+    }
+}
+
+struct OrganizerShow: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show",
+        abstract: "Make a hidden organizer public again.",
+        discussion: """
+            Whatever was hidden separately stays hidden.
+
+            EXAMPLES
+              galactl organizer show amelie
+              galactl organizer show 263882790666240
+            """
+    )
+
+    @Argument(help: "An organization ID, or a username or user ID for what that user organizes personally.")
+    var organizer: String
+    @OptionGroup var connection: ConnectionOptions
+
+    func run() async throws {
+        try await connection.withCluster { try await $0.post("show", toOrganizer: organizer) }
+        try Done(done: "\(organizer.onOneLine) is public").write(connection.output)
+    }
+}
+
+struct OrganizerHidden: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "hidden",
+        abstract: "List the hidden organizers.",
+        discussion: "EXAMPLE\n  galactl organizer hidden"
+    )
+
+    private struct Item: Codable {
+        let organizationId: String
+        let hiddenBy: String
+        let since: String
+    }
+
+    @OptionGroup var connection: ConnectionOptions
+
+    func run() async throws {
+        let items: [Item] = try await connection.withCluster {
+            try await $0.list("/v1/moderation/hidden-organizations")
+        }
+        guard connection.output == .table else { return try JSONOutput.write(["items": items]) }
+        Console.write(
+            Table(
+                ["ORGANIZATION", "HIDDEN BY", "SINCE"],
+                items.map { [$0.organizationId, $0.hiddenBy, $0.since] }
+            ).text
+        )
     }
 }
 

@@ -69,7 +69,7 @@ extension ProblemKind {
     static let shared = [
         badSignature, balanceLimit, capacityBelowSold, eventClosed, illegalTransition, insufficientFunds, notPaid,
         ownRole, paymentDeclined, refundTooLarge, tooManyUnsettled, unknownUser, upgradeNotFinished, usernameTaken,
-        wrongPassword, keyReused, inFlight, organizationNotApproved,
+        wrongPassword, keyReused, inFlight, organizationNotApproved, organizationHidden,
     ]
 }
 

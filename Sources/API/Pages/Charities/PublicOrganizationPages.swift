@@ -27,6 +27,7 @@ struct PublicOrganizationPages: PageGroup {
 
     private func identity(_ call: PageCall) async throws -> OrganizationIdentity {
         guard let identity = try await platform.profiles.find(call.part("slug")) else { throw Problem.notFound() }
+        try await platform.profiles.requireVisible(identity.id, to: try? call.actor())
         return identity
     }
 
@@ -107,6 +108,7 @@ struct PublicOrganizationPages: PageGroup {
     }
 
     @Sendable private func showLogo(_ call: PageCall) async throws -> PageReply {
+        try await platform.profiles.requireVisible(call.id("slug"), to: nil)
         let png = try await platform.profiles.logo(of: call.id("slug"))
         let caching = call.query["v"] == nil ? "no-cache" : "public, max-age=31536000, immutable"
         return .other(try Response(logo: png, cacheControl: caching, budget))

@@ -20,7 +20,7 @@ struct ModerationPages: PageGroup {
         [
             PageRoute("/console/moderation", for: .admins, keeping: ["q", "only"], show: showAll),
             PageRoute("/console/moderation/events/{event}", for: .admins, show: showOne, send: change),
-        ] + (users?.routes ?? [])
+        ] + OrganizationModerationPages(platform: platform).routes + (users?.routes ?? [])
     }
 
     // MARK: List
@@ -75,7 +75,9 @@ struct ModerationPages: PageGroup {
     private struct One: Sendable {
         let row: Row
         let owner: String
+        let organization: String
         let isHidden: Bool
+        let isHiddenWithOrganization: Bool
         let needsApproval: Bool
         let isApproved: Bool
         let isOpen: Bool
@@ -89,7 +91,9 @@ struct ModerationPages: PageGroup {
         let view = One(
             row: Self.row(reviewed),
             owner: event.owner.description,
-            isHidden: event.isHiddenByAdmin,
+            organization: event.organizationID.description,
+            isHidden: event.isHiddenItself,
+            isHiddenWithOrganization: event.isHiddenWithOrganization,
             needsApproval: platform.policy.listsApprovedOnly,
             isApproved: try await platform.events.isApproved(event.organizationID),
             isOpen: event.status == .open,
@@ -129,6 +133,7 @@ struct ModerationPages: PageGroup {
 struct ModerationNav: Sendable {
     enum Tab: Equatable {
         case events(Listing?)
+        case organizations
         case users
     }
 
@@ -139,7 +144,10 @@ struct ModerationNav: Sendable {
         if policy.listsApprovedOnly {
             tabs.append((.events(.awaitingApproval), "?only=awaiting-approval", "To approve"))
         }
-        tabs += [(.events(.hidden), "?only=hidden", "Hidden"), (.users, "/users", "Users")]
+        tabs += [
+            (.events(.hidden), "?only=hidden", "Hidden"), (.organizations, "/organizations", "Organizations"),
+            (.users, "/users", "Users"),
+        ]
         items = tabs.map { .init(address: "/console/moderation" + $0.path, text: $0.text, isCurrent: $0.0 == current) }
     }
 }

@@ -30,7 +30,8 @@ struct OrganizationProfileRoutes: RouteGroup {
                 for: .nobody,
                 reply: .value(Self.profile, .shared)
             ) { call in
-                try await profiles.details(of: call.id("id"))
+                try await profiles.requireVisible(call.id("id"), to: nil)
+                return try await profiles.details(of: call.id("id"))
             },
             Route(
                 .put("/v1/organizations/{id}/profile"),
@@ -61,7 +62,8 @@ struct OrganizationProfileRoutes: RouteGroup {
                     try Response(logo: bytes, cacheControl: "no-cache", context.budget)
                 }
             ) { call in
-                try await profiles.logo(of: call.id("id"))
+                try await profiles.requireVisible(call.id("id"), to: nil)
+                return try await profiles.logo(of: call.id("id"))
             },
             Route(
                 .put("/v1/organizations/{id}/logo"),

@@ -90,7 +90,10 @@ package struct StatementRoutes: RouteGroup {
                 key: .optional,
                 body: Self.chosenYear,
                 reply: .recorded(Self.mailing, statuses: [202]),
-                problems: [.organizationNotApproved, Self.mailedRecently, MailRoutes.noMailServer, .upgradeNotFinished]
+                problems: [
+                    .organizationNotApproved, .organizationHidden, Self.mailedRecently, MailRoutes.noMailServer,
+                    .upgradeNotFinished,
+                ]
             ) { call in
                 try await platform.statements
                     .mail(year: call.body, of: call.id("id"), call.actor(), once: call.key, answer: Self.started)

@@ -40,7 +40,7 @@ package struct TeamRoutes: RouteGroup {
                 key: .optional,
                 body: Self.invitee,
                 reply: .recorded(Self.invitation),
-                problems: [Self.tooManyInvitations, .upgradeNotFinished]
+                problems: [Self.tooManyInvitations, .organizationHidden, .upgradeNotFinished]
             ) { call in
                 let (email, role) = call.body
                 return try await teams.invite(email, as: role, to: call.id("id"), call.actor(), once: call.key) {
@@ -50,6 +50,7 @@ package struct TeamRoutes: RouteGroup {
             Route(
                 .get("/v1/organizations/{id}/invitations"),
                 "Lists an organization's open invitations. For its owners.",
+                details: "Each caller gets tokens of their own, which end with their right to invite.",
                 for: .users(foreign: 403),
                 reply: .page(Self.invitation.stored)
             ) { call in

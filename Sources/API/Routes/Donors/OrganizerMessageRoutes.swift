@@ -29,7 +29,10 @@ struct OrganizerMessageRoutes: RouteGroup {
                 bodyBytesLimit: 128 << 10,
                 body: OrganizerMessageSchemas.draft,
                 reply: .recorded(OrganizerMessageSchemas.message),
-                problems: [.organizationNotApproved, .noMailServer, .dailyLimitReached, .upgradeNotFinished]
+                problems: [
+                    .organizationNotApproved, .organizationHidden, .noMailServer, .dailyLimitReached,
+                    .upgradeNotFinished,
+                ]
             ) { call in
                 try await messages.send(
                     call.body,

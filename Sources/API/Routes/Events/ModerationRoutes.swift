@@ -3,7 +3,7 @@ package import Domain
 internal import HTTPTypes
 internal import KVStore
 
-/// Hiding events, approving organizers and blocking users.
+/// Hiding events and organizations, approving organizers and blocking users.
 struct ModerationRoutes: RouteGroup {
     static let title = "Moderation"
     static let about = """
@@ -25,7 +25,7 @@ struct ModerationRoutes: RouteGroup {
         policy = platform.policy
     }
 
-    var routes: [Route] { ofEvents + ofOrganizers + (users.map(ofUsers) ?? []) }
+    var routes: [Route] { ofEvents + ofOrganizers + ofHiddenOrganizations + (users.map(ofUsers) ?? []) }
 
     private var ofEvents: [Route] {
         [
@@ -101,6 +101,39 @@ struct ModerationRoutes: RouteGroup {
         ]
     }
 
+    private var ofHiddenOrganizations: [Route] {
+        [
+            Route(
+                .get("/v1/moderation/hidden-organizations"),
+                "Lists the hidden organizations.",
+                for: .admins,
+                reply: .page(Self.hidden.stored)
+            ) { call in
+                try await events.hiddenOrganizations(call.page, call.actor())
+            },
+            Route(
+                .post("/v1/organizations/{id}/hide"),
+                "Hides an organization with its pages, events, meetings and services, and stops its mail.",
+                details: "To hide what a user organizes personally, pass the user's ID. The owners are notified.",
+                for: .admins,
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await events.setHidden(true, organization: call.id("id"), call.actor())
+            },
+            Route(
+                .post("/v1/organizations/{id}/show"),
+                "Makes a hidden organization public again.",
+                details: "Whatever was hidden separately stays hidden.",
+                for: .admins,
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await events.setHidden(false, organization: call.id("id"), call.actor())
+            },
+        ]
+    }
+
     private func ofUsers(_ users: UserAccounts) -> [Route] {
         [
             Route(
@@ -114,7 +147,7 @@ struct ModerationRoutes: RouteGroup {
             Route(
                 .post("/v1/users/{id}/block"),
                 "Blocks a user: ends their sessions and refuses their logins.",
-                details: "Their recurring donations are skipped. Their events are not affected.",
+                details: "Whatever acts in their name stops. Their events stay public until they are hidden.",
                 for: .admins,
                 reply: .nothing,
                 problems: [.ownRole, .upgradeNotFinished]
@@ -152,6 +185,11 @@ struct ModerationRoutes: RouteGroup {
     private static let approval = ResponseSchema<OrganizerApproval>(
         "OrganizerApproval",
         [.id("organizationId") { $0.organization }, .id("approvedBy") { $0.admin }, .time("since") { $0.since }]
+    )
+
+    private static let hidden = ResponseSchema<HiddenOrganization>(
+        "HiddenOrganization",
+        [.id("organizationId") { $0.organization }, .id("hiddenBy") { $0.admin }, .time("since") { $0.since }]
     )
 
     private static let block = ResponseSchema<UserBlock>(

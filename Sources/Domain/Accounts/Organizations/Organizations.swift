@@ -140,7 +140,7 @@ public struct Organizations: Sendable {
             }
             if let known = members.first(where: { $0.user == user }) {
                 if role != .owner { try Self.requireOtherOwner(than: user, members) }
-                try await announce(RoleChanged(known, to: role, by: actor.user), transaction)
+                try await announce(RoleChanged(known, to: role, by: actor.user), among: members, transaction)
                 var changed = known
                 changed.role = role
                 try await transaction.save(changed, replacing: known)
@@ -155,7 +155,7 @@ public struct Organizations: Sendable {
             var new = Membership(organization: id, user: user, role: role, since: try await transaction.now())
             if services.database.level >= .realMoney, user != actor.user { new.addedBy = actor.user }
             try await transaction.save(new, replacing: nil)
-            try await announce(RoleChanged(added: new, by: actor.user), transaction)
+            try await announce(RoleChanged(added: new, by: actor.user), among: members, transaction)
             return new
         }.value
     }
@@ -172,7 +172,7 @@ public struct Organizations: Sendable {
             let members = try await transaction.members(of: id)
             guard let member = members.first(where: { $0.user == user }) else { return }
             if actor.user != user || member.addedBy == nil { try Self.requireOtherOwner(than: user, members) }
-            try await announce(RoleChanged(member, to: nil, by: actor.user), transaction)
+            try await announce(RoleChanged(member, to: nil, by: actor.user), among: members, transaction)
             try await log(actor.user == user ? .memberLeft : .memberRemoved, of: user, in: id, actor, transaction)
             try await transaction.remove(member)
         }
@@ -200,7 +200,7 @@ public struct Organizations: Sendable {
         try await transaction.save(member, replacing: known)
         let change =
             known.map { RoleChanged($0, to: member.role, by: inviter) } ?? RoleChanged(added: member, by: inviter)
-        try await announce(change, transaction)
+        try await announce(change, among: members, transaction)
         return member
     }
 
@@ -216,9 +216,22 @@ public struct Organizations: Sendable {
         try await services.recordActivity(action, by: actor.user, for: id, subject: member.rawValue, in: transaction)
     }
 
-    private func announce(_ change: RoleChanged, _ transaction: Transaction) async throws(TransactionError) {
-        guard services.database.level >= .realMoney, change.isPromotion || change.isDismissal else { return }
+    /// - Parameter members: The members before the change.
+    private func announce(
+        _ change: RoleChanged,
+        among members: [Membership],
+        _ transaction: Transaction
+    ) async throws(TransactionError) {
         var change = change
+        if services.database.level >= .endedRights {
+            guard change.isPromotion || change.isDismissal || change.endsOwnership || change.newRole == nil else {
+                return
+            }
+            let concerned = members.filter { $0.role == .owner || ($0.user == change.user && !change.isPromotion) }
+            change.witnesses = concerned.filter { $0.addedBy == nil }.map(\.user)
+        } else {
+            guard services.database.level >= .realMoney, change.isPromotion || change.isDismissal else { return }
+        }
         change.revision = try await transaction.startTimestamp().rawValue
         try transaction.schedule(change, at: Home(of: change.organization), due: services.now)
     }

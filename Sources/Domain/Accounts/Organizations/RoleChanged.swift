@@ -11,6 +11,9 @@ package struct RoleChanged: Job {
     let oldRole: OrganizationRole?
     /// Nil if the user was removed.
     package let newRole: OrganizationRole?
+    /// Those who are notified even if they have left by then: the owners before the change, and the user if they lose a
+    /// role. It omits members who never accepted. Belongs to feature level 4.
+    package internal(set) var witnesses: [UserID] = []
     /// Distinguishes changes that are due at the same time. Stored only in the job's key.
     package internal(set) var revision: UInt64 = 0
     package var subject: UInt64 { user.rawValue }
@@ -20,6 +23,7 @@ package struct RoleChanged: Job {
     package var isPromotion: Bool { (newRole ?? .member) > (oldRole ?? .member) }
     /// Whether the user can no longer act for the organization.
     package var isDismissal: Bool { (oldRole ?? .member) >= .manager && (newRole ?? .member) < .manager }
+    package var endsOwnership: Bool { oldRole == .owner && newRole != .owner }
 
     init(added member: Membership, by actor: UserID) {
         (organization, user, self.actor) = (member.organization, member.user, actor)
@@ -37,6 +41,7 @@ package struct RoleChanged: Job {
         actor = try reader.id(3)
         oldRole = try reader.choice(ifPresent: 4)
         newRole = try reader.choice(ifPresent: 5)
+        witnesses = try reader.numbers(6).map { UserID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -45,5 +50,6 @@ package struct RoleChanged: Job {
         writer.id(3, actor)
         writer.choice(4, oldRole)
         writer.choice(5, newRole)
+        writer.numbers(6, witnesses.map(\.rawValue))
     }
 }

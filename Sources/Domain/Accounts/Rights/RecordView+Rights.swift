@@ -21,6 +21,13 @@ extension RecordView {
         return role
     }
 
+    /// Returns the organizations whose records a user's export may show, including their personal one.
+    ///
+    /// It ignores a block, which does not end the right to an export. An admin then makes it.
+    package func exportableOrganizations(of user: UserID) async throws(TransactionError) -> Set<OrganizationID> {
+        Set(try await memberships(of: user).filter { $0.role >= .manager }.map(\.organization) + [.personal(user)])
+    }
+
     package func isHidden(_ organization: OrganizationID) async throws(TransactionError) -> Bool {
         try await get(HiddenOrganization.key(organization).bytes) != nil
     }

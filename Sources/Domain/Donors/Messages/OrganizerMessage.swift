@@ -24,7 +24,7 @@ package struct OrganizerMessage: Record, Hashable {
         case waiting = 2
         /// All mails are handed to the mail queue.
         case sent = 3
-        /// The organization lost its approval, or an organizer stopped it.
+        /// Its author could no longer send it, or an organizer stopped it.
         case stopped = 4
 
         package var name: String { "\(self)" }

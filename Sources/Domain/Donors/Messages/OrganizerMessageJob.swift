@@ -65,7 +65,7 @@ extension OrganizerMessages {
         var message = stored.record
         var batch: [(recipient: Recipient, marker: DomainKey)] = []
         let allowance = Allowance.mails(of: organization, perDay: context.settings[.organizerMailsPerDay])
-        if try await snapshot.isApproved(organization) {
+        if try await snapshot.maySend(message) {
             let (found, next) = try await recipients(of: message, snapshot)
             let unsent = try await unsent(found, job, snapshot)
             let remaining = try await allowance.remaining(at: run.now, snapshot)

@@ -47,7 +47,10 @@ package struct OrganizerMessages: Sendable {
         return try await Requests(context.services).run(key, RequestSubject(.organizerMessage, id)) { txn in
             try await context.authorize(user, for: organization, in: txn)
             try draft.validate()
-            if let event = draft.event { _ = try await context.event(event, of: organization, in: txn) }
+            try await txn.requireNotHidden(organization)
+            if let event = draft.event, try await context.event(event, of: organization, in: txn).isHiddenByAdmin {
+                throw DomainError.hiddenEvent
+            }
             guard try await txn.isApproved(organization) else { throw DomainError.organizationNotApproved }
             try context.requireMail()
             let now = try await txn.now()
@@ -114,6 +117,13 @@ package struct OrganizerMessages: Sendable {
 }
 
 extension RecordView {
+    /// Returns whether a message's author could still send it.
+    func maySend(_ message: OrganizerMessage) async throws -> Bool {
+        if let id = message.draft.event, try await event(id)?.isHiddenByAdmin == true { return false }
+        guard try await isApproved(message.organization) else { return false }
+        return try await mayPublish(message.author, for: message.organization)
+    }
+
     fileprivate func organizerMessage(
         _ id: OrganizerMessageID,
         of organization: OrganizationID

@@ -51,15 +51,10 @@ extension Events {
         let committed = try await services.database.transact { txn -> (event: Event, unchangedAt: Timestamp?) in
             let stored = try await find(id, in: txn)
             var event = stored.record
-            guard event.isHiddenByAdmin != isHidden else { return (event, stored.version) }
-            event.isHiddenByAdmin = isHidden
-            event.made = event.made ?? stored.version.instant
-            try await txn.save(event, replacing: stored.record)
-            for home in try await txn.homes(of: id).all {
-                let marker = EventKeys.openCause(id, event.currency, in: home)
-                if event.acceptsDonations { txn.put(EventKeys.open, at: marker.bytes) } else { txn.delete(marker) }
-            }
-            try await notifyObservers(of: event, previousStatus: event.status, in: txn)
+            guard event.isHiddenItself != isHidden else { return (event, stored.version) }
+            event.isHiddenItself = isHidden
+            try await saveVisibility(of: &event, replacing: stored, in: txn)
+            if event.isHiddenWithOrganization { return (event, nil) }
             try await txn.notifyOwners(
                 of: event.organizationID,
                 isHidden ? Notices.eventHidden : Notices.eventShown,
@@ -70,6 +65,16 @@ extension Events {
             return (event, nil)
         }
         return Stored(committed.value.event, version: committed.value.unchangedAt ?? committed.timestamp)
+    }
+
+    func saveVisibility(of event: inout Event, replacing stored: Stored<Event>, in txn: Transaction) async throws {
+        event.made = event.made ?? stored.version.instant
+        try await txn.save(event, replacing: stored.record)
+        for home in try await txn.homes(of: event.id).all {
+            let marker = EventKeys.openCause(event.id, event.currency, in: home)
+            if event.acceptsDonations { txn.put(EventKeys.open, at: marker.bytes) } else { txn.delete(marker) }
+        }
+        try await notifyObservers(of: event, previousStatus: event.status, in: txn)
     }
 
     // MARK: Approvals

@@ -77,4 +77,59 @@ extension Notices {
             ),
         ]
     )
+
+    static let organizationHidden = Notice(
+        114,
+        "organization-hidden",
+        .account,
+        [
+            .english: .init(
+                "Organizer {organization} was hidden",
+                "An administrator has hidden the organizer {organization}. Its pages, events, meetings and "
+                    + "services are not public, and it sends no messages. Contact the people who run this site."
+            ),
+            .german: .init(
+                "Veranstalter {organization} wurde ausgeblendet",
+                "Die Administration hat den Veranstalter {organization} ausgeblendet. Seine Seiten, "
+                    + "Veranstaltungen, Treffen und Dienste sind nicht öffentlich, und er versendet keine "
+                    + "Nachrichten. Wenden Sie sich an die Betreiber dieser Website."
+            ),
+            .spanish: .init(
+                "Se ha ocultado al organizador {organization}",
+                "La administración ha ocultado al organizador {organization}. Sus páginas, eventos, reuniones "
+                    + "y servicios no son públicos, y no envía mensajes. Contacte con los responsables de este "
+                    + "sitio."
+            ),
+            .french: .init(
+                "L'organisateur {organization} a été masqué",
+                "L'administration a masqué l'organisateur {organization}. Ses pages, événements, réunions et "
+                    + "services ne sont plus publics, et il n'envoie plus de messages. Contactez les responsables "
+                    + "de ce site."
+            ),
+        ]
+    )
+
+    static let organizationShown = Notice(
+        115,
+        "organization-shown",
+        .account,
+        [
+            .english: .init(
+                "Organizer {organization} is visible again",
+                "An administrator has made the organizer {organization} visible again."
+            ),
+            .german: .init(
+                "Veranstalter {organization} ist wieder sichtbar",
+                "Die Administration hat den Veranstalter {organization} wieder sichtbar gemacht."
+            ),
+            .spanish: .init(
+                "El organizador {organization} vuelve a ser visible",
+                "La administración ha vuelto a mostrar al organizador {organization}."
+            ),
+            .french: .init(
+                "L'organisateur {organization} est de nouveau visible",
+                "L'administration a rendu l'organisateur {organization} de nouveau visible."
+            ),
+        ]
+    )
 }

@@ -1,7 +1,7 @@
 /// Notifications that let an organization's owners notice access that they did not intend. They name users by id, as
 /// the member list does.
 extension Notices {
-    static let forOwners = [managerAdded, ownerAdded, webhookAdded, webhookPaused]
+    static let forOwners = [managerAdded, ownerAdded, webhookAdded, webhookPaused, ownerRemoved, roleEnded]
 
     static let managerAdded = Notice(
         105,
@@ -116,6 +116,58 @@ extension Notices {
                 "Un webhook a été suspendu",
                 "Le webhook {url} a été configuré par le compte {user}, qui n'est plus gestionnaire. Si vous en"
                     + " avez encore besoin, remplacez sa clé et réactivez-le."
+            ),
+        ]
+    )
+
+    static let ownerRemoved = Notice(
+        112,
+        "owner-removed",
+        .account,
+        [
+            .english: .init(
+                "An owner of {organization} was removed",
+                "User {user} is no longer an owner of {organization}. User {actor} made this change. If this "
+                    + "is not intended, contact the people who run this site."
+            ),
+            .german: .init(
+                "Ein Eigentümer von {organization} wurde entfernt",
+                "Konto {user} ist nicht mehr Eigentümer von {organization}. Konto {actor} hat das geändert. "
+                    + "Wenn das nicht gewollt ist, wenden Sie sich an die Betreiber dieser Website."
+            ),
+            .spanish: .init(
+                "Se ha retirado a un propietario de {organization}",
+                "La cuenta {user} ya no es propietaria de {organization}. La cuenta {actor} ha hecho este "
+                    + "cambio. Si no es lo previsto, contacte con los responsables de este sitio."
+            ),
+            .french: .init(
+                "Un propriétaire de {organization} a été retiré",
+                "Le compte {user} n'est plus propriétaire de {organization}. Le compte {actor} a fait ce "
+                    + "changement. Si ce n'est pas voulu, contactez les responsables de ce site."
+            ),
+        ]
+    )
+
+    static let roleEnded = Notice(
+        113,
+        "role-ended",
+        .account,
+        [
+            .english: .init(
+                "Your role in {organization} has ended",
+                "User {actor} has removed you from {organization}, or lowered your role."
+            ),
+            .german: .init(
+                "Ihre Rolle bei {organization} ist beendet",
+                "Konto {actor} hat Sie aus {organization} entfernt oder Ihre Rolle herabgestuft."
+            ),
+            .spanish: .init(
+                "Su función en {organization} ha terminado",
+                "La cuenta {actor} le ha retirado de {organization} o ha reducido su función."
+            ),
+            .french: .init(
+                "Votre rôle dans {organization} a pris fin",
+                "Le compte {actor} vous a retiré de {organization} ou a réduit votre rôle."
             ),
         ]
     )

@@ -11,9 +11,11 @@ extension Transaction {
         _ notice: Notice,
         about topic: NoticeSubject,
         facts: [NoticeArgument],
+        except notified: [UserID] = [],
         at now: Instant
     ) async throws {
-        let job = OwnersFanOut(organization, OwnerMessage(notice, about: topic, facts))
+        var job = OwnersFanOut(organization, OwnerMessage(notice, about: topic, facts))
+        job.notified = notified
         try await schedule(job, inLine: organization.rawValue, at: Home(of: organization), due: now)
     }
 
@@ -74,6 +76,8 @@ struct OwnersFanOut: Job {
     static let kind = JobKind(106, "owner-notices")
     let organization: OrganizationID
     let message: OwnerMessage
+    /// The owners who have got the message in another way. Belongs to feature level 4.
+    var notified: [UserID] = []
     var subject: UInt64 { organization.rawValue }
     var unknownFields = UnknownFields()
 
@@ -85,11 +89,13 @@ struct OwnersFanOut: Job {
     init(from reader: inout RecordReader) throws(RecordError) {
         organization = try reader.id(1)
         message = try reader.record(2)
+        notified = try reader.numbers(3).map { UserID($0) }
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, organization)
         writer.record(2, message)
+        writer.numbers(3, notified.map(\.rawValue))
     }
 
     static func handler() -> JobHandler {
@@ -99,9 +105,10 @@ struct OwnersFanOut: Job {
             let owners =
                 members.isEmpty
                 ? [UserID(job.organization.rawValue)] : members.filter { $0.role == .owner }.map(\.user)
+            let recipients = try await run.snapshot.unblocked(owners.filter { !job.notified.contains($0) })
             let revision = try await run.mint(1)[0]
             return { txn in
-                for owner in owners {
+                for owner in recipients {
                     let notification = OwnerNotification(owner, job.message, revision: revision)
                     try txn.schedule(notification, at: Home(of: owner), due: run.now)
                 }

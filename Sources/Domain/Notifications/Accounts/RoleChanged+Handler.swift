@@ -3,30 +3,33 @@ internal import DomainCore
 internal import KVStore
 
 extension RoleChanged {
-    /// Notifies the owners of a new manager, and pauses the webhooks of a former one.
+    /// Announces the change, and pauses the webhooks of a former manager.
     static func handler() -> JobHandler {
         JobHandler.commit(RoleChanged.self) { job, run in
-            { txn in
-                if job.isPromotion { try await job.announce(at: run.now, in: txn) }
+            let witnesses = try await run.snapshot.unblocked(job.witnesses)
+            let revision = witnesses.isEmpty ? 0 : try await run.mint(1)[0]
+            return { txn in
+                try await job.announce(to: witnesses, revision: revision, at: run.now, in: txn)
                 if job.isDismissal { try await job.pauseWebhooks(at: run.now, in: txn) }
             }
         }
     }
 
-    private func announce(at now: Instant, in txn: Transaction) async throws {
-        guard let name = try await txn.organization(organization)?.name else {
-            return
+    private func announce(to witnesses: [UserID], revision: UInt64, at now: Instant, in txn: Transaction) async throws {
+        guard let name = try await txn.organization(organization)?.name else { return }
+        let topic = NoticeSubject("organization", organization.rawValue)
+        let facts = [
+            NoticeArgument("organization", .text(name)), NoticeArgument("user", .text(user.description)),
+            NoticeArgument("actor", .text(actor.description)),
+        ]
+        if isPromotion || (endsOwnership && txn.level >= .endedRights) {
+            let notice =
+                endsOwnership ? Notices.ownerRemoved : newRole == .owner ? Notices.ownerAdded : Notices.managerAdded
+            try txn.notify(witnesses, notice, about: topic, facts: facts, revision: revision, at: now)
+            try await txn.notifyOwners(of: organization, notice, about: topic, facts: facts, except: witnesses, at: now)
+        } else if user != actor, witnesses.contains(user) {
+            try txn.notify([user], Notices.roleEnded, about: topic, facts: facts, revision: revision, at: now)
         }
-        try await txn.notifyOwners(
-            of: organization,
-            newRole == .owner ? Notices.ownerAdded : Notices.managerAdded,
-            about: NoticeSubject("organization", organization.rawValue),
-            facts: [
-                NoticeArgument("organization", .text(name)), NoticeArgument("user", .text(user.description)),
-                NoticeArgument("actor", .text(actor.description)),
-            ],
-            at: now
-        )
     }
 
     private func pauseWebhooks(at now: Instant, in txn: Transaction) async throws {

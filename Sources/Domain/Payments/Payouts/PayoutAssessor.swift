@@ -67,7 +67,10 @@ struct PayoutAssessor: Sendable {
 
     private func standing(of event: Event, for payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks: [PayoutRisk] = []
-        if try await !organizers.mayOrganize(payout.requester, event, in: snapshot) {
+        // A blocked user has no role either, which is a risk of its own.
+        if try await !organizers.mayOrganize(payout.requester, event, in: snapshot),
+            try await !snapshot.isBlocked(payout.requester)
+        {
             risks.append(PayoutRisk(.requesterRemoved, "The requester no longer manages this event."))
         }
         if event.isHiddenByAdmin { risks.append(PayoutRisk(.eventHidden, "An administrator has hidden this event.")) }

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainEvents
 internal import DomainNotifications
@@ -139,10 +140,20 @@ struct EventMoved: Job {
         try txn.schedule(EventMoved(event), at: Home(of: event), due: due)
     }
 
+    private func withhold(in txn: Transaction) async throws(TransactionError) {
+        let key = TicketKeys.sales(of: event)
+        guard txn.level >= .endedRights, var sales = try await txn.record(TicketSales.self, at: key)?.record else {
+            return
+        }
+        sales.isMoveWithheld = true
+        txn.put(sales, at: key)
+    }
+
     static func handler() -> JobHandler {
         JobHandler.commit(EventMoved.self) { job, run in
             let (holders, next) = try await run.snapshot.ticketHolders(of: job.event, after: job.after)
             return { txn in
+                if try await txn.requiredEvent(job.event).isHiddenByAdmin { return try await job.withhold(in: txn) }
                 for user in holders {
                     try TicketNews(.moved, of: job.event, for: user, about: user).schedule(at: run.now, in: txn)
                 }

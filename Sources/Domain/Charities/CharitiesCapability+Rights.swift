@@ -1,0 +1,13 @@
+package import DomainAccounts
+package import DomainCore
+
+extension CharitiesCapability: RightsProvider {
+    package static let grants = [
+        Grant("team-invitations", endsWith: [.block, .removal, .hiding], jobs: [TeamInvitationJob.kind]),
+        Grant("organization-pages", endsWith: [.block, .hiding]),
+        Grant("income-digests", endsWith: [.block, .removal], jobs: [OrganizerDigest.kind]),
+        Grant("statement-mailings", endsWith: [.hiding], jobs: [StatementMailingStep.kind]),
+    ]
+
+    package static let unconditionalJobs: [JobKind] = []
+}

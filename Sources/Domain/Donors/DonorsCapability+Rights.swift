@@ -1,0 +1,11 @@
+package import DomainAccounts
+package import DomainCore
+
+extension DonorsCapability: RightsProvider {
+    package static let grants = [
+        Grant("organizer-messages", endsWith: [.block, .removal, .hiding], jobs: [OrganizerMessageJob.kind]),
+        Grant("offline-receipts", endsWith: [.hiding], jobs: [OfflineReceiptJob.kind]),
+    ]
+
+    package static let unconditionalJobs: [JobKind] = [ImportJob.kind, ImportExpiry.kind]
+}

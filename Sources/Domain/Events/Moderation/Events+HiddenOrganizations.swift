@@ -1,0 +1,66 @@
+package import DomainAccounts
+package import DomainCore
+internal import DomainNotifications
+internal import KVStore
+
+extension Events {
+    /// Each event has a marker in up to 64 homes.
+    private static let sweepPageSize = 5
+
+    /// Hides an organization, or a user's personal one, or shows it again. Notifies its owners. Requires an admin.
+    ///
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
+    package func setHidden(_ isHidden: Bool, organization id: OrganizationID, _ actor: Actor) async throws {
+        try actor.require(.admin)
+        _ = try await services.database.transact { txn in
+            let name = try await txn.organization(id)?.name
+            if name == nil, try await !txn.userExists(UserID(id.rawValue)), try await !txn.isHidden(id) {
+                throw DomainError.notFound
+            }
+            guard try await txn.setHidden(isHidden, id, by: actor.user, at: services.now) else { return }
+            try await txn.notifyOwners(
+                of: id,
+                isHidden ? Notices.organizationHidden : Notices.organizationShown,
+                about: NoticeSubject("organization", id.rawValue),
+                facts: [NoticeArgument("organization", .text(name ?? id.description))],
+                at: services.now
+            )
+        }
+    }
+
+    /// Lists the hidden organizations in the order of their ids. Requires an admin.
+    package func hiddenOrganizations(
+        _ page: PageRequest,
+        _ actor: Actor
+    ) async throws -> Page<Stored<HiddenOrganization>> {
+        try actor.require(.admin)
+        return try await services.database.snapshot().records(under: HiddenOrganization.all, page)
+    }
+
+    /// Copies an organization's state to its events. A new event reads that state in the commit that creates it.
+    var hidingSweep: RightsSweep {
+        RightsSweep("events") { holder, cursor, run in
+            guard case .organization(let id) = holder else { return nil }
+            let page = try await run.snapshot.events(of: [id], PageRequest(limit: Self.sweepPageSize, after: cursor))
+            let events = page.items.map(\.record.id)
+            return ({ try await copyVisibility(of: id, to: events, in: $0) }, page.next)
+        }
+    }
+
+    private func copyVisibility(of organization: OrganizationID, to events: [EventID], in txn: Transaction) async throws
+    {
+        let isHidden = try await txn.isHidden(organization)
+        for id in events {
+            let stored = try await find(id, in: txn)
+            var event = stored.record
+            guard event.isHiddenWithOrganization != isHidden else { continue }
+            event.isHiddenWithOrganization = isHidden
+            try await saveVisibility(of: &event, replacing: stored, in: txn)
+        }
+    }
+}
+
+extension DomainError {
+    /// The request would mail somebody about an event that an admin has hidden.
+    package static let hiddenEvent = DomainError.invalid("/eventId", "hidden-event", "must not be a hidden event")
+}

@@ -1,0 +1,16 @@
+package import DomainAccounts
+package import DomainCore
+
+extension NotificationsCapability: RightsProvider {
+    package static let grants = [
+        Grant("webhooks", endsWith: [.block, .removal], jobs: [WebhookLane.kind]),
+        Grant("owner-notices", endsWith: [.block, .removal], jobs: [OwnersFanOut.kind]),
+    ]
+
+    package static let unconditionalJobs: [JobKind] = [
+        PhoneCodeRequested.kind, GuestSignInRequested.kind, MembersFanOut.kind, OwnerNotification.kind,
+        PasswordResetGranted.kind, PasswordResetCleanup.kind, AccountMailLane.kind, MailLane.kind, TextMessageLane.kind,
+        PushLane.kind, WebPushLane.kind, UrgentLane.kind, UrgentWebPushLane.kind, AddressMailJob.kind,
+        WebhookDisabled.kind, WebhookDisabledNotification.kind, WebhookDispatch.kind,
+    ]
+}

@@ -1,0 +1,16 @@
+package import DomainAccounts
+package import DomainCore
+
+extension TicketsCapability: RightsProvider {
+    package static let grants = [
+        Grant("ticket-sales", endsWith: [.hiding]),
+        Grant("ticket-announcements", endsWith: [.hiding], jobs: [EventMoved.kind]),
+    ]
+
+    package static let unconditionalJobs: [JobKind] = [
+        AddedGiftStep.kind, PurchaseCardDeletion.kind, ListPendingTickets.kind, RelistTickets.kind, TicketNews.kind,
+        PlacesReturned.kind, HoldExpiry.kind, FreePlacesHeld.kind, ReservationCancelled.kind,
+        ReservationCancelled.fanOut, TicketsRefunded.kind, TicketTransferred.kind, PlacesOffered.kind,
+        TicketCheckedIn.kind, TicketsBought.kind,
+    ]
+}
