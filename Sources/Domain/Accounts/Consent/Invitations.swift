@@ -1,0 +1,81 @@
+package import DomainCore
+package import KVStore
+
+/// A record that names a user who has not yet agreed to it.
+package struct Invitation: Hashable, Sendable {
+    package enum Kind: String, Hashable, Sendable, CaseIterable {
+        case membership
+        case engagement
+        case meeting
+        case ticket
+    }
+
+    /// The id of the meeting or the ticket, or else of the organization.
+    package let subject: UInt64
+    package let organization: OrganizationID
+    /// The name of the meeting or the event, or else of the organization.
+    package let title: String
+
+    package init(to subject: some Identifier, of organization: OrganizationID, title: String) {
+        self.subject = subject.rawValue
+        self.organization = organization
+        self.title = title
+    }
+}
+
+/// The invitations of one kind. Each is stored in the record that names the user.
+package protocol InvitationSource: Sendable {
+    /// Returns a user's open invitations. A page may be empty although more follow.
+    func invitations(of user: UserID, _ page: PageRequest, in snapshot: Snapshot) async throws -> Page<Invitation>
+
+    /// Accepting again changes nothing.
+    ///
+    /// - Throws: `not-found` unless the subject names the caller, `upgrade-not-finished`, or a store error.
+    func accept(_ subject: UInt64, _ actor: Actor) async throws
+
+    /// Does nothing unless the caller has an open invitation to the subject, so it is safe to repeat.
+    func decline(_ subject: UInt64, _ actor: Actor) async throws
+}
+
+/// A capability in which an organization can name a user without asking them.
+package protocol InvitationProvider: Capability {
+    static var invitationKind: Invitation.Kind { get }
+
+    static func invitationSource(_ registry: ServiceRegistry) -> any InvitationSource
+}
+
+/// Lists, accepts and declines the invitations of all capabilities.
+package struct Invitations: Sendable {
+    private let services: Services
+    private let sources: [Invitation.Kind: any InvitationSource]
+
+    package init(_ registry: ServiceRegistry) {
+        services = registry.services
+        let providers = registry.capabilities.compactMap { $0 as? any InvitationProvider.Type }
+        sources = Dictionary(uniqueKeysWithValues: providers.map { ($0.invitationKind, $0.invitationSource(registry)) })
+    }
+
+    package var kinds: [Invitation.Kind] { Invitation.Kind.allCases.filter { sources[$0] != nil } }
+
+    package func list(_ kind: Invitation.Kind, of user: UserID, _ page: PageRequest) async throws -> Page<Invitation> {
+        let (source, snapshot) = (try source(of: kind), try await services.database.snapshot())
+        let all = ListCursor(after: page.after) { try await source.invitations(of: user, $0, in: snapshot) }
+        return try await all.collect(limit: page.limit)
+    }
+
+    package func source(of kind: Invitation.Kind) throws(DomainError) -> any InvitationSource {
+        guard let source = sources[kind] else { throw .notFound }
+        return source
+    }
+}
+
+extension Page {
+    /// Returns the invitations among a page's items.
+    package func invitations(_ invitation: (Item) async throws -> Invitation?) async rethrows -> Page<Invitation> {
+        var found: [(item: Invitation, place: [UInt8])] = []
+        for (item, place) in zip(items, places) {
+            if let open = try await invitation(item) { found.append((open, place)) }
+        }
+        return Page<Invitation>(items: found.map(\.item), places: found.map(\.place), next: next)
+    }
+}

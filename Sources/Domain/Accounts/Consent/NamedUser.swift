@@ -1,0 +1,68 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// Tickets and engagements store that their user has accepted them.
+    package static let consent: FeatureLevel = 4
+}
+
+/// Whether a user has agreed to a record that names them.
+package enum Consent: String, Hashable, Sendable, CaseIterable {
+    /// Somebody else named the user, who has neither accepted nor acted since.
+    case invited
+    case accepted
+}
+
+/// A user as an organization's record names them, for example as a member or a ticket holder.
+///
+/// Anybody can found an organization and name any user in it, so an id alone entitles it to nothing.
+package struct NamedUser: Hashable, Sendable {
+    package let id: UserID
+    package let consent: Consent
+
+    package init(_ id: UserID, _ consent: Consent) {
+        self.id = id
+        self.consent = consent
+    }
+
+    /// A user whose own request made the record: a donor who is not anonymous, a buyer, a requester or an author.
+    package static func acting(_ id: UserID) -> NamedUser { NamedUser(id, .accepted) }
+
+    /// Reads something personal about the user for the organization. Returns nil, without reading, if they are invited.
+    ///
+    /// Every name, address and position that an organization learns passes through this function.
+    package func disclose<Value>(_ read: (UserID) -> Value?) -> Value? { consent == .accepted ? read(id) : nil }
+}
+
+/// What an organization may know about a named user.
+package struct DisclosedUser: Hashable, Sendable {
+    package let id: UserID
+    package let consent: Consent
+    /// Nil if the user is invited, erased or an operator. So is ``email``.
+    package let name: String?
+    package let email: String?
+
+    fileprivate init(_ named: NamedUser, _ account: User?) {
+        (id, consent) = (named.id, named.consent)
+        (name, email) = (account?.profile.name, account?.profile.email)
+    }
+
+    /// The name, or an English placeholder.
+    package var label: String { name ?? (consent == .invited ? "User \(id)" : "A former user") }
+}
+
+extension RecordView {
+    package func disclose(_ named: NamedUser) async throws(TransactionError) -> DisclosedUser {
+        guard let key = named.disclose(DomainKey.user) else { return DisclosedUser(named, nil) }
+        return DisclosedUser(named, try await record(at: key)?.record)
+    }
+}
+
+extension Snapshot {
+    /// Returns one element per argument, in order. Each account is read once.
+    package func disclose(_ named: [NamedUser]) async throws(TransactionError) -> [DisclosedUser] {
+        let ids = Set(named.compactMap { $0.disclose { $0 } }).sorted()
+        let accounts = Dictionary(uniqueKeysWithValues: try await users(ids).compactMap(\.self).map { ($0.id, $0) })
+        return named.map { user in DisclosedUser(user, user.disclose { accounts[$0] }) }
+    }
+}
