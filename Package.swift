@@ -8,7 +8,7 @@ let capabilities: [Target] = [
     .capability("Calendar"),
     .capability("Configuration"),
     .capability("Accounts"),
-    .capability("Notifications", uses: ["Accounts"]),
+    .capability("Notifications", uses: ["Accounts", "Configuration"]),
     .capability("Ledger"),
     .capability("Events", uses: ["Accounts", "Ledger", "Notifications"]),
     .capability("Payments", uses: ["Accounts", "Events", "Ledger", "Notifications"]),

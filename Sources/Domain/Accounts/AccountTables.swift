@@ -32,6 +32,7 @@ extension Table {
 extension AccountsCapability {
     package static let tables: [any DeclaredTables] = [
         User.table, Membership.table, UserBlock.table, HiddenOrganization.table,
+        StorageCharge.files, StorageCharge.sums,
         TableDeclaration(
             .credentials,
             "credentials",

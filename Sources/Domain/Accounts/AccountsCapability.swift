@@ -7,7 +7,7 @@ package enum AccountsCapability: Capability {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [AddressRule(), UserBlockRule(), ErasureRule()]
+        [AddressRule(), UserBlockRule(), ErasureRule(), StorageUsageRule()]
     }
 
     package static let requestSubjects = [

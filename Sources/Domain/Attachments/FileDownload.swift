@@ -1,5 +1,5 @@
 internal import DomainCore
-internal import KVStore
+package import KVStore
 
 /// A file's content at one snapshot, so that a deletion does not interrupt a download.
 package struct FileDownload: Sendable {
@@ -16,5 +16,15 @@ package struct FileDownload: Sendable {
         guard let part = try await snapshot.record(AttachmentPart.self, at: AttachmentKeys.part(index, of: file.id))
         else { throw TransactionError.unreadable("part \(index) of file \(file.id) is missing") }
         return part.record.content
+    }
+}
+
+extension Snapshot {
+    /// Reads a whole file into memory.
+    package func content(of file: AttachedFile) async throws -> [UInt8] {
+        let download = FileDownload(file, in: self)
+        var content: [UInt8] = []
+        for index in 0..<file.partCount { content += try await download.part(index) }
+        return content
     }
 }

@@ -25,6 +25,7 @@ extension ServiceRegistry {
         var notifications = notifications
         notifications.unconfirmedPerDay = policy.unconfirmedPerDay
         let settings = ClusterSettings(of: Capabilities.all)
+        notifications.quotas = Quotas(following: settings)
         self.init(services, capabilities: Capabilities.all) { registry in
             registry.add(organizers, as: (any Organizers).self)
             registry.add(secrets, as: (any SecretMaker).self)
@@ -34,6 +35,7 @@ extension ServiceRegistry {
             registry.add(OrderWebhookEncoder(bodies as? any OrderMessageBodies))
             registry.add(mailPrinting)
             registry.add(settings)
+            registry.add(notifications.quotas)
             registry.add(settings.overriding(notifications))
             registry.add(settings.overriding(payments))
             registry.add(settings.overriding(tickets))

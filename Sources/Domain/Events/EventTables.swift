@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 
 extension Table {
@@ -6,7 +7,6 @@ extension Table {
     static let eventList = Table(0x2C)
     package static let giftCounts = Table(0x2D)
     package static let causeHomes = Table(0x37)
-    package static let organizerApprovals = Table(0x4E)
     package static let organizerNews = Table(0x59)
     static let eventSlugs = Table(0x7B)
     static let eventPictures = Table(0x7C)

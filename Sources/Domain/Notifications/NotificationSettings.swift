@@ -1,3 +1,4 @@
+package import DomainAccounts
 package import DomainCore
 
 /// The notification settings from the configuration. They must be the same on every node.
@@ -49,6 +50,7 @@ public struct NotificationSettings: Hashable, Sendable {
     public var allowsPrivateAddresses: Bool
     /// A copy of the security policy's daily limit for unconfirmed addresses.
     @Adjustable package var unconfirmedPerDay = 10
+    package var quotas = Quotas()
     /// Whether text messages go to the transport's Twilio account, in place of ``sms``.
     package var usesTwilio = false
     /// The daily limit of Twilio messages to one user.

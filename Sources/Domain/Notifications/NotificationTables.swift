@@ -16,6 +16,8 @@ extension Table {
     static let pushSubscriptions = Table(0x53)
     static let vapidKey = Table(0x54)
     static let mailboxStatuses = Table(0x90)
+    static let mailStatuses = Table.extended(60)
+    static let delayedMail = Table.extended(61)
 }
 
 extension NotificationsCapability {
@@ -81,6 +83,14 @@ extension NotificationsCapability {
             value: .record(MailboxStatus.self),
             personalData: .retained("opt-outs and bounces under a hash, of addresses that belong to no account")
         ),
+        TableDeclaration(
+            .mailStatuses,
+            "mail-statuses",
+            key: "owner │ part",
+            value: .record(MailStatus.self),
+            personalData: .none
+        ),
+        TableDeclaration(.delayedMail, "delayed-mail", key: "user │ mail", value: .bytes("1"), personalData: .deleted),
     ]
 }
 

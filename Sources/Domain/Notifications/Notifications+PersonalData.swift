@@ -63,6 +63,8 @@ extension NotificationsCapability: PersonalDataProvider {
         dropOrphans(AccountMailLane.self), dropOrphans(MailLane.self), dropOrphans(TextMessageLane.self),
         dropOrphans(PushLane.self), dropOrphans(WebPushLane.self), dropOrphans(UrgentLane.self),
         dropOrphans(UrgentWebPushLane.self), dropOrphans(WebhookLane.self),
+        .dropJobs(MailAdmission.self) { job, context in job.payer.user == context.user && job.isDelayed },
+        .delete(under: Table.delayedMail.rows(of:)),
         .dropJobs(WebhookDispatch.self) { job, context in job.organization == .personal(context.user) },
         .dropJobs(WebhookDisabled.self) { job, context in job.organization == .personal(context.user) },
         .dropJobs(WebhookDisabledNotification.self) { job, context in job.owner == context.user },

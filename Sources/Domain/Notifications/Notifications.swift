@@ -40,7 +40,7 @@ public struct Notifications: Sendable {
         links = AccountLinks(services, settings, secrets: secrets)
         phones = AccountPhones(services, settings, secrets: secrets)
         webPush = PushSubscriptions(services, settings, secrets: secrets, outside: outside)
-        bounces = Bounces(services, settings, secrets: secrets)
+        bounces = Bounces(services, settings, secrets: secrets, templates: templates)
         let notifier = Notifier(settings: settings)
         let sending = DeliveryService(
             services: services,
@@ -62,6 +62,7 @@ public struct Notifications: Sendable {
                 WebhookDisabledNotification.handler(notifier),
                 RoleChanged.handler(), OwnersFanOut.handler(), MembersFanOut.handler(),
                 OwnerNotification.handler(notifier, templates),
+                MailAdmitter(notifier: notifier, templates: templates).handler, MailNotQueued.handler(templates),
             ] + notifier.accountSecurityHandlers
             + providers.flatMap { $0.notificationHandlers(notifier, among: capabilities) }
             + sending.handlers

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+package import KVStore
 
 /// The inbox, mail, SMS, push messages and webhooks.
 package enum NotificationsCapability: NotificationProvider {
@@ -47,6 +48,11 @@ package protocol NotificationProvider: Capability {
 
     /// Completes a mail of one of ``templates`` before each attempt to send it. Returns nil to drop the mail.
     static func mailContent(for mail: MailContext) async throws -> MailContent?
+
+    /// Called once when a mail with a ``MailTracking`` bounces, is blocked or fails.
+    ///
+    /// - Parameter reason: The mail server's reply, if any. It may quote the address.
+    static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws
 }
 
 extension NotificationProvider {
@@ -57,6 +63,8 @@ extension NotificationProvider {
     }
 
     package static func mailContent(for mail: MailContext) async throws -> MailContent? { MailContent() }
+
+    package static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws {}
 }
 
 /// A capability that adds to the mails of other capabilities.
@@ -86,9 +94,13 @@ package struct TemplateCatalog: Sendable {
     /// Returns nil for a template of a later release.
     package subscript(number: UInt64) -> Notice? { byNumber[number] }
 
+    func provider(of notice: UInt64) -> (any NotificationProvider.Type)? {
+        providers.first { $0.templates.contains { $0.rawValue == notice } }
+    }
+
     /// Asks the capability that declares a mail's template for its content.
     func mailContent(for mail: MailContext) async throws -> MailContent? {
-        let provider = providers.first { $0.templates.contains { $0.rawValue == mail.notice.rawValue } }
+        let provider = provider(of: mail.notice.rawValue)
         guard var content = try await provider?.mailContent(for: mail) else { return nil }
         for decorator in decorators { try await decorator.decorate(&content, for: mail) }
         return content

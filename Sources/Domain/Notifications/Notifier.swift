@@ -10,6 +10,7 @@ package import KVStore
 ///
 /// Any user can enter a stranger's address or number. Until it is confirmed, it gets only a few messages a day, apart
 /// from confirmations, password resets and receipts for money paid. The inbox lists the others all the same.
+/// Mail that its recipient did not ask for also counts against its sender's quota: see ``MailCause``.
 package struct Notifier: Sendable {
     package let settings: NotificationSettings
 
@@ -25,12 +26,23 @@ package struct Notifier: Sendable {
         var facts: [NoticeArgument] = []
         /// The address that the mail is bound to, whatever the user's address is when it is sent. Needs level 3.
         var mailbox: Mailbox?
+        let cause: MailCause
+        let tracking: MailTracking?
 
-        package init(user: UserID, notice: Notice, subject: NoticeSubject, facts: [NoticeArgument] = []) {
+        package init(
+            user: UserID,
+            notice: Notice,
+            subject: NoticeSubject,
+            facts: [NoticeArgument] = [],
+            cause: MailCause = .recipient,
+            tracking: MailTracking? = nil
+        ) {
             self.user = user
             self.notice = notice
             self.subject = subject
             self.facts = facts
+            self.cause = cause.payer?.user == user ? .recipient : cause
+            self.tracking = tracking
         }
     }
 
@@ -43,6 +55,10 @@ package struct Notifier: Sendable {
             self.address = address
             self.isLimited = isLimited
         }
+
+        init(of user: User) {
+            self.init(user.profile.email, isLimited: user.emailStatus == .unconfirmed || user.id.isGuest)
+        }
     }
 
     func allowance(of mailbox: Mailbox) -> Allowance {
@@ -54,10 +70,12 @@ package struct Notifier: Sendable {
         /// Whether the notification appears in the inbox.
         let isListed: Bool
         /// The addresses to deliver to.
-        fileprivate var targets: [Target]
+        var targets: [Target]
+        /// The fate of a mail, if the targets include none. Nil without a mail server.
+        var unmailed: MailFate?
     }
 
-    fileprivate struct Target: Sendable {
+    struct Target: Sendable {
         let channel: Channel
         var device: UInt64?
         /// The unconfirmed address or number, if it has a daily limit.
@@ -103,7 +121,7 @@ package struct Notifier: Sendable {
         let hasBudgets = settings.usesTwilio && group.database.level >= .realMoney
         return { txn in
             for var notice in notices {
-                if notice.isLimited { try await notice.applyLimit(perDay: settings.unconfirmedPerDay, txn) }
+                if notice.isLimited { try await notice.applyLimits(settings, txn) }
                 if hasBudgets { try await notice.applyBudgets(txn) }
                 try await notice.write(in: txn)
             }
@@ -139,7 +157,8 @@ package struct Notifier: Sendable {
             let channels = preferences.channels(of: topic)
             recipients[user] = Recipient(
                 isListed: channels.contains(.inbox),
-                targets: try await targets(record, channels, preferences, snapshot)
+                targets: try await targets(record, channels, preferences, snapshot),
+                unmailed: settings.hasMail ? (channels.contains(.email) ? .blocked : .optedOut) : nil
             )
         }
         return recipients
@@ -153,7 +172,7 @@ package struct Notifier: Sendable {
     ) async throws -> [Target] {
         var targets: [Target] = []
         if settings.hasMail, channels.contains(.email), !preferences.isBounced(user.profile.email) {
-            let isLimited = user.emailStatus == .unconfirmed || user.id.isGuest
+            let isLimited = Mailbox(of: user).isLimited
             targets.append(Target(channel: .email, limited: isLimited ? user.profile.email : nil))
         }
         if settings.hasTextMessages, channels.contains(.sms), preferences.phone != nil, !preferences.hasStoppedTexts {
@@ -186,87 +205,6 @@ extension Notifier.Recipient {
             Notifier.Target(channel: .email, limited: mailbox?.isLimited == true ? mailbox?.address : nil),
             at: 0
         )
-    }
-}
-
-extension Notifier.Message {
-    /// The templates that acknowledge a payment or its refund.
-    static let receiptNames = ["donation-receipt", "tickets", "refund", "tickets-refunded", "tickets-cancelled"]
-
-    /// Whether it is a receipt for money paid. A free ticket's is not.
-    fileprivate var isPaidReceipt: Bool {
-        Self.receiptNames.contains(notice.name)
-            && facts.contains { if case .money(let money) = $0.value { money.amount > 0 } else { false } }
-    }
-}
-
-/// A notification and its deliveries, ready to be written.
-private struct PreparedNotification: Sendable {
-    private let message: Notifier.Message
-    private let id: NotificationID
-    private let isListed: Bool
-    private let createdAt: Instant
-    private var targets: [(id: DeliveryID, target: Notifier.Target)]
-
-    /// - Parameter ids: The notification's id, followed by those of its deliveries.
-    init(_ message: Notifier.Message, _ recipient: Notifier.Recipient, _ ids: ArraySlice<UInt64>, at now: Instant) {
-        self.message = message
-        id = NotificationID(ids[ids.startIndex])
-        isListed = recipient.isListed
-        createdAt = now
-        targets = zip(ids.dropFirst(), recipient.targets).map { (DeliveryID($0), $1) }
-    }
-
-    var isLimited: Bool {
-        targets.contains { $0.target.limited != nil } && !message.isPaidReceipt && !message.isExemptForGuest
-    }
-
-    /// Counts the deliveries to unconfirmed addresses, and drops those beyond the limit.
-    mutating func applyLimit(perDay limit: Int, _ txn: Transaction) async throws {
-        for (delivery, target) in targets {
-            guard let address = target.limited else { continue }
-            let allowance = Allowance.messages(to: FoldedAddress(address).mailbox, perDay: limit)
-            if try await allowance.take(at: createdAt, txn) { continue }
-            targets.removeAll { $0.id == delivery }
-            if message.user.isGuest, target.channel == .email {
-                // A stranger may have used up the limit. A sign-in link opens whatever the dropped mail was about.
-                try GuestSignInRequested(FoldedAddress(address), language: nil, id: delivery.rawValue)
-                    .schedule(at: createdAt, in: txn)
-            }
-        }
-    }
-
-    /// Counts the text messages, and drops those beyond a budget.
-    mutating func applyBudgets(_ txn: Transaction) async throws {
-        for (delivery, target) in targets where !target.budgets.isEmpty {
-            if try await !target.budgets.take(at: createdAt, txn) { targets.removeAll { $0.id == delivery } }
-        }
-    }
-
-    func write(in txn: Transaction) async throws(TransactionError) {
-        let notification = Notification(
-            id: id,
-            user: message.user,
-            notice: message.notice,
-            about: message.subject,
-            message.facts,
-            isListed: isListed,
-            createdAt: createdAt,
-            deliveries: targets.map { Notification.Address($0, $1.channel, device: $1.device) },
-            recipient: message.mailbox?.address
-        )
-        try txn.insert(notification, at: NotificationKeys.notification(id, of: message.user))
-        for (deliveryID, target) in targets {
-            var delivery = Delivery(
-                id: deliveryID,
-                target.channel,
-                kind: message.notice.name,
-                to: .user(message.user, id, device: target.device),
-                at: createdAt
-            )
-            delivery.isWebPush = target.isWebPush
-            try await txn.begin(delivery, message.notice.topic, isUrgent: message.notice.isUrgent, due: createdAt)
-        }
     }
 }
 

@@ -51,6 +51,11 @@ extension ProblemKind {
         "Too many top-ups are pending at the payment gateway."
     )
     package static let unknownUser = ProblemKind("unknown-user", 404, "There is no such user.")
+    package static let storageQuotaExceeded = ProblemKind(
+        "storage-quota-exceeded",
+        409,
+        "The file does not fit into the account's quota."
+    )
     package static let upgradeNotFinished = ProblemKind(
         "upgrade-not-finished",
         409,

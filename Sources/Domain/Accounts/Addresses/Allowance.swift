@@ -46,11 +46,6 @@ package struct Allowance: Sendable {
         Allowance(key: keys(of: user).appending(byte: 3), limit: 3)
     }
 
-    /// Invitations to the teams of organizations.
-    package static func invitations(by user: UserID) -> Allowance {
-        Allowance(key: keys(of: user).appending(byte: 9), limit: 100)
-    }
-
     /// The daily messages to an unconfirmed mailbox or phone number, over all accounts that name it. The key holds only
     /// a hash (FNV-1a), because the record outlives those accounts.
     package static func messages(to destination: String, perDay limit: Int) -> Allowance {

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
@@ -9,10 +10,9 @@ package struct OrganizerApproval: Record, Hashable {
     package let since: Instant
     package var unknownFields = UnknownFields()
 
-    /// One bucket, so that one read serves a list of events.
-    static let all = DomainKey(.organizerApprovals, in: EventKeys.listBucket)
+    static let all = DomainKey.approvals
 
-    package static func key(_ organization: OrganizationID) -> DomainKey { all.appending(organization) }
+    package static func key(_ organization: OrganizationID) -> DomainKey { .approval(of: organization) }
 
     init(_ organization: OrganizationID, by admin: UserID, since: Instant) {
         self.organization = organization

@@ -19,6 +19,9 @@ public struct Delivery: Record, Hashable {
     public internal(set) var body: [UInt8]?
     /// Whether the target's device is a ``PushSubscription``, and not a ``Device``.
     var isWebPush = false
+    var tracking: MailTracking?
+    /// The user who caused a mail that its recipient did not ask for.
+    var sender: UserID?
     public var unknownFields = UnknownFields()
 
     /// The maximum number of attempts kept in ``tries``.
@@ -126,6 +129,8 @@ public struct Delivery: Record, Hashable {
         nextTry = try reader.instant(ifPresent: 13)
         body = try reader.bytes(ifPresent: 14)
         isWebPush = try reader.flag(ifPresent: 15) ?? false
+        tracking = try reader.record(ifPresent: 16)
+        sender = try reader.id(ifPresent: 17)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -148,6 +153,8 @@ public struct Delivery: Record, Hashable {
         writer.instant(13, nextTry)
         writer.bytes(14, body)
         writer.flag(15, isWebPush ? true : nil)
+        writer.record(16, tracking)
+        writer.id(17, sender)
     }
 
     /// The browser that it goes to, if any.

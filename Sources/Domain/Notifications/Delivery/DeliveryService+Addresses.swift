@@ -21,9 +21,7 @@ extension DeliveryService {
         guard let notice = templates[job.mail.notice] else {
             return .refusedForNow(reason: "This program does not know the notice.")
         }
-        if try await isSuppressed(job.mail, notice.topic, run) {
-            return .refusedForGood(reason: "Mail to this address is refused.")
-        }
+        if let refusal = try await suppression(of: job.mail, notice.topic, run) { return refusal }
         let context = MailContext(
             notice: notice,
             subject: job.mail.about,
@@ -44,15 +42,16 @@ extension DeliveryService {
         return result
     }
 
-    private func isSuppressed(_ mail: AddressMail, _ topic: Topic, _ run: JobRun) async throws -> Bool {
+    private func suppression(of mail: AddressMail, _ topic: Topic, _ run: JobRun) async throws -> CallResult? {
         let (address, mailbox) = fingerprints(of: mail)
         let exact = try await run.snapshot.record(MailboxStatus.self, at: MailboxStatus.key(address))?.record
-        if exact?.isBounced(at: run.now) == true { return true }
-        guard mail.isOptional else { return false }
+        if exact?.isBounced(at: run.now) == true { return .blockedAddress }
+        guard mail.isOptional else { return nil }
         let status =
             mailbox == address
             ? exact : try await run.snapshot.record(MailboxStatus.self, at: MailboxStatus.key(mailbox))?.record
-        return status?.stoppedTopics.contains { $0 == topic.rawValue || $0 == mail.sender?.optOutScope } == true
+        let isStopped = status?.stoppedTopics.contains { $0 == topic.rawValue || $0 == mail.sender?.optOutScope }
+        return isStopped == true ? .optedOut : nil
     }
 
     private func mail(_ job: AddressMailJob, _ notice: Notice, _ content: MailContent, _ run: JobRun) -> Mail {
@@ -71,14 +70,17 @@ extension DeliveryService {
             content: content
         )
         mail.describe(notice, about: job.mail.about, repeatedAttempt: run.mayHaveHappened ? run.attempt : nil)
-        if let proof = mailTokens.sign(MailboxStatus.bouncePurpose, [address]) {
+        let tracked = job.mail.tracking.map { [job.id.rawValue, $0.owner, $0.part] } ?? []
+        if let proof = mailTokens.sign(MailboxStatus.bouncePurpose, [address] + tracked) {
             mail.fields.append((Bounces.proofField, proof))
         }
-        if let optOut {
-            mail.content.paragraphs.append("\(Self.optOutText(in: job.mail.language))\n\(optOut)")
-            mail.offerUnsubscribing(at: optOut)
-        }
+        if let optOut { offerOptOut(at: optOut, in: job.mail.language, &mail) }
         return mail
+    }
+
+    func offerOptOut(at url: String, in language: Language, _ mail: inout Mail) {
+        mail.content.paragraphs.append("\(Self.optOutText(in: language))\n\(url)")
+        mail.offerUnsubscribing(at: url)
     }
 
     private func conclude(
@@ -87,16 +89,21 @@ extension DeliveryService {
         _ run: JobRun,
         _ txn: Transaction
     ) async throws -> JobEnd {
+        let now = services.now
+        var end = JobEnd.over
         switch result {
-        case .done: return .over
+        case .done: break
         case .refusedForGood(_, let isRecipient):
-            if isRecipient { try await txn.markBounced(address: fingerprints(of: job.mail).address, at: services.now) }
-            return .over
+            if isRecipient { try await txn.markBounced(address: fingerprints(of: job.mail).address, at: now) }
         case .refusedForNow, .unanswered:
+            guard now.duration(since: run.firstTry) > Self.retryPeriod else {
+                return .again(after: delay(after: run.attempt, result, job.id))
+            }
             // There is no delivery record to mark as dead, so the job itself is kept for the operators.
-            let isExpired = services.now.duration(since: run.firstTry) > Self.retryPeriod
-            return isExpired ? .dead : .again(after: delay(after: run.attempt, result, job.id))
+            end = .dead
         }
+        try await templates.record(result.mailFate, reason: result.reason, of: job.id, job.mail.tracking, at: now, txn)
+        return end
     }
 
     private func fingerprints(of mail: AddressMail) -> (address: UInt64, mailbox: UInt64) {

@@ -3,8 +3,6 @@ internal import DomainCore
 internal import KVStore
 
 extension DeliveryService {
-    /// Mail servers commonly refuse messages over 10 MB, and base64 adds a third.
-    private static let attachmentBytesLimit = 7_000_000
     /// After this many attempts, a document that cannot be rendered no longer holds up its mail.
     private static let renderAttempts = 5
 
@@ -21,17 +19,34 @@ extension DeliveryService {
                 if attempt < Self.renderAttempts { throw error }
             }
         }
-        var budget = Self.attachmentBytesLimit
-        content.attachments = content.attachments.filter { file in
-            guard file.bytes.count <= budget else { return false }
-            budget -= file.bytes.count
-            return true
-        }
+        content.omitLargeFiles(in: mail.language)
         return content
     }
 }
 
 extension MailContent {
+    /// Leaves out the files that do not fit, and names them in the text.
+    mutating func omitLargeFiles(in language: Language) {
+        let note =
+            switch language {
+            case .english: "This file was too large to attach:"
+            case .german: "Diese Datei war zu groß für einen Anhang:"
+            case .spanish: "Este archivo era demasiado grande para adjuntarlo:"
+            case .french: "Ce fichier était trop volumineux pour être joint :"
+            }
+        var budget = MailAttachment.bytesLimit
+        var kept: [MailAttachment] = []
+        for file in attachments {
+            if file.bytes.count <= budget {
+                budget -= file.bytes.count
+                kept.append(file)
+            } else {
+                paragraphs.append("\(note) \(DirectionalText.isolated(file.name))")
+            }
+        }
+        attachments = kept
+    }
+
     /// Names an organization as the author. The sender's address stays the platform's, which its DKIM key covers.
     fileprivate mutating func sign(as identity: OrganizationIdentity, on platform: String) {
         replyTo = replyTo ?? identity.profile.contactEmail

@@ -100,8 +100,10 @@ struct DeliveryService: Sendable {
             // If the mail server was removed from the settings, the link keys may be missing too.
             guard settings.hasMail else { return .refusedForNow(reason: "No mail server is configured.") }
             guard notice.ignoresBounces || preferences?.isBounced(address) != true else {
-                return .refusedForGood(reason: "Mail to this address is refused.")
+                return .blockedAddress
             }
+            let optOut = SenderOptOut(delivery, notice, to: address, mailTokens)
+            if try await optOut?.isChosen(in: run.snapshot) == true { return .optedOut }
             let context = MailContext(
                 notice: notice,
                 subject: storedNotification.subject,
@@ -120,6 +122,7 @@ struct DeliveryService: Sendable {
             text.mailText = await testModeNote.text(for: notice, storedNotification.facts, in: language) + text.mailText
             var mail = mail(delivery, storedNotification, notice, text, to: address, run)
             mail.content = content
+            if let token = optOut?.token { offerOptOut(at: unsubscribeURL(token), in: language, &mail) }
             return await outside.send(
                 OutgoingMail(sender: settings.sender.address, recipient: address, message: mail.message)
             )
@@ -252,6 +255,9 @@ struct DeliveryService: Sendable {
             }
         }
         try await txn.save(delivery, replacing: old)
+        if end == .over {
+            try await templates.record(result.mailFate, reason: result.reason, of: id, old.tracking, at: now, txn)
+        }
         if services.database.level >= .realMoney { txn.updateWaitingMail(delivery) }
         if case .webhook(let webhook, let organization) = delivery.target {
             try await Webhooks.note(delivery, result, at: now, NotificationKeys.webhook(webhook, of: organization), txn)
@@ -278,9 +284,4 @@ struct DeliveryService: Sendable {
         guard case .refusedForNow(_, let retryAfter?) = result else { return backoff }
         return min(max(backoff, retryAfter), Backoff.longest)
     }
-}
-
-extension CallResult {
-    /// The result of a mail that its capability no longer wants to send.
-    static let obsolete = CallResult.refusedForGood(reason: "The mail is no longer relevant.")
 }

@@ -4,7 +4,7 @@ internal import KVStore
 
 /// A mail to an address that belongs to no account, such as a meeting's guest. Needs level 3.
 ///
-/// It has no notification and no delivery record. Its job holds all of it, so nothing remains once it is sent.
+/// It has no notification and no delivery record. Its job holds all of it, so the address is gone once it is sent.
 package struct AddressMail: Record {
     let address: String
     let notice: UInt64
@@ -15,6 +15,9 @@ package struct AddressMail: Record {
     let isOptional: Bool
     /// If set, the link in the mail opts out of this organization's mails, and not of the whole topic.
     package var sender: OrganizationID?
+    /// Not stored: once the mail is in a job, its quota has been decided.
+    private(set) var cause = MailCause.reserved
+    var tracking: MailTracking?
     package var unknownFields = UnknownFields()
 
     /// - Parameters:
@@ -27,7 +30,9 @@ package struct AddressMail: Record {
         facts: [NoticeArgument] = [],
         language: Language = .english,
         isLimited: Bool = true,
-        isOptional: Bool? = nil
+        isOptional: Bool? = nil,
+        cause: MailCause = .visitor,
+        tracking: MailTracking? = nil
     ) {
         self.address = address
         self.notice = notice.rawValue
@@ -36,7 +41,11 @@ package struct AddressMail: Record {
         self.language = language
         self.isLimited = isLimited
         self.isOptional = isOptional ?? isLimited
+        self.cause = cause
+        self.tracking = tracking
     }
+
+    var mailbox: Notifier.Mailbox { Notifier.Mailbox(address, isLimited: isLimited) }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         address = try reader.text(1)
@@ -47,6 +56,7 @@ package struct AddressMail: Record {
         isLimited = try reader.flag(7)
         isOptional = try reader.flag(8)
         sender = try reader.id(ifPresent: 20)
+        tracking = try reader.record(ifPresent: 21)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -59,6 +69,7 @@ package struct AddressMail: Record {
         writer.flag(7, isLimited)
         writer.flag(8, isOptional)
         writer.id(20, sender)
+        writer.record(21, tracking)
     }
 }
 
@@ -92,18 +103,36 @@ struct AddressMailJob: Job {
 }
 
 extension Notifier {
-    /// Prepares mails to addresses without an account, and returns their writes. Those beyond an address's daily limit
-    /// are dropped.
+    /// Prepares mails to addresses without an account, and returns their writes.
     package func notify(_ mails: [AddressMail], _ group: JobGroup) async throws -> JobChanges {
         guard settings.hasMail, !mails.isEmpty else { return { _ in } }
         let ids = try await group.mint(mails.count)
         return { txn in
-            for (mail, id) in zip(mails, ids) {
-                let allowance = allowance(of: Mailbox(mail.address, isLimited: mail.isLimited))
-                if mail.isLimited, try await !allowance.take(at: group.now, txn) { continue }
-                let job = AddressMailJob(id: DeliveryID(id), createdAt: group.now, mail)
-                try txn.schedule(job, at: group.home, due: group.now)
-            }
+            for (mail, id) in zip(mails, ids) { try await queue(mail, DeliveryID(id), at: group.now, txn) }
         }
+    }
+
+    private func queue(_ mail: AddressMail, _ id: DeliveryID, at now: Instant, _ txn: Transaction) async throws {
+        var mail = mail
+        if txn.level < .quotas { mail.tracking = nil }
+        var status = mail.tracking.map { MailStatus($0, mail: id, notice: mail.notice, at: now) }
+        if txn.level >= .quotas, let admission = MailAdmission(id, mail.cause, mail: mail, at: now) {
+            try admission.schedule(at: now, in: txn)
+        } else if try await takeAllowances(of: mail, at: now, txn) {
+            try txn.schedule(AddressMailJob(id: id, createdAt: now, mail), at: Home(namedBy: id), due: now)
+        } else {
+            status?.fate = .failed
+        }
+        if let status { try await txn.track(status, mail.cause) }
+    }
+
+    /// Counts a mail that cannot be delayed. Returns false if it must be dropped.
+    private func takeAllowances(of mail: AddressMail, at now: Instant, _ txn: Transaction) async throws -> Bool {
+        var allowances = mail.isLimited ? [allowance(of: mail.mailbox)] : []
+        if let payer = mail.cause.payer {
+            // Only below feature level 4. A refusal loses the mail, so every account gets the largest quota.
+            allowances.append(.messages(to: "mails of \(payer.user)", perDay: settings.quotas.approved.mailsPerDay))
+        }
+        return try await allowances.take(at: now, txn)
     }
 }

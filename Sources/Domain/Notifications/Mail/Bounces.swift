@@ -1,6 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
-internal import KVStore
+package import KVStore
 
 /// Processes asynchronous bounces that the cluster's inbound mail service forwards.
 ///
@@ -14,8 +14,10 @@ public struct Bounces: Sendable {
     private let services: Services
     private let tokens: LinkTokens
     private let mailTokens: MailTokens
+    private let templates: TemplateCatalog
 
-    init(_ services: Services, _ settings: NotificationSettings, secrets: any SecretMaker) {
+    init(_ services: Services, _ settings: NotificationSettings, secrets: any SecretMaker, templates: TemplateCatalog) {
+        self.templates = templates
         self.services = services
         tokens = LinkTokens(settings.linkKeys, secrets)
         mailTokens = MailTokens(settings, secrets: secrets)
@@ -28,8 +30,13 @@ public struct Bounces: Sendable {
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }
-        if let address = mailTokens.verify(MailboxStatus.bouncePurpose, report.proof)?.first {
-            _ = try await services.database.transact { try await $0.markBounced(address: address, at: services.now) }
+        if let numbers = mailTokens.verify(MailboxStatus.bouncePurpose, report.proof), let address = numbers.first {
+            _ = try await services.database.transact { txn in
+                try await txn.markBounced(address: address, at: services.now)
+                guard numbers.count == 4 else { return }
+                let (id, tracking) = (DeliveryID(numbers[1]), MailTracking(owner: numbers[2], part: numbers[3]))
+                try await templates.record(.bounced, reason: report.reason, of: id, tracking, at: services.now, txn)
+            }
             return true
         }
         guard let id = LinkTokens.delivery(in: report.proof) else { return false }
@@ -47,8 +54,27 @@ public struct Bounces: Sendable {
                 try await txn.save(delivery, replacing: old)
             }
             try await txn.stopMail(to: user)
+            try await templates.record(.bounced, reason: report.reason, of: id, old.tracking, at: services.now, txn)
             return true
         }.value
+    }
+
+    /// Returns whether a bounce suppresses mail to an address without an account.
+    package func isBlocked(_ address: String, in view: some RecordView) async throws -> Bool {
+        try await view.record(MailboxStatus.self, at: key(of: address))?.record.isBounced(at: services.now) == true
+    }
+
+    /// Removes the bounce mark from an address without an account. Idempotent.
+    package func unblock(_ address: String, in txn: Transaction) async throws {
+        guard var status = try await txn.record(MailboxStatus.self, at: key(of: address))?.record,
+            status.bouncedAt != nil
+        else { return }
+        status.bouncedAt = nil
+        txn.put(status, at: key(of: address))
+    }
+
+    private func key(of address: String) -> DomainKey {
+        MailboxStatus.key(mailTokens.fingerprint(of: FoldedAddress(address).text))
     }
 
     /// Removes the bounce mark from a user's address, so that mail is sent to it again. Idempotent.

@@ -17,15 +17,6 @@ extension Transaction {
     }
 }
 
-extension Notifier.Message {
-    /// The templates that a stranger can cause to be sent to a guest user without paying.
-    private static let unpaidNames = ["confirm-tickets", "payment-declined", "ticket-received"]
-
-    /// Whether it is exempt from the daily limit of an unconfirmed address. Otherwise a stranger could use up that
-    /// limit, and so suppress the news that an event is cancelled or a gift has failed.
-    var isExemptForGuest: Bool { user.isGuest && !Self.unpaidNames.contains(notice.name) }
-}
-
 extension TemplateCatalog {
     func guestLanguage(of notification: Notification, _ snapshot: Snapshot) async throws -> Language? {
         guard notification.user.isGuest else { return nil }

@@ -71,8 +71,8 @@ struct Mail: Sendable {
         for file in content.attachments {
             lines += [
                 "--\(outer)",
-                "Content-Type: \(file.mediaType);\r\n name=\"\(file.name)\"",
-                "Content-Disposition: attachment;\r\n filename=\"\(file.name)\"",
+                "Content-Type: \(file.mediaType);\r\n \(file.nameParameter("name"))",
+                "Content-Disposition: attachment;\r\n \(file.nameParameter("filename"))",
                 "Content-Transfer-Encoding: base64",
                 "",
             ]

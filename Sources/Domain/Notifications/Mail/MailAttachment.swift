@@ -1,20 +1,33 @@
 /// A file that a mail carries.
 package struct MailAttachment: Sendable {
-    /// The file name. Characters other than ASCII letters, digits, `.`, `-` and `_` are replaced.
+    /// The size of all files of one mail. Mail servers commonly refuse messages over 10 MB, and base64 adds a third.
+    package static let bytesLimit = 7_000_000
+
     package let name: String
-    /// The value of `Content-Type`, in ASCII. It must not come from a user.
+    /// The value of `Content-Type`.
     package let mediaType: String
     package let bytes: [UInt8]
 
+    /// The name and the type may come from a user.
     package init(name: String, mediaType: String, bytes: [UInt8]) {
-        let safe = name.unicodeScalars.prefix(60).map { scalar -> Character in
-            let isSafe =
-                scalar.properties.isAlphabetic || ("0"..."9").contains(scalar) || scalar == "." || scalar == "_"
-            return scalar.isASCII && isSafe ? Character(scalar) : "-"
-        }
-        self.name = String(safe)
-        self.mediaType = mediaType
+        // A shortened name keeps its end, where the extension is.
+        let scalars = name.unicodeScalars.filter { $0.properties.generalCategory != .control }
+        self.name = scalars.count > 60 ? String(scalars.prefix(48)) + String(scalars.suffix(12)) : String(scalars)
+        // Composite types must not be encoded as base64 (RFC 2045, section 6.4).
+        let isComposite = ["message/", "multipart/"].contains { mediaType.lowercased().hasPrefix($0) }
+        let isSafe = mediaType.utf8.count <= 255 && mediaType.utf8.allSatisfy { (32...126).contains($0) }
+        self.mediaType = isSafe && !isComposite && mediaType.contains("/") ? mediaType : "application/octet-stream"
         self.bytes = bytes
+    }
+
+    /// Returns the name as a header's parameter, which is percent-encoded if necessary (RFC 2231).
+    func nameParameter(_ parameter: String) -> String {
+        let encoded = name.utf8.map { byte in
+            let character = Character(Unicode.Scalar(byte))
+            let isPlain = character.isASCII && (character.isLetter || character.isNumber || ".-_".contains(character))
+            return isPlain ? String(character) : "%" + String(byte, radix: 16, uppercase: true)
+        }.joined()
+        return encoded == name ? "\(parameter)=\"\(name)\"" : "\(parameter)*=utf-8''\(encoded)"
     }
 }
 

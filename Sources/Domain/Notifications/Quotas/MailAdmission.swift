@@ -1,0 +1,61 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// Holds a mail until the quotas have room for it.
+///
+///     any home                  the payer's home                the mail's home
+///     Notifier ──▶ MailAdmission ──▶ counts it ──▶ DeliveryJob or AddressMailJob
+///                        ▲──── no room: later
+///
+/// One worker therefore counts all of an account's mail, in batches, and the jobs that produce mail share no row.
+struct MailAdmission: Job {
+    static let kind = JobKind(116, "mail-admission")
+
+    let id: DeliveryID
+    let createdAt: Instant
+    let payer: MailPayer
+    let isCancellation: Bool
+    /// Nil for a mail to a user, which is the ``Delivery`` with this id.
+    let mail: AddressMail?
+    var isDelayed = false
+    var unknownFields = UnknownFields()
+
+    var subject: UInt64 { id.rawValue }
+
+    /// Returns nil if the mail counts against no account.
+    init?(_ id: DeliveryID, _ cause: MailCause, mail: AddressMail? = nil, at now: Instant) {
+        guard let payer = cause.payer else { return nil }
+        self.id = id
+        createdAt = now
+        self.payer = payer
+        isCancellation = cause.isCancellation
+        self.mail = mail
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        createdAt = try reader.instant(2)
+        payer = MailPayer(user: try reader.id(3), organization: try reader.id(ifPresent: 4))
+        isCancellation = try reader.flag(5)
+        mail = try reader.record(ifPresent: 6)
+        isDelayed = try reader.flag(7)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.instant(2, createdAt)
+        writer.id(3, payer.user)
+        writer.id(4, payer.organization)
+        writer.flag(5, isCancellation)
+        writer.record(6, mail)
+        writer.flag(7, isDelayed)
+    }
+
+    /// The row that exists while it is delayed.
+    var marker: DomainKey { Table.delayedMail.rows(of: payer.user).appending(id) }
+
+    func schedule(at due: Instant, in txn: Transaction) throws(TransactionError) {
+        try txn.schedule(self, at: Home(of: payer.user), due: due)
+    }
+}

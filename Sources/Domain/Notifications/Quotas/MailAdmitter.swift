@@ -1,0 +1,123 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// Runs ``MailAdmission`` jobs: sends, delays or gives up each mail.
+struct MailAdmitter: Sendable {
+    static let maxDelay = Duration.seconds(7 * 86_400)
+
+    let notifier: Notifier
+    let templates: TemplateCatalog
+
+    /// A mail of either kind that has not been attempted.
+    private struct Candidate {
+        let mailbox: Notifier.Mailbox
+        let tracking: MailTracking?
+        var delivery: Delivery?
+    }
+
+    var handler: JobHandler {
+        .commit(MailAdmission.self) { job, run in
+            let tier = try await run.snapshot.quotaTier(of: job.payer.user, for: job.payer.organization)
+            return { try await admit(job, tier, at: run.now, $0) }
+        }
+    }
+
+    private func admit(_ job: MailAdmission, _ tier: Quotas.Tier, at now: Instant, _ txn: Transaction) async throws {
+        if job.isDelayed { txn.delete(job.marker) }
+        guard let mail = try await candidate(job, txn) else { return }
+        if job.isCancellation, try await txn.takeFreeCancellation(of: mail.tracking) {
+            return try await send(job, mail, at: now, txn)
+        }
+        if job.isDelayed, try await txn.isBlocked(job.payer.user) {
+            return try await giveUp(job, mail, "The sender is blocked.", at: now, txn)
+        }
+        let allowances = try await allowances(of: job.payer.user, tier, to: mail.mailbox, txn)
+        var renewals: [Instant] = []
+        for allowance in allowances {
+            let remaining = try await allowance.remaining(at: now, txn)
+            if remaining.amount == 0 { renewals.append(remaining.until) }
+        }
+        guard let until = renewals.max() else {
+            for allowance in allowances { _ = try await allowance.take(at: now, txn) }
+            if !job.isCancellation { try await txn.grantFreeCancellations(of: mail.tracking) }
+            return try await send(job, mail, at: now, txn)
+        }
+        guard now.duration(since: job.createdAt) < Self.maxDelay else {
+            return try await giveUp(job, mail, "The mail quota had no room for a week.", at: now, txn)
+        }
+        try await delay(job, mail, until: until, at: now, txn)
+    }
+
+    /// Returns nil if the recipient was erased, or an admin has sent the delivery already.
+    private func candidate(_ job: MailAdmission, _ txn: Transaction) async throws -> Candidate? {
+        if let mail = job.mail { return Candidate(mailbox: mail.mailbox, tracking: mail.tracking) }
+        guard let delivery = try await txn.delivery(job.id), delivery.status == .waiting, !delivery.isRepeat,
+            case .user(let id, _, _) = delivery.target, let user = try await txn.user(id)
+        else { return nil }
+        return Candidate(mailbox: Notifier.Mailbox(of: user), tracking: delivery.tracking, delivery: delivery)
+    }
+
+    private func allowances(
+        of user: UserID,
+        _ tier: Quotas.Tier,
+        to mailbox: Notifier.Mailbox,
+        _ txn: Transaction
+    ) async throws -> [Allowance] {
+        let quotas = notifier.settings.quotas
+        var allowances = [try await quotas.mails(of: user, tier, in: txn)]
+        if tier != .approved {
+            let pair = "\(user) to \(FoldedAddress(mailbox.address).mailbox)"
+            allowances.append(.messages(to: pair, perDay: quotas.mailsPerRecipient))
+        }
+        if mailbox.isLimited { allowances.append(notifier.allowance(of: mailbox)) }
+        return allowances
+    }
+
+    private func send(_ job: MailAdmission, _ mail: Candidate, at now: Instant, _ txn: Transaction) async throws {
+        if let delivery = mail.delivery { try txn.schedule(delivery, nil, due: now) }
+        if let mail = job.mail {
+            try txn.schedule(AddressMailJob(id: job.id, createdAt: now, mail), at: Home(namedBy: job.id), due: now)
+        }
+        if job.isDelayed { try await templates.record(.queued, of: job.id, mail.tracking, at: now, txn) }
+    }
+
+    private func delay(
+        _ job: MailAdmission,
+        _ mail: Candidate,
+        until: Instant,
+        at now: Instant,
+        _ txn: Transaction
+    ) async throws {
+        if let old = mail.delivery, old.nextTry != until {
+            var delivery = old
+            delivery.nextTry = until
+            try await txn.save(delivery, replacing: old)
+        }
+        try await templates.record(.delayed, until: until, of: job.id, mail.tracking, at: now, txn)
+        var delayed = job
+        delayed.isDelayed = true
+        txn.put([1], at: job.marker.bytes)
+        // A confirmation, an approval or a changed setting makes room earlier, so check again with backoff.
+        let pause = min(max(now.duration(since: job.createdAt), .seconds(300)), Backoff.longest)
+        try delayed.schedule(at: min(until, now.advanced(by: pause)), in: txn)
+    }
+
+    private func giveUp(
+        _ job: MailAdmission,
+        _ mail: Candidate,
+        _ reason: String,
+        at now: Instant,
+        _ txn: Transaction
+    ) async throws {
+        if let old = mail.delivery {
+            var delivery = old
+            try delivery.step(.claim)
+            try delivery.step(.expire)
+            delivery.note(reason, at: now)
+            delivery.nextTry = nil
+            try await txn.save(delivery, replacing: old)
+        }
+        try await templates.record(.failed, reason: reason, of: job.id, mail.tracking, at: now, txn)
+    }
+}
