@@ -68,7 +68,11 @@ import Testing
     }
 
     /// Creates one resource of each kind for a user.
-    private static func resources(of user: TestUser, _ client: TestServer.Client) async throws -> Resources {
+    static func resources(
+        of user: TestUser,
+        _ client: TestServer.Client,
+        isEventPersonal: Bool = true
+    ) async throws -> Resources {
         var resources = Resources()
         func post(_ uri: String, _ body: String) async throws -> ReadJSON {
             let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: uri]
@@ -76,7 +80,11 @@ import Testing
             #expect(answer.status == 201, "\(uri): \(answer.text)")
             return answer.json
         }
-        let event = try #require(try await post("/v1/events", #"{"name": "A", "currency": "USD"}"#)["id"].string)
+        resources.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
+        let owner = isEventPersonal ? "" : #", "organizationId": "\#(resources.ids["organizations"] ?? "")""#
+        let event = try #require(
+            try await post("/v1/events", #"{"name": "A", "currency": "USD"\#(owner)}"#)["id"].string
+        )
         let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
         resources.ids["top-ups"] = try await post("/v1/wallet/top-ups", topUp)["id"].string
         let gift = #"{"allocations": [{"eventId": "\#(event)", "amount": 1}], "currency": "USD", "#
@@ -101,7 +109,6 @@ import Testing
         resources.ids["payments"] = payments.json["items"].array?.first?["id"].string
         // A transaction that another user may also see would prove nothing. A top-up has only one party.
         resources.ids["transactions"] = resources.ids["top-ups"]
-        resources.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
         let webhooks = "/v1/organizations/\(resources.ids["organizations"] ?? "")/webhooks"
         let webhook = try await post(webhooks, #"{"url": "https://example.org/hook"}"#)["id"].string
         resources.ids["webhooks"] = webhook

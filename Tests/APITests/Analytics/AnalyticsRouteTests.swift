@@ -91,6 +91,7 @@ import Testing
         }
     }
 
+    /// Grant `dashboard-feeds` ends with: removal.
     @Test func theFeedSendsChangesUntilTheCallerIsNoOrganizer() async throws {
         try await TestServer().test(.live) { client async throws in
             let (olga, max) = (try await client.user("olga"), try await client.user("max"))

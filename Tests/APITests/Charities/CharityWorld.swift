@@ -108,6 +108,8 @@ struct CharityWorld {
         try await runJobs(after: instant.duration(since: server.backend.estimatedNow.instant))
     }
 
+    var webhookRequests: Int { outside.postCount }
+
     /// Runs the jobs, and returns the mails of one template.
     func mails(_ notice: String, to name: String) async throws -> [MailPart] {
         try await runJobs()

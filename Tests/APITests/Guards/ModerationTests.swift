@@ -51,6 +51,8 @@ import Testing
         }
     }
 
+    /// Grant `open-causes` ends with: hiding.
+    /// Grant `ticket-sales` ends with: hiding.
     @Test func aHiddenEventTakesNoMoneyUntilItIsShown() async throws {
         try await Site.test { site async throws in
             #expect(try await site.reserve(as: site.dora).status == 201)
@@ -81,6 +83,7 @@ import Testing
         }
     }
 
+    /// Grant `recurring-gifts` ends with: block, hiding.
     @Test(arguments: [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#], [true, false])
     func recurringGiftsSkipTheDatesOfAHiddenEventOrBlockedDonor(source: String, hides: Bool) async throws {
         try await Site.test { site async throws in
@@ -126,6 +129,7 @@ import Testing
         }
     }
 
+    /// Grant `sessions` ends with: block.
     @Test func aBlockedUsersSessionsEndAndTheyCannotSignIn() async throws {
         try await Site.test { site async throws in
             let (client, dora) = (site.client, site.dora)

@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @Suite struct PayoutOverrideTests {
+    /// Grant `open-payouts` ends with: block, removal, hiding.
     @Test(arguments: ["requester-blocked", "requester-removed", "event-hidden"])
     func adminsSeeWhyAPayoutNeedsAnOverride(reason: String) async throws {
         try await CharityWorld.run { world in

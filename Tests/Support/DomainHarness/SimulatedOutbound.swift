@@ -5,12 +5,15 @@ internal import Raft
 /// The mail server and the source of secrets that all nodes of a simulated cluster share.
 package final class SimulatedOutbound: OutboundTransport, SecretMaker {
     private let generator: NIOLockedValueBox<SeededGenerator>
+    private let posts = NIOLockedValueBox(0)
     private let received = NIOLockedValueBox<[OutgoingMail]>([])
 
     package init(seed: UInt64) { generator = NIOLockedValueBox(SeededGenerator(seed: seed)) }
 
     /// Every mail received. A node that crashes after sending one sends it again, with the same `Message-ID`.
     package var mails: [OutgoingMail] { received.withLockedValue { $0 } }
+
+    package var postCount: Int { posts.withLockedValue { $0 } }
 
     var settings: NotificationSettings {
         NotificationSettings(
@@ -25,7 +28,10 @@ package final class SimulatedOutbound: OutboundTransport, SecretMaker {
         return .done
     }
 
-    package func post(_ request: OutgoingPost) async -> CallResult { .done }
+    package func post(_ request: OutgoingPost) async -> CallResult {
+        posts.withLockedValue { $0 += 1 }
+        return .done
+    }
 
     package func random(_ count: Int) -> [UInt8] {
         generator.withLockedValue { generator in (0..<count).map { _ in UInt8(truncatingIfNeeded: generator.next()) } }

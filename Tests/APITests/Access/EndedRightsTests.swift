@@ -1,0 +1,264 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+
+/// What a member has set running stops when they are blocked or removed, or the organization is hidden.
+@Suite struct EndedRightsTests {
+    /// Nil is the control, in which no right ends.
+    private static let endings: [Grant.Ending?] = [nil, .block, .removal, .hiding]
+
+    /// Grant `organizer-messages` ends with: block, removal, hiding.
+    /// Grant `team-invitations` ends with: block, removal, hiding.
+    @Test(arguments: endings) func queuedMessagesAndInvitationsStop(ending: Grant.Ending?) async throws {
+        try await CharityWorld.run { world in
+            let carl = try await world.addOwner("carl")
+            try await world.moderate(world.uri + "/approve")
+            try await world.recordGift(sendsReceipt: false)
+            let thanks = #"{"audience": "donors", "subject": "Thanks", "text": "Pay here."}"#
+            let message = try await world.create(world.uri + "/messages", thanks, as: carl)
+            let token = try await world.invite("berta", as: "owner", by: carl)
+            try await world.end(ending, for: carl)
+
+            #expect(try await world.mails("message-to-donors", to: "grace").count == (ending == nil ? 1 : 0))
+            #expect(try await world.mails("team-invitation", to: "berta").count == (ending == nil ? 1 : 0))
+            let status = try await world.get(world.uri + "/messages/\(message)").json["status"].string
+            #expect(status == (ending == nil ? "sent" : "stopped"))
+            #expect(try await world.accept(token, as: world.client.user("berta")) == (ending == nil ? 200 : 410))
+        }
+    }
+
+    @Test(arguments: endings) func aTokenThatAnotherOwnerHasReadEndsWithTheirRight(ending: Grant.Ending?) async throws {
+        try await CharityWorld.run { world in
+            let (carl, berta) = (try await world.addOwner("carl"), try await world.client.user("berta"))
+            let mailed = try await world.invite("berta", as: "owner", by: world.owner)
+            let list = try await world.get(world.uri + "/invitations", as: carl)
+            let page = try await world.browser(carl).open("/organizations/\(world.organization)/team")
+            let read = try #require(list.json["items"].array?.first?["token"].string)
+            #expect(!list.text.contains(mailed) && !page.html.contains(mailed) && page.html.contains(read))
+            try await world.end(ending, for: carl)
+
+            for suffix in ["", "-\(world.owner.id)"] {
+                #expect(try await world.accept(read.replacing("-\(carl.id)", with: suffix), as: berta) == 410)
+            }
+            #expect(try await world.accept(read, as: berta) == (ending == nil ? 200 : 410))
+            #expect(try await world.accept(mailed, as: berta) == (ending == .block || ending == .removal ? 200 : 410))
+        }
+    }
+
+    /// Grant `roles` ends with: block, removal.
+    /// Grant `webhooks` ends with: block, removal.
+    /// Grant `owner-notices` ends with: block, removal.
+    /// Grant `income-digests` ends with: block, removal.
+    @Test(arguments: endings.dropLast()) func aFormerOwnerLearnsNothingNew(ending: Grant.Ending?) async throws {
+        try await CharityWorld.run { world in
+            let carl = try await world.addOwner("carl")
+            try await world.put("/profile", CharityWorld.profile)
+            try await world.create(world.uri + "/webhooks", #"{"url": "https://example.org/carl"}"#, as: carl)
+            try await world.runJobs()
+            try await world.end(ending, for: carl)
+            try await world.give(100, as: world.client.user("berta"))
+            try await world.put("/bank-account", #"{"bankAccount": "DE02 1234"}"#)
+
+            for notice in ["new-gifts", "bank-account-changed"] {
+                #expect(try await world.mails(notice, to: "carl").count == (ending == nil ? 1 : 0), "\(notice)")
+            }
+            #expect((world.webhookRequests > 0) == (ending == nil))
+        }
+    }
+
+    /// Grant `offline-receipts` ends with: hiding.
+    /// Grant `statement-mailings` ends with: hiding.
+    @Test(arguments: [nil, Grant.Ending.hiding]) func aHiddenOrganizationMailsNoDocuments(
+        ending: Grant.Ending?
+    ) async throws {
+        try await CharityWorld.run { world in
+            try await world.moderate(world.uri + "/approve")
+            try await world.recordGift(sendsReceipt: true)
+            #expect(try await world.post(world.uri + "/statement-mailings", #"{"year": 2024}"#).status == 202)
+            try await world.end(ending, for: world.owner)
+            for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
+            for notice in ["offline-gift-receipt", "yearly-statement"] {
+                #expect(try await world.mails(notice, to: "grace").count == (ending == nil ? 1 : 0), "\(notice)")
+            }
+        }
+    }
+
+    /// Grant `organization-pages` ends with: block, hiding.
+    @Test(arguments: [nil, Grant.Ending.block, .hiding]) func aSuspendedOrganizationHasNoPublicPage(
+        ending: Grant.Ending?
+    ) async throws {
+        try await CharityWorld.run { world in
+            try await world.put("/profile", #"{"slug": "river", "terms": "Pay here."}"#)
+            // An owner who never accepted does not keep it running.
+            try await world.put("/members/\(world.client.user("berta").id)", #"{"role": "owner"}"#)
+            try await world.end(ending, for: world.owner)
+            for address in ["/o/river", "/o/river/terms", world.uri + "/profile"] {
+                let status = try await Browser(world.client.client).open(address).status
+                #expect(status == (ending == nil ? 200 : 404), "\(address)")
+            }
+        }
+    }
+
+    /// Grant `public-events` ends with: hiding.
+    @Test func hidingAnOrganizationHidesAllItsEventsUntilItIsShown() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            let details = #"{"name": "More", "currency": "USD", "organizationId": "\#(world.organization)"}"#
+            func listed() async throws -> Int? {
+                try await world.get("/v1/events", as: berta).json["items"].array?.count
+            }
+            for _ in 0..<10 { try await world.create("/v1/events", details) }
+            try await world.moderate("/v1/events/\(world.create("/v1/events", details))/hide")
+            for _ in 0..<2 { try await world.moderate(world.uri + "/hide") }
+            #expect(try await world.notifications("organization-hidden", of: world.owner).count == 1)
+            try await world.create("/v1/events", details)
+            try await world.moderate("/v1/events/\(world.event)/show")
+            #expect(try await listed() == 0)
+            let hidden = try await world.client.send(.get, "/v1/moderation/hidden-organizations").json["items"].array
+            #expect(hidden?.map { $0["organizationId"].string } == [world.organization])
+            let invitee = #"{"email": "ada@example.org", "role": "member"}"#
+            #expect(try await world.post(world.uri + "/invitations", invitee).code == "organization-hidden")
+
+            try await world.moderate(world.uri + "/show")
+            #expect(try await world.notifications("organization-shown", of: world.owner).count == 1)
+            #expect(try await listed() == 12)
+            try await world.give(100, as: berta)
+        }
+    }
+
+    @Test func theConsoleHidesAPersonalOrganizationOnceTheUpgradeIsFinished() async throws {
+        try await Site.test { site async throws in
+            site.server.backend.level = .realMoney
+            #expect(try await site.admin("/v1/organizations/\(site.olga.id)/hide") == 409)
+            site.server.backend.level = .newest
+            #expect(try await site.admin("/v1/organizations/5/hide") == 404)
+            let admin = try await site.browser("admin", "secret")
+            let page = try await admin.open("/console/moderation/organizations?q=\(site.olga.id)")
+            #expect(try await admin.send(page.form(), ["step": "hide"]).text.contains("Personal organization of olga"))
+            try await site.runJobs()
+            #expect(try await site.give().status == 422)
+            #expect(try await site.reserve(as: site.dora).status == 422)
+        }
+    }
+
+    /// Grant `ticket-announcements` ends with: hiding.
+    @Test func aHiddenEventMailsNoTicketHolderUntilItIsShown() async throws {
+        try await Site.test { site async throws in
+            let (event, organization) = ("/v1/events/\(site.event)", "/v1/organizations/\(site.olga.id)")
+            let present = #", "complimentary": true, "userId": "\#(site.dora.id)""#
+            #expect(try await site.reserve(as: site.olga, more: present).status == 201)
+            #expect(try await site.admin(organization + "/approve") == 204)
+            let version = try await site.client.send(.post, event + "/hide").headers[.eTag]
+            let moved = try await site.client.send(
+                .patch,
+                event,
+                as: site.olga,
+                ifMatch: version,
+                body: #"{"location": "Pier"}"#
+            )
+            #expect(moved.status == 200)
+            let message = #"{"audience": "ticket-holders", "eventId": "\#(site.event)", "subject": "A", "text": "B"}"#
+            #expect(
+                try await site.post(organization + "/messages", message, as: site.olga).text.contains("hidden-event")
+            )
+            #expect(try await site.reserve(as: site.olga, more: present).text.contains("hidden-event"))
+            let before = try await site.notifications(of: site.dora)
+            #expect(!before.contains("event-moved"))
+
+            #expect(try await site.admin(event + "/show") == 200)
+            site.server.backend.advance(by: .seconds(601))
+            #expect(try await site.notifications(of: site.dora) == ["event-moved"] + before)
+        }
+    }
+
+    /// Grant `exported-events` ends with: removal.
+    @Test(arguments: [nil, Grant.Ending.removal]) func anExportHasNothingWrittenAfterARemoval(
+        ending: Grant.Ending?
+    ) async throws {
+        try await CharityWorld.run { world in
+            let carl = try await world.addOwner("carl")
+            let draft = #"{"name": "A", "currency": "USD", "draft": true, "organizationId": "\#(world.organization)"}"#
+            let id = try await world.create("/v1/events", draft, as: carl)
+            try await world.end(ending, for: carl)
+            let version = try await world.get("/v1/events/\(id)").headers[.eTag]
+            _ = try await world.client.send(
+                .patch,
+                "/v1/events/\(id)",
+                as: world.owner,
+                ifMatch: version,
+                body: #"{"name": "Merger"}"#
+            )
+            let export = try await world.get("/v1/users/me/export", as: carl).text
+            #expect(export.contains(id) && export.contains("Merger") == (ending == nil))
+        }
+    }
+
+    @Test func anOwnerWhoIsReplacedAtOnceIsToldOfBothSteps() async throws {
+        try await CharityWorld.run { world in
+            let carl = try await world.client.user("carl")
+            try await world.put("/members/\(carl.id)", #"{"role": "owner"}"#)
+            #expect(
+                try await world.client.send(.delete, world.uri + "/members/\(world.owner.id)", as: carl).status == 204
+            )
+            for name in ["amelie", "carl"] {
+                for notice in ["owner-added", "owner-removed"] {
+                    #expect(try await world.mails(notice, to: name).count == 1, "\(notice) to \(name)")
+                }
+            }
+        }
+    }
+
+    @Test func onlyAMemberWhoHadAcceptedIsToldOfTheirRemoval() async throws {
+        try await CharityWorld.run { world in
+            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            #expect(try await world.accept(world.invite("carl", as: "member", by: world.owner), as: carl) == 200)
+            try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
+            for user in [berta, carl] { try await world.end(.removal, for: user) }
+            #expect(try await world.mails("role-ended", to: "carl").count == 1)
+            #expect(try await world.mails("role-ended", to: "berta").isEmpty)
+        }
+    }
+}
+
+extension CharityWorld {
+    fileprivate func moderate(_ uri: String) async throws {
+        try #require(try await client.send(.post, uri).status < 300)
+    }
+
+    fileprivate func end(_ ending: Grant.Ending?, for user: TestUser) async throws {
+        switch ending {
+        case .block: try await moderate("/v1/users/\(user.id)/block")
+        case .hiding: try await moderate(uri + "/hide")
+        case .removal:
+            try #require(try await client.send(.delete, uri + "/members/\(user.id)", as: owner).status == 204)
+        case nil: break
+        }
+    }
+
+    fileprivate func invite(_ name: String, as role: String, by user: TestUser) async throws -> String {
+        let body = #"{"email": "\#(name)@example.org", "role": "\#(role)"}"#
+        return try #require(try await post(uri + "/invitations", body, as: user).json["token"].string)
+    }
+
+    fileprivate func accept(_ token: String, as user: TestUser) async throws -> Int {
+        try await post("/v1/users/me/memberships", #"{"token": "\#(token)"}"#, as: user).status
+    }
+
+    fileprivate func addOwner(_ name: String) async throws -> TestUser {
+        let user = try await client.user(name)
+        try #require(try await accept(invite(name, as: "owner", by: owner), as: user) == 200)
+        return user
+    }
+
+    fileprivate func recordGift(sendsReceipt: Bool) async throws {
+        let gift = """
+            {"eventId": "\(event)", "amount": 1, "date": "2024-05-01", "method": "cash", "sendReceipt": \(sendsReceipt), \
+            "donor": {"name": "Grace", "email": "grace@example.org", "allowContact": true}}
+            """
+        try await create(uri + "/offline-gifts", gift)
+    }
+}
