@@ -11,10 +11,12 @@ internal import KVStore
 package struct Attachments: Sendable {
     private let services: Services
     private let settings: ClusterSettings
+    private let quotas: Quotas
 
-    init(_ services: Services, settings: ClusterSettings) {
+    init(_ services: Services, settings: ClusterSettings, quotas: Quotas) {
         self.services = services
         self.settings = settings
+        self.quotas = quotas
     }
 
     /// The maximum size of a new file.
@@ -48,7 +50,10 @@ package struct Attachments: Sendable {
             guard try await txn.unboundAttachments(of: user).files.count < AttachmentLimits.unbound,
                 isStaged || !isLarge
             else { throw DomainError.tooManyFiles }
-            if !isLarge { Self.put(0..<file.partCount, of: file, upload.content, in: txn) }
+            if !isLarge {
+                try await charge(file, in: txn)
+                Self.put(0..<file.partCount, of: file, upload.content, in: txn)
+            }
             let stored = isLarge ? try await Self.staged(file.id, in: txn) : file
             let due = try await txn.now().advanced(by: AttachmentLimits.unboundLifetime)
             try await txn.move(stored, to: .unbound, expiringAt: due)
@@ -84,6 +89,7 @@ package struct Attachments: Sendable {
             for first in stride(from: 0, to: max(1, file.partCount), by: AttachmentLimits.partsPerCommit) {
                 _ = try await services.database.transact { txn in
                     if first == 0 {
+                        try await charge(file, in: txn)
                         let due = file.createdAt.advanced(by: AttachmentLimits.stagedLifetime)
                         try await txn.move(file, to: .staged, expiringAt: due)
                     } else {
@@ -99,6 +105,12 @@ package struct Attachments: Sendable {
             // Whether or not those parts arrive, the request has no visible effect.
             throw TransactionError.overloaded
         }
+    }
+
+    /// Charges the whole file in its first commit, so that parallel uploads cannot exceed the quota together.
+    private func charge(_ file: AttachedFile, in txn: Transaction) async throws {
+        guard let user = file.uploader else { return }
+        try await quotas.charge(file.bytes, at: AttachmentKeys.file(file.id), to: user, in: txn)
     }
 
     private static func staged(_ id: AttachmentID, in txn: Transaction) async throws(TransactionError) -> AttachedFile {

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
 internal import KVStore
@@ -5,7 +6,11 @@ internal import KVStore
 /// Files that belong to meetings and support messages.
 package enum AttachmentsCapability: SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
-        let attachments = Attachments(registry.services, settings: registry[ClusterSettings.self])
+        let attachments = Attachments(
+            registry.services,
+            settings: registry[ClusterSettings.self],
+            quotas: registry[Quotas.self]
+        )
         registry.add(attachments, jobHandlers: attachments.handlers)
     }
 
@@ -38,6 +43,7 @@ extension AttachmentsCapability: PersonalDataProvider {
                 guard file.owner.flatMap(registry.provider)?.keepsFilesOfErasedUsers == true else {
                     return try await txn.removeAttachments([file.id])
                 }
+                try await txn.releaseStorage(at: AttachmentKeys.file(file.id))
                 var kept = file
                 kept.uploader = nil
                 try await txn.save(kept, replacing: file)

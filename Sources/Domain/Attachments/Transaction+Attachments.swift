@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
@@ -90,11 +91,13 @@ extension Transaction {
         (file.state, file.expiresAt) = (state, due)
         try await save(file, replacing: old)
         try await updateUnbound(old, as: state)
+        if state == .removed { try await releaseStorage(at: AttachmentKeys.file(file.id)) }
     }
 
     /// Deletes a file with its parts and index entries.
     func delete(_ file: AttachedFile) async throws(TransactionError) {
         try await remove(file)
+        try await releaseStorage(at: AttachmentKeys.file(file.id))
         for index in 0..<file.partCount { delete(AttachmentKeys.part(index, of: file.id)) }
         try await updateUnbound(file, as: .removed)
     }

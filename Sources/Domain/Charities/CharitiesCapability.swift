@@ -11,7 +11,7 @@ package enum CharitiesCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let services = registry.services
         let notifier = Notifier(settings: registry[NotificationSettings.self])
-        registry.add(OrganizationProfiles(services))
+        registry.add(OrganizationProfiles(services, quotas: registry[Quotas.self]))
         registry.add(
             Teams(services, secrets: registry[(any SecretMaker).self]),
             jobHandlers: [TeamInvitationJob.handler(notifier)]

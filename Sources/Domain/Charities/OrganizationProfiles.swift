@@ -7,6 +7,7 @@ internal import KVStore
 /// The profile, logo and bank account of organizations. Only owners change them, and a personal organization has none.
 package struct OrganizationProfiles: Sendable {
     private let services: Services
+    private let quotas: Quotas
 
     /// A profile with its long texts. All of it is public.
     package struct Details: Sendable {
@@ -17,7 +18,10 @@ package struct OrganizationProfiles: Sendable {
     /// Older slugs are released, so that one organization cannot collect names.
     private static let formerSlugLimit = 5
 
-    init(_ services: Services) { self.services = services }
+    init(_ services: Services, quotas: Quotas) {
+        self.services = services
+        self.quotas = quotas
+    }
 
     // MARK: Profile
 
@@ -139,11 +143,13 @@ package struct OrganizationProfiles: Sendable {
             let found = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))
             var profile = found?.record ?? OrganizationProfile()
             if let png {
+                try await quotas.charge(png.count, at: OrganizationLogo.key(id), to: actor.user, in: txn)
                 profile.logo = try await txn.startTimestamp().rawValue
                 txn.put(OrganizationLogo(png: png), at: OrganizationLogo.key(id))
             } else {
                 profile.logo = nil
                 txn.delete(OrganizationLogo.key(id))
+                try await txn.releaseStorage(at: OrganizationLogo.key(id))
             }
             store(profile, of: id, txn)
             try await services.recordActivity(.logoChanged, by: actor.user, for: id, in: txn)

@@ -20,6 +20,8 @@ package struct StatementMailing: Record, Hashable {
     var eventCursor: [UInt8]?
     /// The cursor in the list that the phase reads.
     var cursor: [UInt8]?
+    /// Nil below feature level 4.
+    var author: UserID?
     package var unknownFields = UnknownFields()
 
     enum Phase: UInt64, Hashable, Sendable {
@@ -47,6 +49,7 @@ package struct StatementMailing: Record, Hashable {
         event = try reader.id(ifPresent: 7)
         eventCursor = try reader.bytes(ifPresent: 8)
         cursor = try reader.bytes(ifPresent: 9)
+        author = try reader.id(ifPresent: 10)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -59,6 +62,7 @@ package struct StatementMailing: Record, Hashable {
         writer.id(7, event)
         writer.bytes(8, eventCursor)
         writer.bytes(9, cursor)
+        writer.id(10, author)
     }
 
     var key: DomainKey { Self.key(organization, year: year) }

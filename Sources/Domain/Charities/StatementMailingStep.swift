@@ -94,9 +94,10 @@ struct StatementMailingStep: Job {
             if case .wallet(let donor) = posting.entry.counterpart { donor } else { posting.entry.giver }
         }
         var rows: [(key: DomainKey, donor: UserID)] = []
-        for donor in Set(donors).sorted() {
+        for id in Set(donors).sorted() {
+            let donor = id.isGuest ? try await snapshot.user(id)?.claimedBy?.user ?? id : id
             // An account's statement includes its gifts as a guest, so both share a row, and the account wins.
-            let guest = donor.isGuest ? donor : try await snapshot.guestUser(of: donor)
+            let guest = donor.isGuest ? donor : try await snapshot.guestUsers(of: donor).first
             rows.append((mailing.recipients.appending(byte: 0).appending(guest ?? donor), donor))
         }
         let recipients = rows
@@ -169,17 +170,25 @@ struct StatementMailingStep: Job {
                 NoticeArgument(organization: organization),
             ] + totals.map { NoticeArgument("total", .money($0)) }
         let subject = NoticeSubject("statement", recipient.donor)
+        // A mailing without an author has a quota of its own, under the organization's id.
+        let cause = MailCause.account(mailing.author ?? UserID(organization.rawValue), for: organization)
         if recipient.isContact {
             let contact = try await snapshot.contact(DonorContactID(recipient.donor), of: organization).record
             guard let address = contact.details.email else { return nil }
-            var mail = AddressMail(to: address, notice: Notices.yearlyStatement, subject: subject, facts: facts)
+            var mail = AddressMail(
+                to: address,
+                notice: Notices.yearlyStatement,
+                subject: subject,
+                facts: facts,
+                cause: cause
+            )
             mail.sender = organization
             return try await notifier.notify([mail], run.group)
         }
         let user = UserID(recipient.donor)
         guard try await snapshot.userExists(user) else { return nil }
         return try await notifier.notify(
-            .init(user: user, notice: Notices.yearlyStatement, subject: subject, facts: facts),
+            .init(user: user, notice: Notices.yearlyStatement, subject: subject, facts: facts, cause: cause),
             run
         )
     }

@@ -173,7 +173,8 @@ struct TeamInvitationJob: Job {
                 facts: [
                     NoticeArgument("organization", .text(identity.name)),
                     NoticeArgument("role", .text(invitation.role.name)), NoticeArgument(organization: identity.id),
-                ]
+                ],
+                cause: .account(invitation.inviter, for: job.organization)
             )
             return try await notifier.notify([mail], run.group)
         }

@@ -51,7 +51,8 @@ package struct YearlyStatements: Sendable {
             try await txn.requireNotHidden(id)
             let profile = try await txn.profile(of: id)
             try check(year, profile, isApproved: await txn.isApproved(id))
-            let mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
+            var mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
+            if txn.level >= .quotas { mailing.author = actor.user }
             if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record,
                 !last.isFinished || mailing.startedAt < last.startedAt.advanced(by: Self.pause)
             {

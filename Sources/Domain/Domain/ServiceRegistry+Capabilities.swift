@@ -26,6 +26,7 @@ extension ServiceRegistry {
         notifications.unconfirmedPerDay = policy.unconfirmedPerDay
         let settings = ClusterSettings(of: Capabilities.all)
         notifications.quotas = Quotas(following: settings)
+        notifications.quotas.canConfirmAddresses = notifications.hasMail
         self.init(services, capabilities: Capabilities.all) { registry in
             registry.add(organizers, as: (any Organizers).self)
             registry.add(secrets, as: (any SecretMaker).self)

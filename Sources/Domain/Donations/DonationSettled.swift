@@ -107,7 +107,8 @@ struct DonationSettled: Job {
             user: donation.donor,
             notice: Notices.donationReceipt,
             subject: NoticeSubject("donation", donation.id.rawValue),
-            facts: facts
+            facts: facts,
+            cause: donation.payment == nil ? .walletPayment : .cardPayment
         )
     }
 

@@ -76,6 +76,7 @@ extension Events {
             try await txn.save(event, replacing: stored.record)
             for size in EventPicture.Size.allCases where stored.record.picture != nil {
                 txn.delete(EventPicture.key(size, of: event.id))
+                try await txn.releaseStorage(at: EventPicture.key(size, of: event.id))
             }
         }
     }

@@ -7,10 +7,17 @@ public import KVStore
 public struct Events: Sendable {
     let services: Services
     let organizers: any Organizers
+    let quotas: Quotas
     private let requests: Requests
     private let observers: [any EventObserver.Type]
 
-    package init(_ services: Services, organizers: any Organizers, capabilities: [any Capability.Type]) {
+    package init(
+        _ services: Services,
+        organizers: any Organizers,
+        capabilities: [any Capability.Type],
+        quotas: Quotas = Quotas()
+    ) {
+        self.quotas = quotas
         self.services = services
         self.organizers = organizers
         requests = Requests(services)

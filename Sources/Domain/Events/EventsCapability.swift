@@ -12,7 +12,14 @@ package enum EventsCapability: NotificationProvider {
 
     package static func register(in registry: inout ServiceRegistry) {
         let organizers = registry[(any Organizers).self]
-        registry.add(Events(registry.services, organizers: organizers, capabilities: registry.capabilities))
+        registry.add(
+            Events(
+                registry.services,
+                organizers: organizers,
+                capabilities: registry.capabilities,
+                quotas: registry[Quotas.self]
+            )
+        )
     }
 
     package static func verificationRules() -> [any VerificationRule] {

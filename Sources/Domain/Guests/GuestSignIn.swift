@@ -111,7 +111,7 @@ extension GuestSignInRequested {
             guard notifier.settings.hasMail, let user = entry?.record.user else { return { _ in } }
             let subject = NoticeSubject("sign-in", job.subject)
             let notify = try await notifier.notify(
-                .init(user: user, notice: Notices.guestSignIn, subject: subject),
+                .init(user: user, notice: Notices.guestSignIn, subject: subject, cause: .recipient),
                 run
             )
             return { txn in

@@ -5,12 +5,13 @@ extension NotificationsCapability: RightsProvider {
     package static let grants = [
         Grant("webhooks", endsWith: [.block, .removal], jobs: [WebhookLane.kind]),
         Grant("owner-notices", endsWith: [.block, .removal], jobs: [OwnersFanOut.kind]),
+        Grant("delayed-mail", endsWith: [.block], jobs: [MailAdmission.kind]),
     ]
 
     package static let unconditionalJobs: [JobKind] = [
         PhoneCodeRequested.kind, GuestSignInRequested.kind, MembersFanOut.kind, OwnerNotification.kind,
         PasswordResetGranted.kind, PasswordResetCleanup.kind, AccountMailLane.kind, MailLane.kind, TextMessageLane.kind,
         PushLane.kind, WebPushLane.kind, UrgentLane.kind, UrgentWebPushLane.kind, AddressMailJob.kind,
-        WebhookDisabled.kind, WebhookDisabledNotification.kind, WebhookDispatch.kind,
+        WebhookDisabled.kind, WebhookDisabledNotification.kind, WebhookDispatch.kind, MailNotQueued.kind,
     ]
 }

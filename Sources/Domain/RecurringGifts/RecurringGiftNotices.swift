@@ -87,7 +87,8 @@ struct RecurringGiftNotification: Job {
                 notice: job.notice,
                 subject: NoticeSubject("recurring-gift", job.gift.rawValue),
                 facts: [NoticeArgument("amount", .money(gift.total)), NoticeArgument("time", .instant(job.time))]
-                    + causes
+                    + causes,
+                cause: .recipient
             )
             return try await notifier.notify(message, run)
         }

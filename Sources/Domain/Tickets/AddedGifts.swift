@@ -181,7 +181,8 @@ package struct AddedGifts: Sendable {
                 facts: [
                     NoticeArgument("amount", .money(failed.total)),
                     NoticeArgument("event", .text(event?.record.details.name ?? "")),
-                ]
+                ],
+                cause: .recipient
             )
             notify = try await notifier.notify(message, run)
         } else {

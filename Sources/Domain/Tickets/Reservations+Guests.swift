@@ -110,7 +110,8 @@ package struct FreePlacesHeld: Job {
                 subject: NoticeSubject("reservation", held.id.rawValue),
                 facts: [
                     NoticeArgument("event", .text(event.details.name)), NoticeArgument("time", .instant(held.expires)),
-                ]
+                ],
+                cause: .visitor
             )
             return try await notifier.notify(message, run)
         }

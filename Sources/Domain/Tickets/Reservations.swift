@@ -254,7 +254,12 @@ extension Reservation {
     }
 
     /// Converts held places to sold ones and writes their tickets.
-    func sell(_ tickets: [Ticket], _ services: Services, in txn: Transaction) async throws(TransactionError) {
+    func sell(
+        _ tickets: [Ticket],
+        _ services: Services,
+        issuer: UserID? = nil,
+        in txn: Transaction
+    ) async throws(TransactionError) {
         let now = services.now
         precondition(status == .paid && self.tickets == tickets.map(\.id), "must be paid and own the tickets")
         for item in items {
@@ -267,7 +272,7 @@ extension Reservation {
             try await txn.insert(ticket)
         }
         try await txn.scheduleListing(ofSold: self, at: now)
-        try txn.schedule(TicketsBought(self), at: Home(of: holder), due: now)
+        try txn.schedule(TicketsBought(self, issuer: issuer), at: Home(of: holder), due: now)
     }
 }
 

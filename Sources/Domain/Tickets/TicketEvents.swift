@@ -54,6 +54,7 @@ struct TicketsRefunded: Job {
             // The event may have been cancelled only after this refund.
             let isCancelled = event.status == .cancelled && !tickets.contains { $0.record.status == .refunded }
             let variant = try await Notice.variant(for: refund, of: reservation, in: run.snapshot)
+            let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
             if !refund.isByBank {
                 notices.append(
@@ -62,7 +63,10 @@ struct TicketsRefunded: Job {
                             user: reservation.holder,
                             notice: isCancelled ? Notices.ticketsCancelled : Notices.ticketsRefunded,
                             subject: subject,
-                            facts: facts + variant
+                            facts: facts + variant,
+                            cause: reservation.isComplimentary
+                                ? cancellation : reservation.receiptCause(of: refund.amount),
+                            tracking: reservation.mailTracking
                         ),
                         run
                     )
@@ -75,7 +79,9 @@ struct TicketsRefunded: Job {
                             user: ticket.holder,
                             notice: isCancelled ? Notices.ticketCancelled : Notices.ticketEnded,
                             subject: NoticeSubject("ticket", ticket.id.rawValue),
-                            facts: [facts[0], NoticeArgument("ticket", .text(ticket.id.description))] + variant
+                            facts: [facts[0], NoticeArgument("ticket", .text(ticket.id.description))] + variant,
+                            cause: cancellation,
+                            tracking: MailTracking(ticket.id, part: ticket.holder.rawValue)
                         ),
                         run
                     )
@@ -149,7 +155,9 @@ struct TicketTransferred: Job {
                     user: job.isForReceiver ? job.receiver : job.giver,
                     notice: Notices.ticketTransferred,
                     subject: NoticeSubject("ticket", job.ticket.rawValue),
-                    facts: facts
+                    facts: facts,
+                    cause: .account(job.giver),
+                    tracking: job.isForReceiver ? MailTracking(job.ticket, part: job.receiver.rawValue) : nil
                 ),
                 run
             )
@@ -198,7 +206,8 @@ struct PlacesOffered: Job {
                     user: job.user,
                     notice: Notices.placesOffered,
                     subject: NoticeSubject("reservation", job.reservation.rawValue),
-                    facts: facts + run.snapshot.places(of: reservation)
+                    facts: facts + run.snapshot.places(of: reservation),
+                    cause: .recipient
                 ),
                 run
             )

@@ -8,10 +8,13 @@ struct TicketsBought: Job {
     static let kind = JobKind(33, "tickets-bought")
     let reservation: ReservationID
     let holder: UserID
+    /// The organizer who gave complimentary tickets. Nil below feature level 4.
+    let issuer: UserID?
     var subject: UInt64 { reservation.rawValue }
     var unknownFields = UnknownFields()
 
-    init(_ reservation: Reservation) {
+    init(_ reservation: Reservation, issuer: UserID? = nil) {
+        self.issuer = issuer
         self.reservation = reservation.id
         holder = reservation.holder
     }
@@ -19,11 +22,13 @@ struct TicketsBought: Job {
     init(from reader: inout RecordReader) throws(RecordError) {
         reservation = try reader.id(1)
         holder = try reader.id(2)
+        issuer = try reader.id(ifPresent: 3)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, reservation)
         writer.id(2, holder)
+        writer.id(3, issuer)
     }
 
     /// A batch shares its reads, so their number does not grow with the number of purchases.
@@ -62,6 +67,7 @@ private struct Purchase: Sendable {
     let reservation: Reservation
     let event: Event
     let places: [NoticeArgument]
+    let issuer: UserID?
 
     static func read(_ jobs: [TicketsBought], _ snapshot: Snapshot) async throws -> [Purchase] {
         let reservations: [Stored<Reservation>] =
@@ -72,10 +78,10 @@ private struct Purchase: Sendable {
             at: reservations.flatMap { [EventKeys.event($0.record.event)] + $0.record.typeKeys }
         )
         var purchases: [Purchase] = []
-        for reservation in reservations.map(\.record) {
+        for (job, reservation) in zip(jobs, reservations.map(\.record)) {
             let event = try await cached.requiredEvent(reservation.event)
             let places = try await cached.places(of: reservation)
-            purchases.append(Purchase(reservation: reservation, event: event, places: places))
+            purchases.append(Purchase(reservation: reservation, event: event, places: places, issuer: job.issuer))
         }
         return purchases
     }
@@ -90,12 +96,21 @@ private struct Purchase: Sendable {
             user: reservation.holder,
             notice: Notices.tickets,
             subject: subject,
-            facts: facts + places
+            facts: facts + places,
+            cause: reservation.isComplimentary
+                ? .account(issuer ?? event.owner, for: event.organizationID)
+                : reservation.receiptCause(of: reservation.total.amount),
+            tracking: reservation.mailTracking
         )
     }
 }
 
 extension Reservation {
+    func receiptCause(of amount: Int64) -> MailCause { .payment(of: amount, byCard: payment != nil) }
+
+    /// Connects the mail of complimentary tickets with that of their cancellation.
+    var mailTracking: MailTracking? { isComplimentary ? MailTracking(id) : nil }
+
     /// The keys of the items' ticket types.
     var typeKeys: [DomainKey] { items.map { TicketKeys.type($0.type, of: event) } }
 }

@@ -35,6 +35,7 @@ enum RouteAccess: Sendable {
         .guests,
         .giving,
         .charities,
+        .consent,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
         .orders, .billing, .webPush,
     ]
@@ -147,6 +148,7 @@ enum RouteAccess: Sendable {
         "GET /v1/webhooks/:webhook/deliveries": .users(foreign: 404),
         "POST /v1/webhooks/:webhook/deliveries/:delivery/redeliver": .users(foreign: 404),
         "GET /v1/deliveries": .admins, "POST /v1/deliveries/:delivery/redeliver": .admins,
+        "GET /v1/users/me/quotas": .ownData,
         "DELETE /v1/users/me/bounce": .ownData, "DELETE /v1/users/:id/bounce": .admins, "POST /v1/mail/test": .admins,
         "GET /v1/events/:event/listing": .users(foreign: 403), "GET /v1/moderation/events": .admins,
         "POST /v1/events/:event/hide": .admins, "POST /v1/events/:event/show": .admins,

@@ -108,7 +108,8 @@ import Testing
                     user: job.user,
                     notice: job.revision == 0 ? Notices.passwordChanged : templates[0],
                     subject: NoticeSubject("user", job.user.rawValue),
-                    facts: [NoticeArgument("end", .instant(run.now.advanced(by: .seconds(job.revision))))]
+                    facts: [NoticeArgument("end", .instant(run.now.advanced(by: .seconds(job.revision))))],
+                    cause: .recipient
                 )
                 return try await notifier.notify(message, run)
             }

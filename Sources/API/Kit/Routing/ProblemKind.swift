@@ -73,7 +73,8 @@ extension ProblemKind {
 
     static let shared = [
         badSignature, balanceLimit, capacityBelowSold, eventClosed, illegalTransition, insufficientFunds, notPaid,
-        ownRole, paymentDeclined, refundTooLarge, tooManyUnsettled, unknownUser, upgradeNotFinished, usernameTaken,
+        ownRole, paymentDeclined, refundTooLarge, storageQuotaExceeded, tooManyUnsettled, unknownUser,
+        upgradeNotFinished, usernameTaken,
         wrongPassword, keyReused, inFlight, organizationNotApproved, organizationHidden,
     ]
 }

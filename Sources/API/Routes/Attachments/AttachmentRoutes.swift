@@ -49,7 +49,7 @@ struct AttachmentRoutes: RouteGroup {
             largeBody: body,
             bytesLimit: bytesLimit,
             reply: .recorded(AttachmentSchemas.file),
-            problems: [Self.tooManyFiles, .upgradeNotFinished]
+            problems: [Self.tooManyFiles, .storageQuotaExceeded, .upgradeNotFinished]
         ) { call in
             let name = try call.parameter(Self.name) ?? ""
             let file = FileUpload(name: name, mediaType: call.request.mediaType, content: call.body.bytes[...])

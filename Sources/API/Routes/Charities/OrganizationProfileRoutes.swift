@@ -73,7 +73,7 @@ struct OrganizationProfileRoutes: RouteGroup {
                 largeBody: body,
                 bytesLimit: Self.logoBytesLimit,
                 reply: .nothing,
-                problems: [.upgradeNotFinished]
+                problems: [.storageQuotaExceeded, .upgradeNotFinished]
             ) { call in
                 try await profiles.setLogo(upload: call.body.bytes[...], of: call.id("id"), call.actor())
             },

@@ -44,7 +44,7 @@ struct GiftImportRoutes: RouteGroup {
                     (.string(), .string("@gifts.csv"))
                 },
                 reply: .recorded(GiftImportSchemas.full),
-                problems: [.eventClosed, .dailyLimitReached, .upgradeNotFinished],
+                problems: [.eventClosed, .dailyLimitReached, .storageQuotaExceeded, .upgradeNotFinished],
                 upload
             ),
             Route(

@@ -74,7 +74,7 @@ struct PublishingRoutes: RouteGroup {
             largeBody: body,
             bytesLimit: Self.bytesLimit,
             reply: .stored(EventSchemas.event.found()),
-            problems: [.illegalTransition, .upgradeNotFinished]
+            problems: [.illegalTransition, .storageQuotaExceeded, .upgradeNotFinished]
         ) { call in
             let (event, user): (EventID, UserID) = (try call.id("event"), try call.user())
             try await events.requireMaySetPicture(of: event, by: user)

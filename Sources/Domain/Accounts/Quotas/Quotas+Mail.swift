@@ -18,7 +18,7 @@ extension Quotas {
     /// - Parameter alternative: What else the caller can do, as a sentence.
     /// - Throws: `daily-limit-reached`.
     package func reserveMail(for user: UserID, otherwise alternative: String, in txn: Transaction) async throws {
-        let tier = try await txn.quotaTier(of: user)
+        let tier = try await tier(of: user, in: txn)
         if try await mails(of: user, tier, in: txn).take(at: txn.now(), txn) { return }
         throw DomainError.dailyLimitReached(
             "Your account has used its \(self[tier].mailsPerDay) mails for today. \(alternative) "

@@ -19,7 +19,7 @@ extension Quotas {
 
     /// - Throws: `storage-quota-exceeded`, unless the user may store this many more bytes.
     package func requireStorage(_ bytes: Int, for user: UserID, in view: some RecordView) async throws {
-        let (used, tier) = (try await view.storedBytes(of: user), try await view.quotaTier(of: user))
+        let (used, tier) = (try await view.storedBytes(of: user), try await tier(of: user, in: view))
         guard used + bytes > self[tier].storageBytes else { return }
         throw DomainError(
             .conflict,

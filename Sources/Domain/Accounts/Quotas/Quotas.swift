@@ -34,6 +34,8 @@ package struct Quotas: Hashable, Sendable {
     package var approved = Limits(mailsPerDay: 20_000, storageMiB: 10_240)
     /// The daily mails from an account that is not approved to one mailbox.
     @Adjustable package var mailsPerRecipient = 20
+    /// False on a site without a mail server, where every account counts as confirmed.
+    package var canConfirmAddresses = true
 
     package init() {}
 
@@ -44,19 +46,21 @@ package struct Quotas: Hashable, Sendable {
         case .approved: approved
         }
     }
-}
 
-extension RecordView {
     /// - Parameter organization: The organization for which the user acted. Its approval counts even if they have left.
-    package func quotaTier(of user: UserID, for organization: OrganizationID? = nil) async throws -> Quotas.Tier {
+    package func tier(
+        of user: UserID,
+        for organization: OrganizationID? = nil,
+        in view: some RecordView
+    ) async throws -> Tier {
         if user.isGuest { return .unconfirmed }
-        if let organization, try await get(DomainKey.approval(of: organization).bytes) != nil { return .approved }
-        let managed = try await memberships(of: user).filter { $0.role >= .manager }.map(\.organization)
-        for id in [.personal(user)] + managed where try await get(DomainKey.approval(of: id).bytes) != nil {
+        if let organization, try await view.get(DomainKey.approval(of: organization).bytes) != nil { return .approved }
+        let managed = try await view.memberships(of: user).filter { $0.role >= .manager }.map(\.organization)
+        for id in [.personal(user)] + managed where try await view.get(DomainKey.approval(of: id).bytes) != nil {
             return .approved
         }
         // Operators, and accounts older than confirmation, have no status.
-        return try await self.user(user)?.emailStatus == .unconfirmed ? .unconfirmed : .confirmed
+        return try await view.user(user)?.emailStatus == .unconfirmed && canConfirmAddresses ? .unconfirmed : .confirmed
     }
 }
 

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 internal import KVStore
 
@@ -113,6 +114,7 @@ extension Transaction {
     func discard(_ upload: GiftImport) async throws(TransactionError) {
         deleteFile(of: upload)
         try await remove(upload)
+        try await releaseStorage(at: upload.key)
     }
 }
 

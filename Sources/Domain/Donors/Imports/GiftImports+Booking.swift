@@ -165,6 +165,7 @@ extension GiftImports {
                 var released = book.record
                 released.activeImport = nil
                 txn.put(released, at: bookKey)
+                if upload.booked == 0 { try await txn.releaseStorage(at: upload.key) }
                 guard upload.status == .done else { return }
                 txn.deleteFile(of: upload)
                 // Rows that another import had booked are missing once that is undone, so the file may come again.

@@ -1,11 +1,12 @@
 internal import DomainAccounts
 internal import DomainCore
 internal import DomainEvents
+internal import DomainNotifications
 internal import KVStore
 
 /// Stores a file as it arrives, and reads it for the preview.
 extension GiftImports {
-    /// A user may upload this much in a day. A small file counts as one whole part.
+    /// A user's limit below feature level 4, which has no quotas. A small file counts as one whole part.
     private static let bytesPerDay = 2 << 30
 
     /// Stores a file in one commit for each part. The first commit schedules the job that deletes an abandoned upload.
@@ -44,10 +45,14 @@ extension GiftImports {
     ) async throws {
         do {
             _ = try await context.database.transact { txn in
-                let now = try await txn.now()
-                let allowance = Allowance(key: DonorKeys.uploads(of: user), limit: Self.bytesPerDay)
-                guard try await allowance.take(GiftImport.partBytes, at: now, txn)
-                else { throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.") }
+                if txn.level < .quotas {
+                    let allowance = Allowance(key: DonorKeys.uploads(of: user), limit: Self.bytesPerDay)
+                    guard try await allowance.take(GiftImport.partBytes, at: txn.now(), txn) else {
+                        throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.")
+                    }
+                }
+                // The charge outlives the file, for the gifts that are booked from it, until the import is undone.
+                try await context.notifications.quotas.charge(upload.size, at: upload.key, to: user, in: txn)
                 if let old {
                     txn.check(upload.key.bytes, .exists)
                     try await txn.save(upload, replacing: old)

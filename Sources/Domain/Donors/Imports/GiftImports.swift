@@ -24,7 +24,7 @@ package struct GiftImports: Sendable {
     /// - Parameters:
     ///   - key: Its fingerprint is replaced by that of the file and the event.
     ///   - nextChunk: Returns the file's next bytes, or nil at its end.
-    /// - Throws: ``DomainError`` `invalid`, `event-closed` or `daily-limit-reached`.
+    /// - Throws: ``DomainError`` `invalid`, `event-closed` or `storage-quota-exceeded`.
     package func upload(
         to event: EventID?,
         of organization: OrganizationID,
@@ -197,6 +197,7 @@ package struct GiftImports: Sendable {
             if upload.duplicateOf != nil || upload.preview.rows == 0 {
                 (upload.status, upload.skipped) = (.done, upload.preview.rows)
                 txn.deleteFile(of: upload)
+                try await txn.releaseStorage(at: upload.key)
             } else {
                 (upload.status, upload.position) = (.running, upload.layout?.start ?? upload.position)
                 txn.put(DonorReference(id), at: DonorKeys.file(upload))

@@ -186,7 +186,8 @@ extension OrganizerMessages {
                 facts: facts,
                 language: recipient.language,
                 isLimited: !recipient.isConfirmed,
-                isOptional: true
+                isOptional: true,
+                cause: .account(message.author, for: message.organization)
             )
             mail.sender = message.organization
             return mail

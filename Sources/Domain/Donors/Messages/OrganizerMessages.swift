@@ -22,7 +22,7 @@ package struct OrganizerMessages: Sendable {
 
     package func quota(of organization: OrganizationID, for user: UserID) async throws -> Quota {
         let snapshot = try await context.snapshot(for: user, of: organization)
-        let limit = try await context.mailLimit(of: organization, in: snapshot)
+        let limit = context.settings[.organizerMailsPerDay]
         let allowance = Allowance.mails(of: organization, perDay: limit)
         return Quota(
             isApproved: try await snapshot.isApproved(organization),
@@ -75,7 +75,7 @@ package struct OrganizerMessages: Sendable {
     }
 
     private func requireQuota(of organization: OrganizationID, at now: Instant, _ txn: Transaction) async throws {
-        let limit = try await context.mailLimit(of: organization, in: txn)
+        let limit = context.settings[.organizerMailsPerDay]
         let isUsedUp = try await Allowance.mails(of: organization, perDay: limit).isUsedUp(at: now, txn)
         let messages = Allowance(key: DonorKeys.messageCount(of: organization), limit: Self.messagesPerDay)
         let hasRoom = try await messages.take(at: now, txn)
@@ -136,14 +136,6 @@ extension RecordView {
 }
 
 extension DonorContext {
-    /// Any user can create an organization and type any address, so one that is not approved sends only a few receipts.
-    private static let unapprovedMailsPerDay = 20
-
-    func mailLimit(of organization: OrganizationID, in view: some RecordView) async throws -> Int {
-        let limit = settings[.organizerMailsPerDay]
-        return try await view.isApproved(organization) ? limit : min(limit, Self.unapprovedMailsPerDay)
-    }
-
     @inline(never) func requireMail() throws {
         guard notifications.hasMail else {
             throw DomainError(.conflict, "no-mail-server", "This site cannot send mail: it has no mail server.")
@@ -156,6 +148,6 @@ extension Setting where Value == Int {
         "messages.mailsPerDay",
         default: 2_000,
         in: 1...1_000_000,
-        summary: "The mails that one organization may send in a day, as messages and as receipts for offline gifts."
+        summary: "The mails that one organization may send in a day as messages to donors and ticket holders."
     )
 }

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 package import DomainEvents
+internal import DomainNotifications
 package import KVStore
 
 /// Records and voids offline gifts.
@@ -54,7 +55,7 @@ package struct OfflineGifts: Sendable {
             if let contact { txn.put(contact, at: DonorKeys.contact(contact.id, of: organization)) }
             try await txn.save(gift, replacing: nil)
             try txn.addOffline(gift.money.amount, count: 1, to: event.id, ceiling: OfflineGift.maxTotal)
-            if draft.sendsReceipt { try await scheduleReceipt(of: gift, to: contact, txn) }
+            if draft.sendsReceipt { try await scheduleReceipt(of: gift, to: contact, by: user, txn) }
             try await conclude(.offlineGiftRecorded, gift, by: user, txn)
             return answer(gift)
         } explaining: { reason, _ in
@@ -145,15 +146,21 @@ package struct OfflineGifts: Sendable {
         return contact
     }
 
-    private func scheduleReceipt(of gift: OfflineGift, to contact: DonorContact?, _ txn: Transaction) async throws {
+    private func scheduleReceipt(
+        of gift: OfflineGift,
+        to contact: DonorContact?,
+        by user: UserID,
+        _ txn: Transaction
+    ) async throws {
         guard contact?.details.email != nil else {
             throw DomainError.invalid("/sendReceipt", "no-address", "needs a donor with an e-mail address")
         }
         try context.requireMail()
-        let limit = try await context.mailLimit(of: gift.organization, in: txn)
-        guard try await Allowance.mails(of: gift.organization, perDay: limit).take(at: gift.recordedAt, txn) else {
-            throw DomainError.dailyLimitReached("No more mails can be sent today. Record the gift without a mail.")
-        }
+        try await context.notifications.quotas.reserveMail(
+            for: user,
+            otherwise: "Record the gift without a mail.",
+            in: txn
+        )
         try txn.schedule(OfflineReceiptJob(gift), at: Home(of: gift.organization), due: context.services.now)
     }
 }

@@ -43,7 +43,8 @@ struct OfflineReceiptJob: Job {
                 notice: Notices.offlineGiftReceipt,
                 subject: NoticeSubject("offline-gift", job.gift.rawValue),
                 facts: facts,
-                language: try await run.snapshot.language(ofUser: receipt.event.owner)
+                language: try await run.snapshot.language(ofUser: receipt.event.owner),
+                cause: .reserved
             )
             return try await notifier.notify([mail], run.group)
         }

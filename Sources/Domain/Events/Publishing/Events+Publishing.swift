@@ -79,6 +79,12 @@ extension Events {
             var event = stored.record
             guard event.picture != new?.picture else { return (event, stored.version) }
             if new != nil, let error = pictureRefusal(event) { throw error }
+            let file = EventPicture.key(.large, of: id)
+            if let new {
+                try await quotas.charge(new.large.count + new.small.count, at: file, to: user, in: txn)
+            } else {
+                try await txn.releaseStorage(at: file)
+            }
             event.picture = new?.picture
             event.made = event.made ?? stored.version.instant
             try await txn.save(event, replacing: stored.record)

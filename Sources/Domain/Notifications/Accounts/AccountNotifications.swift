@@ -12,7 +12,13 @@ extension UserSignedUp {
                 NoticeArgument("username", .text(user.username.description)),
             ]
             let subject = NoticeSubject("user", job.user.rawValue)
-            var message = Notifier.Message(user: job.user, notice: Notices.welcome, subject: subject, facts: facts)
+            var message = Notifier.Message(
+                user: job.user,
+                notice: Notices.welcome,
+                subject: subject,
+                facts: facts,
+                cause: .recipient
+            )
             guard user.emailStatus == .unconfirmed, notifier.settings.hasMail else {
                 return try await notifier.notify(message, run)
             }
@@ -41,7 +47,13 @@ extension PasswordWasChanged {
             ]
             let subject = NoticeSubject("user", job.user.rawValue)
             return try await notifier.notify(
-                .init(user: job.user, notice: Notices.passwordChanged, subject: subject, facts: facts),
+                .init(
+                    user: job.user,
+                    notice: Notices.passwordChanged,
+                    subject: subject,
+                    facts: facts,
+                    cause: .recipient
+                ),
                 run
             )
         }

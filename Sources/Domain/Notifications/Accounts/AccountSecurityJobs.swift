@@ -34,7 +34,8 @@ extension Notifier {
             user: user.id,
             notice: Notices.emailChanged,
             subject: NoticeSubject("email-change", change),
-            facts: Message(about: user, Notices.emailChanged, at: entry.changedAt).facts
+            facts: Message(about: user, Notices.emailChanged, at: entry.changedAt).facts,
+            cause: .recipient
         )
         message.mailbox = Mailbox(entry.address, isLimited: entry.status == .unconfirmed && !entry.isExempt)
         return message
@@ -57,6 +58,12 @@ extension Notifier.Message {
     fileprivate init(about user: User, _ notice: Notice, at time: Instant? = nil) {
         var facts = [NoticeArgument("username", .text(user.username.description))]
         if let time { facts.append(NoticeArgument("time", .instant(time))) }
-        self.init(user: user.id, notice: notice, subject: NoticeSubject("user", user.id.rawValue), facts: facts)
+        self.init(
+            user: user.id,
+            notice: notice,
+            subject: NoticeSubject("user", user.id.rawValue),
+            facts: facts,
+            cause: .recipient
+        )
     }
 }

@@ -109,7 +109,8 @@ struct OwnersFanOut: Job {
             let revision = try await run.mint(1)[0]
             return { txn in
                 for owner in recipients {
-                    let notification = OwnerNotification(owner, job.message, revision: revision)
+                    var notification = OwnerNotification(owner, job.message, revision: revision)
+                    if txn.level >= .quotas { notification.inviter = members.first { $0.user == owner }?.addedBy }
                     try txn.schedule(notification, at: Home(of: owner), due: run.now)
                 }
             }
@@ -122,6 +123,8 @@ struct OwnerNotification: Job {
     static let kind = JobKind(107, "owner-notice")
     let owner: UserID
     let message: OwnerMessage
+    /// The user who added the owner, unless the owner has accepted. The mail counts against their quota.
+    var inviter: UserID?
     /// Stored only in the job's key.
     private(set) var revision: UInt64 = 0
     var subject: UInt64 { owner.rawValue }
@@ -136,11 +139,13 @@ struct OwnerNotification: Job {
     init(from reader: inout RecordReader) throws(RecordError) {
         owner = try reader.id(1)
         message = try reader.record(2)
+        inviter = try reader.id(ifPresent: 3)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, owner)
         writer.record(2, message)
+        writer.id(3, inviter)
     }
 
     static func handler(_ notifier: Notifier, _ templates: TemplateCatalog) -> JobHandler {
@@ -148,7 +153,13 @@ struct OwnerNotification: Job {
             let message = job.message
             guard let notice = templates[message.notice] else { throw RecordError("unknown notice \(message.notice)") }
             return try await notifier.notify(
-                .init(user: job.owner, notice: notice, subject: message.topic, facts: message.facts),
+                .init(
+                    user: job.owner,
+                    notice: notice,
+                    subject: message.topic,
+                    facts: message.facts,
+                    cause: job.inviter.map { .account($0) } ?? .recipient
+                ),
                 run
             )
         }

@@ -44,7 +44,8 @@ struct PasswordResetGranted: Job {
                 user: job.user,
                 notice: Notices.passwordReset,
                 subject: NoticeSubject("password-reset", job.id),
-                facts: [NoticeArgument("username", .text(user.username.description))]
+                facts: [NoticeArgument("username", .text(user.username.description))],
+                cause: .visitor
             )
             let address = try await resetAddress(of: job.user, at: run.now, run.snapshot)
             if let address, database.level >= .realMoney || user.emailStatus != nil {

@@ -18,7 +18,8 @@ struct MailAdmitter: Sendable {
 
     var handler: JobHandler {
         .commit(MailAdmission.self) { job, run in
-            let tier = try await run.snapshot.quotaTier(of: job.payer.user, for: job.payer.organization)
+            let quotas = notifier.settings.quotas
+            let tier = try await quotas.tier(of: job.payer.user, for: job.payer.organization, in: run.snapshot)
             return { try await admit(job, tier, at: run.now, $0) }
         }
     }

@@ -19,7 +19,7 @@ package struct QuotaUsage: Sendable {
 
 extension Quotas {
     package func usage(of user: UserID, in snapshot: Snapshot) async throws -> QuotaUsage {
-        let tier = try await snapshot.quotaTier(of: user)
+        let tier = try await tier(of: user, in: snapshot)
         let remaining = try await mails(of: user, tier, in: snapshot).remaining(
             at: snapshot.timestamp.instant,
             snapshot

@@ -71,7 +71,12 @@ package struct PushSubscriptions: Sendable {
         _ = try await publicKey()
         let id: PushSubscriptionID = try await accounts.services.ids.mint()
         let greetingIDs = try await accounts.services.ids.mint(at: [Home(of: user), Home(of: user)])
-        let greeting = Notifier.Message(user: user, notice: Notices.pushEnabled, subject: .init("user", user.rawValue))
+        let greeting = Notifier.Message(
+            user: user,
+            notice: Notices.pushEnabled,
+            subject: .init("user", user.rawValue),
+            cause: .recipient
+        )
         return try await Requests(accounts.services).run(key, RequestSubject(.pushSubscriptions, user)) { txn in
             guard try await txn.userExists(user) else { throw DomainError.notFound }
             let all = try await txn.allRecords(PushSubscription.self, under: PushSubscription.keys(of: user))

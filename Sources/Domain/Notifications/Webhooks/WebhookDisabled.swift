@@ -38,7 +38,8 @@ struct WebhookDisabled: Job {
             let recipients = owners
             return { txn in
                 for owner in recipients {
-                    let notification = WebhookDisabledNotification(owner, job)
+                    var notification = WebhookDisabledNotification(owner, job)
+                    if txn.level >= .quotas { notification.inviter = members.first { $0.user == owner }?.addedBy }
                     try txn.schedule(notification, at: Home(of: owner), due: run.now)
                 }
             }
@@ -52,6 +53,8 @@ struct WebhookDisabledNotification: Job {
     let owner: UserID
     let webhook: WebhookID
     let url: String
+    /// See ``OwnerNotification/inviter``.
+    var inviter: UserID?
     var subject: UInt64 { webhook.rawValue }
     var revision: UInt64 { owner.rawValue }
     var unknownFields = UnknownFields()
@@ -66,12 +69,14 @@ struct WebhookDisabledNotification: Job {
         owner = try reader.id(1)
         webhook = try reader.id(2)
         url = try reader.text(3)
+        inviter = try reader.id(ifPresent: 4)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.id(1, owner)
         writer.id(2, webhook)
         writer.text(3, url)
+        writer.id(4, inviter)
     }
 
     static func handler(_ notifier: Notifier) -> JobHandler {
@@ -81,7 +86,8 @@ struct WebhookDisabledNotification: Job {
                     user: job.owner,
                     notice: Notices.webhookDisabled,
                     subject: NoticeSubject("webhook", job.webhook.rawValue),
-                    facts: [NoticeArgument("url", .text(job.url))]
+                    facts: [NoticeArgument("url", .text(job.url))],
+                    cause: job.inviter.map { .account($0) } ?? .recipient
                 ),
                 run
             )

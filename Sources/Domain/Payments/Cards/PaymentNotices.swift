@@ -39,7 +39,8 @@ struct PaymentDeclined: Job {
                     NoticeArgument("amount", .money(payment.money)),
                     NoticeArgument("payment", .text(payment.id.description)),
                     NoticeArgument("time", .instant(payment.begun)),
-                ]
+                ],
+                cause: .visitor
             )
             return try await notifier.notify(message, run)
         }
@@ -83,7 +84,8 @@ struct RefundBegun: Job {
                     NoticeArgument("amount", .money(refund.money)),
                     NoticeArgument("refund", .text(refund.id.description)),
                     NoticeArgument("time", .instant(refund.begun)),
-                ] + (refund.target == .wallet ? [.variant("wallet")] : [])
+                ] + (refund.target == .wallet ? [.variant("wallet")] : []),
+                cause: .payment(of: refund.money.amount, byCard: refund.payment != nil)
             )
             return try await notifier.notify(message, run)
         }

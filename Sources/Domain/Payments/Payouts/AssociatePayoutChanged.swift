@@ -60,7 +60,8 @@ struct AssociatePayoutChanged: Job {
                     NoticeArgument("amount", .money(payout.money)),
                     NoticeArgument("account", .text(String(payout.bankAccount.filter { !$0.isWhitespace }.suffix(4)))),
                     NoticeArgument("payout", .text(payout.id.description)),
-                ]
+                ],
+                cause: .recipient
             )
             return try await notifier.notify(message, run)
         }

@@ -39,7 +39,8 @@ struct RefundRedirected: Job {
                 facts: [
                     NoticeArgument("amount", .money(job.money)),
                     NoticeArgument("refund", .text(job.refund.description)),
-                ]
+                ],
+                cause: .cardPayment
             )
             return try await notifier.notify(message, run)
         }

@@ -72,6 +72,14 @@ struct TicketNews: Job {
         try txn.schedule(self, at: Home(of: user), due: now)
     }
 
+    private func cause(in event: Event) -> MailCause {
+        switch news {
+        case .moved: .account(event.owner, for: event.organizationID)
+        case .received: .account(giver ?? event.owner)
+        case .cancelled, .waitlistClosed, .passedOn: .recipient
+        }
+    }
+
     static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(TicketNews.self) { job, run in
             let event = try await run.snapshot.requiredEvent(job.event)
@@ -91,7 +99,17 @@ struct TicketNews: Job {
                 facts.append(NoticeArgument("giverId", .text(giver.description)))
                 subject = NoticeSubject("ticket", job.subject)
             }
-            return try await notifier.notify(.init(user: job.user, notice: notice, subject: subject, facts: facts), run)
+            return try await notifier.notify(
+                .init(
+                    user: job.user,
+                    notice: notice,
+                    subject: subject,
+                    facts: facts,
+                    cause: job.cause(in: event),
+                    tracking: job.news == .received ? MailTracking(TicketID(job.subject), part: job.user.rawValue) : nil
+                ),
+                run
+            )
         }
     }
 }
