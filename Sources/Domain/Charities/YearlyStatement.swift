@@ -94,7 +94,7 @@ extension Snapshot {
         since: Instant
     ) async throws -> [YearlyStatement] {
         var gifts = try await settledGifts(of: user, since: since)
-        if !user.isGuest, let guest = try await guestUser(of: user) {
+        for guest in try await guestUsers(of: user) {
             gifts += try await settledGifts(of: guest, since: since)
         }
         let events = try await statementEvents(gifts.flatMap { $0.donation.legs.map(\.event) })

@@ -56,9 +56,9 @@ package struct GuestPass: Record, Hashable {
 }
 
 extension Snapshot {
-    /// Returns false once a pass has expired or its guest user is erased.
+    /// Returns false once a pass has expired or its guest user is erased or blocked.
     package func isValid(_ pass: GuestPass) async throws(TransactionError) -> Bool {
-        guard timestamp.instant < pass.expiresAt else { return false }
+        guard timestamp.instant < pass.expiresAt, try await !isBlocked(pass.user) else { return false }
         return try await userExists(pass.user)
     }
 
@@ -72,9 +72,10 @@ extension Snapshot {
         }
     }
 
-    /// Returns the pass with which an account acts as the guest user of its confirmed address, if there is one.
-    package func guestPass(of account: UserID) async throws(TransactionError) -> GuestPass? {
-        guard let guest = try await guestUser(of: account) else { return nil }
-        return GuestPass(guest, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
+    /// Returns the passes with which an account acts as its guest users.
+    package func guestPasses(of account: UserID) async throws(TransactionError) -> [GuestPass] {
+        try await guestUsers(of: account).map {
+            GuestPass($0, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
+        }
     }
 }

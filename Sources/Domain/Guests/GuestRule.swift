@@ -1,7 +1,7 @@
 internal import DomainAccounts
 internal import DomainCore
 
-/// Checks that addresses and guest users correspond one to one.
+/// Checks that each guest user belongs to either one address or one account.
 struct GuestRule: VerificationRule {
     private static let name = "guests"
 
@@ -9,7 +9,7 @@ struct GuestRule: VerificationRule {
         switch item.table {
         case .users:
             let user: User = try item.record()
-            guard user.id.isGuest else { return [] }
+            guard user.id.isGuest, user.claimedBy == nil else { return Self.claims(of: user) }
             let label = "the address of guest user \(user.id)"
             return [
                 Expectation(Self.name, GuestEntry.key(of: user.address), label) { (entry: GuestEntry) in
@@ -22,7 +22,7 @@ struct GuestRule: VerificationRule {
             let address = FoldedAddress(try key.text())
             return [
                 Expectation(Self.name, .user(id), "guest user \(id)") { (user: User) in
-                    id.isGuest && user.address == address
+                    id.isGuest && user.address == address && user.claimedBy == nil
                 }
             ]
         case .guestSignIns:
@@ -31,5 +31,20 @@ struct GuestRule: VerificationRule {
             return []
         default: return []
         }
+    }
+
+    private static func claims(of user: User) -> [Expectation] {
+        guard let account = user.claimedBy else {
+            return user.claimedGuests.map { id in
+                Expectation(name, .user(id), "guest user \(id) of account \(user.id)") { (guest: User) in
+                    id.isGuest && guest.claimedBy?.user == user.id
+                }
+            }
+        }
+        return [
+            Expectation(name, .user(account.user), "the account of guest user \(user.id)") { (account: User) in
+                account.claimedGuests.contains(user.id)
+            }
+        ]
     }
 }

@@ -42,7 +42,7 @@ package struct GuestVisits: Sendable {
     /// - Parameters:
     ///   - nonce: An unguessable value that makes repeated submissions one visit, or nil for a new visit.
     ///   - held: The passes that the caller already has. A visit of theirs with the same address continues.
-    /// - Throws: `invalid`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, `user-blocked`, `upgrade-not-finished`, or a store error.
     package func begin(_ details: Details, nonce: [UInt8]? = nil, held: [GuestPass] = []) async throws -> GuestPass {
         try details.validate()
         try requireLevel()
@@ -63,6 +63,7 @@ package struct GuestVisits: Sendable {
             do {
                 return try await services.database.transact { txn in
                     let (user, isNew) = try await txn.guestUser(for: details.email, secrets)
+                    try await txn.requireNotBlocked(user)
                     let now = try await txn.now()
                     // Always overwritten: a document in an earlier visitor's language would reveal that visitor.
                     try await txn.setLanguage(details.language, of: user)

@@ -16,7 +16,7 @@ extension GuestsCapability: PersonalDataProvider {
         .begin { id, _ in
             { txn in
                 guard id.isGuest, let user = try await txn.user(id) else { return }
-                txn.delete(GuestEntry.key(of: user.address))
+                try await txn.unlink(guest: user)
                 txn.delete(GuestSignIns.key(of: id))
             }
         },

@@ -32,8 +32,8 @@ package struct PersonalData: Sendable {
         package let sections: [ExportSection]
         /// False if the export is for an admin, and so omits anonymous donations.
         package let isForUser: Bool
-        /// The guest user of the account's confirmed address. Their rows follow the account's in each list.
-        fileprivate let guest: UserID?
+        /// The account's guest users. Their rows follow the account's in each list.
+        fileprivate let guests: [UserID]
         fileprivate let concealed: Set<UInt64>
         fileprivate let snapshot: Snapshot
         fileprivate let registry: ServiceRegistry
@@ -45,11 +45,12 @@ package struct PersonalData: Sendable {
             of section: ExportSection,
             after cursor: [UInt8]?
         ) async throws -> (rows: [ExportValue], next: [UInt8]?) {
-            guard let guest, section.isList else { return try await page(of: section, for: user, after: cursor) }
+            guard !guests.isEmpty, section.isList else { return try await page(of: section, for: user, after: cursor) }
             // The cursor's first byte says whose rows it is in.
             let (owner, inner) = (cursor?.first ?? 0, Array(cursor?.dropFirst() ?? []))
-            let found = try await page(of: section, for: owner == 0 ? user : guest, after: inner.isEmpty ? nil : inner)
-            return (found.rows, found.next.map { [owner] + $0 } ?? (owner == 0 ? [1] : nil))
+            let id = owner == 0 ? user : guests[Int(owner) - 1]
+            let found = try await page(of: section, for: id, after: inner.isEmpty ? nil : inner)
+            return (found.rows, found.next.map { [owner] + $0 } ?? (owner < guests.count ? [owner + 1] : nil))
         }
 
         private func page(
@@ -58,7 +59,9 @@ package struct PersonalData: Sendable {
             after cursor: [UInt8]?
         ) async throws -> (rows: [ExportValue], next: [UInt8]?) {
             let page = PageRequest(limit: 200, after: cursor)
-            let context = ExportContext(user: user, snapshot: snapshot, page: page, registry: registry)
+            var context = ExportContext(user: user, snapshot: snapshot, page: page, registry: registry)
+            context.followsAccount = user != self.user
+            context.concealed = concealed
             let (rows, next) = try await section.read(context)
             return (concealed.isEmpty || !section.isList ? rows : rows.filter { !$0.mentions(concealed) }, next)
         }
@@ -74,7 +77,7 @@ package struct PersonalData: Sendable {
             user: user,
             sections: sections,
             isForUser: reader == user,
-            guest: reader == user ? try await snapshot.guestUser(of: user) : nil,
+            guests: reader == user ? try await snapshot.guestUsers(of: user) : [],
             concealed: concealed,
             snapshot: snapshot,
             registry: registry
@@ -101,13 +104,13 @@ package struct PersonalData: Sendable {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         let snapshot = try await services.database.snapshot()
         var changes: [JobChanges] = []
-        var guest: UserID?
+        var guests: [UserID] = []
         if try await !snapshot.isErased(user) {
             guard try await snapshot.userExists(user) else { throw DomainError.notFound }
             for plan in beginnings { changes.append(try await plan(user, snapshot)) }
-            // In the same commit, because only the account leads to its guest user.
-            guest = try await snapshot.guestUser(of: user)
-            if let guest {
+            // In the same commit, because only the account leads to its guest users.
+            guests = try await snapshot.guestUsers(of: user)
+            for guest in guests {
                 for plan in beginnings { changes.append(try await plan(guest, snapshot)) }
             }
         }
@@ -118,10 +121,16 @@ package struct PersonalData: Sendable {
                 try start(erasure, in: txn)
                 return nil
             }
+            // A guest user who has appeared since the snapshot was not checked.
+            guard try await txn.guestUsers(of: user) == guests else { throw TransactionError.overloaded }
+            let addresses = try await txn.confirmedAddresses(of: user)
             for change in changes { try await change(txn) }
-            let (erasure, revocation) = try await Accounts.remove(user, by: requester, passwordHash: passwordHash, txn)
+            var (erasure, revocation) = try await Accounts.remove(user, by: requester, passwordHash: passwordHash, txn)
+            if txn.level >= .guestClaims { erasure.addresses = addresses.map(\.text) }
             try start(erasure, in: txn)
-            if let guest { try start(await Accounts.remove(guest, by: requester, passwordHash: nil, txn).0, in: txn) }
+            for guest in guests {
+                try start(await Accounts.remove(guest, by: requester, passwordHash: nil, txn).0, in: txn)
+            }
             return revocation
         }.value
     }

@@ -35,9 +35,10 @@ extension Authentication {
             context.endpointPath != "/v1/reservations/{reservation}/payment"
         else { return account }
         let snapshot = try await database.snapshot()
-        guard let pass = try await snapshot.guestPass(of: user), try await access.reaches(pass, context, snapshot)
-        else { return account }
-        return account.acting(with: pass)
+        for pass in try await snapshot.guestPasses(of: user) where try await access.reaches(pass, context, snapshot) {
+            return account.acting(with: pass)
+        }
+        return account
     }
 
     private func guestAccess(_ request: Request, _ context: APIContext) -> GuestAccess? {

@@ -47,10 +47,8 @@ package struct GuestAdmission: Sendable {
         }
         guard let object = context.guestObject(kind) else { return nil }
         var candidates = held.filter(\.mark.isConfirmed) + held.filter { !$0.mark.isConfirmed }
-        if let user = account?.user, account?.session != nil,
-            let own = try await guests.services.database.snapshot().guestPass(of: user)
-        {
-            candidates.insert(own, at: 0)
+        if let user = account?.user, account?.session != nil {
+            candidates = try await guests.services.database.snapshot().guestPasses(of: user) + candidates
         }
         return try await first(of: candidates, opening: object).map { account?.acting(with: $0) ?? Caller($0) }
     }

@@ -38,9 +38,9 @@ extension PageCall {
             guard try await snapshot.opens(pass, object) else { throw Problem.notFound() }
             return pass.user
         }
-        guard let pass = try await snapshot.guestPass(of: user()), try await snapshot.opens(pass, object) else {
-            return try user()
+        for pass in try await snapshot.guestPasses(of: user()) where try await snapshot.opens(pass, object) {
+            return pass.user
         }
-        return pass.user
+        return try user()
     }
 }

@@ -45,7 +45,7 @@ package struct GuestRoutes: RouteGroup {
                 rate: .addresses(rate),
                 body: Self.details,
                 reply: .value(Self.visit, status: .created),
-                problems: [.upgradeNotFinished]
+                problems: [.userBlocked, .upgradeNotFinished]
             ) { call in
                 tokens.token(for: try await guests.begin(call.body))
             },

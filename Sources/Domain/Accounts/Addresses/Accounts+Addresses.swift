@@ -131,7 +131,7 @@ extension Accounts {
             if user.isEmailConfirmed, let holder, holder.record.user != id { user.emailStatus = .unconfirmed }
             var former = before
             former.rewind(to: change)
-            try await saveProfile(of: user, replacing: old, txn)
+            try await saveProfile(of: &user, replacing: old, txn)
             AddressIndex.update(from: (old, before), to: (user, former), txn)
             try await Self.endResets(of: id, txn)
             return try await Self.endSessions(of: id, Self.credentials(id, txn), txn)

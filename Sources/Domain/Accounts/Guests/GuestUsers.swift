@@ -99,26 +99,16 @@ extension Transaction {
     }
 }
 
-extension RecordView {
-    /// Returns the guest user of the address that an account has confirmed, if there is one.
-    package func guestUser(of account: UserID) async throws(TransactionError) -> UserID? {
-        guard !account.isGuest, let user = try await self.user(account),
-            user.isEmailConfirmed
-        else { return nil }
-        return try await record(GuestEntry.self, at: GuestEntry.key(of: user.address))?.record.user
-    }
-}
-
 extension Snapshot {
-    /// Returns one page of a user's records, merged with those of their guest user.
+    /// Returns one page of a user's records, merged with those of their guest users.
     package func records<R: Record>(
         _ type: R.Type = R.self,
         ofUserAndGuest user: UserID,
         under prefix: (UserID) -> DomainKey,
         _ page: PageRequest
     ) async throws(TransactionError) -> Page<Stored<R>> {
-        guard let guest = try await guestUser(of: user) else { return try await records(under: prefix(user), page) }
-        let found = try await entries(under: [prefix(user), prefix(guest)], page)
+        let owners = [user] + (try await guestUsers(of: user))
+        let found = try await entries(under: owners.map(prefix), page)
         var items: [Stored<R>] = []
         for entry in found.items { items.append(try Stored(entry.entry, at: entry.key)) }
         return Page(items: items, places: found.places, next: found.next)

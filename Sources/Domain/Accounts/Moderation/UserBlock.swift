@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+package import KVStore
 
 /// An admin's decision that a user may not sign in.
 ///
@@ -37,7 +37,7 @@ package struct UserBlock: Record, Hashable {
 
 extension Transaction {
     /// Throws `user-blocked` if the user is blocked. A concurrent block restarts this transaction.
-    func requireNotBlocked(_ user: UserID) async throws {
+    package func requireNotBlocked(_ user: UserID) async throws {
         guard try await isBlocked(user) else { return }
         throw DomainError(.forbidden, "user-blocked", "This account is blocked. Contact the people who run this site.")
     }

@@ -199,7 +199,7 @@ public struct Accounts: Sendable {
                 try await addressChanged(from: old, to: &user, wasVerified: verified != nil, transaction)
             }
             user.updatedAt = now
-            try await saveProfile(of: user, replacing: old, transaction)
+            try await saveProfile(of: &user, replacing: old, transaction)
             return user
         }
         return Stored(committed.value, version: committed.timestamp)
@@ -244,7 +244,8 @@ public struct Accounts: Sendable {
         _ version: Timestamp,
         _ transaction: Transaction
     ) async throws -> User {
-        guard let stored = try await transaction.record(User.self, at: .user(id)) else { throw DomainError.notFound }
+        guard let account = AccountID(id), let stored = try await transaction.record(User.self, at: .user(account.user))
+        else { throw DomainError.notFound }
         guard stored.version == version else { throw DomainError.stale }
         return stored.record
     }

@@ -10,7 +10,8 @@ package protocol ProfileObserver: Capability {
 
 extension Accounts {
     /// Saves a user whose profile may have changed.
-    func saveProfile(of user: User, replacing old: User, _ txn: Transaction) async throws {
+    func saveProfile(of user: inout User, replacing old: User, _ txn: Transaction) async throws {
+        try await claimGuest(of: old, for: &user, txn)
         try await txn.save(user, replacing: old)
         guard user.profile.name != old.profile.name || user.profile.email != old.profile.email else { return }
         for observer in observers { try await observer.profileChanged(from: old, to: user, in: txn) }

@@ -10,6 +10,10 @@ public struct User: Record, Hashable {
     public let createdAt: Instant
     public internal(set) var updatedAt: Instant
     package internal(set) var emailStatus: AddressStatus?
+    /// For an account, the guest users of the confirmed addresses that it has replaced.
+    package internal(set) var claimedGuests: [UserID] = []
+    /// For such a guest user, that account.
+    package internal(set) var claimedBy: AccountID?
     public var unknownFields = UnknownFields()
 
     init(id: UserID, username: Username, profile: Profile, roles: Roles, createdAt: Instant) {
@@ -38,6 +42,8 @@ public struct User: Record, Hashable {
         createdAt = try reader.instant(8)
         updatedAt = try reader.instant(9)
         emailStatus = try reader.choice(ifPresent: 10)
+        claimedGuests = try reader.numbers(11).map { UserID($0) }
+        claimedBy = try reader.number(ifPresent: 12).flatMap { AccountID(UserID($0)) }
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -51,6 +57,8 @@ public struct User: Record, Hashable {
         writer.instant(8, createdAt)
         writer.instant(9, updatedAt)
         writer.choice(10, emailStatus)
+        writer.numbers(11, claimedGuests.map(\.rawValue))
+        writer.id(12, claimedBy?.user)
     }
 }
 

@@ -15,6 +15,8 @@ package struct Erasure: Record, Hashable {
     package private(set) var name: String?
     /// Kept until the end of the first pass, to find where it is quoted.
     package private(set) var username: String?
+    /// The folded addresses that the user had confirmed. Kept until the end of the first pass, from feature level 4.
+    package var addresses: [String] = []
     /// The start of the running pass, or nil between passes.
     package private(set) var passStartedAt: Instant?
     /// The name of the step to continue with, or nil for the first.
@@ -52,6 +54,7 @@ package struct Erasure: Record, Hashable {
     package mutating func endPass(at now: Instant) {
         if let passStartedAt, passStartedAt >= settledAt { finishedAt = finishedAt ?? now }
         (name, username, passStartedAt, step, cursor) = (nil, nil, nil, nil, nil)
+        addresses = []
     }
 
     /// Records that the erasure was requested again.
@@ -73,6 +76,7 @@ package struct Erasure: Record, Hashable {
         homes = Set(Home.all.filter { mask >> UInt64($0.number) & 1 == 1 })
         finishedAt = try reader.instant(ifPresent: 10)
         generation = try reader.number(11)
+        addresses = try reader.texts(12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -87,6 +91,7 @@ package struct Erasure: Record, Hashable {
         writer.number(9, homes.reduce(UInt64(0)) { $0 | 1 << UInt64($1.number) })
         writer.instant(10, finishedAt)
         writer.number(11, generation)
+        writer.texts(12, addresses)
     }
 }
 

@@ -24,6 +24,10 @@ package struct ExportContext: Sendable {
     package let snapshot: Snapshot
     package let page: PageRequest
     package let registry: ServiceRegistry
+    /// Rows that mention one of these ids are omitted. A total must leave them out too, or the difference reveals them.
+    package var concealed: Set<UInt64> = []
+    /// Whether `user` is a guest user in the export of their account.
+    package var followsAccount = false
 
     package init(user: UserID, snapshot: Snapshot, page: PageRequest, registry: ServiceRegistry) {
         self.user = user

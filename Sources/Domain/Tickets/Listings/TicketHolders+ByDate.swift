@@ -38,7 +38,7 @@ private struct TicketsByDate {
     init(of user: UserID, _ context: TicketContext) async throws {
         let snapshot = try await context.services.database.snapshot()
         (self.context, self.snapshot) = (context, snapshot)
-        holders = [user, try await snapshot.guestUser(of: user)].compactMap(\.self)
+        holders = [user] + (try await snapshot.guestUsers(of: user))
         isIndexed = try await snapshot.state(of: TicketListing.backfill) == .readable
         var tickets: [TicketIndexEntry] = []
         for holder in holders {
