@@ -34,7 +34,7 @@ import Testing
     }
 
     /// Builds a delivery status notification.
-    private static func report(
+    static func report(
         _ returned: String,
         action: String = "failed",
         status: String = "5.1.1",

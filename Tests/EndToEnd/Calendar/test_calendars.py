@@ -231,7 +231,8 @@ def settings(host):
 
 
 @pytest.fixture(scope="session")
-def organizer(host, client):
+def organizer(host, cluster, client):
+    cluster.lift_mail_quota()
     reader = host.directory / "occurrences"
     host.run(["cc", "-O1", "-Wall", HERE / "occurrences.c", "-lical", "-o", reader])
     return Organizer(client.sign_up("olga"), reader)

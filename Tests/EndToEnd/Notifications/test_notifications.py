@@ -181,6 +181,7 @@ def cluster(host, mails):
 @pytest.fixture(scope="session")
 def run(cluster, client, options, mails, hooks):
     """Donates and renames the event through all failovers. Afterwards the receivers accept everything."""
+    cluster.lift_mail_quota()
     user = client.sign_up("ada")
     user.must("POST", "/v1/wallet/top-ups", {"amount": 10**9, "currency": "USD", "source": "tok_ok"}, key="top-up")
     event = user.must("POST", "/v1/events", {"name": "Change 0", "currency": "USD"}, key="event")["id"]

@@ -10,6 +10,7 @@ import json
 import pathlib
 
 from .balancer import Balancer
+from .checks import wait_for
 from .client import Client
 from .files import write_json
 from .node import Node
@@ -158,6 +159,16 @@ class Cluster:
 
     def sign_in_operator(self):
         self.operator.token = Client(self).sign_in(self.credentials["username"], self.credentials["password"]).token
+
+    def lift_mail_quota(self):
+        """For tests in which one unconfirmed user causes many mails. Returns once every node has the setting."""
+
+        def versions():
+            return [node.get("configVersion", 0) for node in self.operator.must("GET", "/v1/cluster")["nodes"]]
+
+        before = max(versions())
+        self.galactl("config", "set", "quotas.unconfirmedMailsPerDay", 1_000_000)
+        wait_for(lambda: min(versions()) > before, "every node has the larger quota")
 
     def leader_of(self, entity):
         """Returns the node that leads the partition of a user or an event."""

@@ -48,6 +48,10 @@ package struct PaymentNode: Sendable {
             payments: PaymentSettings(gateway: gateway, builtInGateway: SandboxGateway(), limits: MoneyNode.limits),
             tickets: tickets
         )
+        // The workloads' users are unconfirmed, and their models expect each mail and file on the same day.
+        for quota in [Setting.unconfirmedMailQuota, .unconfirmedStorageQuota, .mailsPerRecipient] {
+            registry[ClusterSettings.self].set(quota, to: 1_000_000)
+        }
         events = registry[Events.self]
         payments = registry[Payments.self]
         donations = registry[Donations.self]

@@ -1,0 +1,151 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIRoutes
+
+extension DonorWorld {
+    func quotas() async throws -> ReadJSON { try await get("/v1/users/me/quotas").json }
+
+    fileprivate func confirm(_ user: TestUser, _ name: String) async throws {
+        try await server.users.accounts.confirm(FoldedAddress("\(name)@example.org"), of: #require(UserID(user.id)))
+    }
+
+    fileprivate func makeID(_ path: String, _ body: String, key: String? = nil) async throws -> String {
+        let response = try await post(path, body, key: key)
+        return try #require(response.json["id"].string, "\(response.text)")
+    }
+
+    /// Gives 30 complimentary tickets, one at a time.
+    fileprivate func giveTickets(to user: String) async throws {
+        let type = try await makeID("/v1/events/\(event)/ticket-types", #"{"name": "A", "price": 0}"#)
+        let body = """
+            {"eventId": "\(event)", "items": [{"ticketTypeId": "\(type)", "quantity": 1}], \
+            "complimentary": true, "userId": "\(user)"}
+            """
+        for number in 0..<30 { _ = try await makeID("/v1/reservations", body, key: "\(number)") }
+        try await runJobs()
+    }
+}
+
+@Suite struct MailQuotaTests {
+    @Test(arguments: [false, true]) func complimentaryTicketsCannotFloodAMailbox(isConfirmed: Bool) async throws {
+        try await DonorWorld.run { world in
+            try await world.confirm(world.tess, "tess")
+            let vera = try await world.client.user("vera")
+            try await world.runJobs()
+            if isConfirmed { try await world.confirm(vera, "vera") }
+            try await world.giveTickets(to: vera.id)
+            // The welcome mail is one of an unconfirmed address's ten.
+            let mails = world.mails("tickets")
+            #expect(mails.count == (isConfirmed ? 20 : 9))
+            #expect(mails.allSatisfy { $0.text.contains("List-Unsubscribe:") })
+            #expect(try await world.quotas()["delayedMails"].int == (isConfirmed ? 10 : 21))
+        }
+    }
+
+    /// Grant `delayed-mail` ends with: block.
+    @Test(arguments: [false, true]) func aBlockedSendersDelayedMailIsNotSent(isBlocked: Bool) async throws {
+        try await DonorWorld.run { world in
+            let vera = try await world.client.user("vera")
+            try await world.confirm(vera, "vera")
+            try await world.giveTickets(to: vera.id)
+            if isBlocked {
+                #expect(try await world.client.send(.post, "/v1/users/\(world.tess.id)/block").status < 300)
+            }
+            try await world.runJobs(after: .seconds(86_401))
+            #expect(world.mails("tickets").count == (isBlocked ? 20 : 30))
+        }
+    }
+
+    @Test func organizationsOfOneAccountShareItsQuota() async throws {
+        try await DonorWorld.run { world in
+            var refusals: [APIResponse] = []
+            for bank in 0..<3 {
+                let id = try await world.makeID("/v1/organizations", #"{"name": "Your bank"}"#)
+                let event = try await world.makeID(
+                    "/v1/events",
+                    #"{"name": "A", "currency": "EUR", "organizationId": "\#(id)"}"#
+                )
+                for number in 0..<10 {
+                    let body = """
+                        {"eventId": "\(event)", "amount": 1, "date": "2024-05-01", "method": "cheque", \
+                        "sendReceipt": true, "donor": {"name": "D", "email": "d\(bank)\(number)@example.net"}}
+                        """
+                    let response = try await world.post("/v1/organizations/\(id)/offline-gifts", body)
+                    if response.status != 201 { refusals.append(response) }
+                }
+            }
+            try await world.runJobs()
+            #expect(world.mails("offline-gift-receipt").count == 20 && refusals.count == 10)
+            #expect(refusals.allSatisfy { $0.code == "daily-limit-reached" && $0.text.contains("confirm your e-mail") })
+            #expect(try await world.quotas()["usedMails"].int == 20)
+        }
+    }
+
+    @Test func walletReceiptsCountUntilTheAddressIsConfirmedAndCardReceiptsNever() async throws {
+        try await DonorWorld.run { world in
+            func give(_ amount: Int, _ source: String, key: String) async throws {
+                let body = """
+                    {"allocations": [{"eventId": "\(world.event)", "amount": \(amount)}], "currency": "EUR", \
+                    "source": \(source)}
+                    """
+                _ = try await world.makeID("/v1/donations", body, key: key)
+                try await world.runJobs()
+            }
+            let wallet = #"{"type": "wallet"}"#
+            try await world.post(
+                "/v1/wallet/top-ups",
+                #"{"amount": 500, "currency": "EUR", "source": "tok_ok"}"#,
+                key: "t"
+            )
+            for number in 0..<30 { try await give(1, wallet, key: "\(number)") }
+            #expect(world.mails("donation-receipt").count == 20)
+            try await give(500, #"{"type": "card", "token": "tok_ok"}"#, key: "card")
+            #expect(world.mails("donation-receipt").count == 21)
+            try await world.confirm(world.tess, "tess")
+            try await give(1, wallet, key: "confirmed")
+            #expect(world.mails("donation-receipt").count == 22)
+        }
+    }
+
+    @Test func noticesToAnOwnerWhoHasNotAcceptedCount() async throws {
+        try await DonorWorld.run { world in
+            let vera = try await world.client.user("vera")
+            let path = world.root + "/members/\(vera.id)"
+            #expect(try await world.client.send(.put, path, as: world.tess, body: #"{"role": "owner"}"#).status < 300)
+            try await world.runJobs()
+            #expect(world.mails("owner-added").count == 2)
+            #expect(try await world.quotas()["usedMails"].int == 1)
+        }
+    }
+
+    @Test func aCharityInvitesAThousandGuestsAndMailsItsStatements() async throws {
+        try await DonorWorld.run { world in
+            try await world.confirm(world.tess, "tess")
+            let meeting = #"{"name": "Gala", "start": "2090-01-02T10:00", "timeZone": "Europe/Berlin"}"#
+            let path = "/v1/meetings/\(try await world.makeID("/v1/meetings", meeting))/attendees"
+            for page in 0..<10 {
+                let guests = (0..<100).map { #"{"email": "g\#(page)-\#($0)@example.net", "name": "G"}"# }
+                try await world.post(path, #"{"attendees": [\#(guests.joined(separator: ","))]}"#)
+            }
+            try await world.runJobs()
+            #expect(world.outside.mails.count { $0.recipient.hasPrefix("g") } == 1_000)
+
+            #expect(try await world.client.send(.post, world.root + "/approve").status < 300)
+            let rows = (0..<30).map { "D\($0),d\($0)@example.net,5,2024-05-01\n" }
+            try await world.finish(world.upload(("name,email,amount,date\n" + rows.joined()).utf8))
+            #expect(try await world.post(world.root + "/statement-mailings", #"{"year": 2024}"#).status < 300)
+            for _ in 0..<5 { try await world.runJobs(after: .seconds(2)) }
+            #expect(world.outside.mails.count { $0.recipient.hasPrefix("d") } == 30)
+            let usage = try await world.quotas()
+            #expect(usage["tier"].string == "approved" && usage["mailsPerDay"].int == 20_000)
+            #expect(usage["usedMails"].int == 1_030 && usage["delayedMails"].int == 0)
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCore
+@testable import DomainNotifications
+
+@Suite struct MailFateTests {
+    @Test(arguments: QuotaWorld.Addressee.allCases)
+    func aLateBounceIsReportedOnceAndBlocksTheAddressUntilItIsCleared(to: QuotaWorld.Addressee) async throws {
+        let world = try await QuotaWorld(mailsPerDay: 10)
+        let bounces = world.notifications.bounces
+        try await world.send(1, to: to)
+        let report = BounceTests.report(try #require(await world.mails().first))
+        for _ in 0..<2 { #expect(try await bounces.take(Array(report.utf8))) }
+        #expect(try await world.status(1)?.fate == .bounced)
+        #expect(try await world.failures() == 1)
+        #expect(try await world.send(2, to: to) == .blocked)
+        #expect(try await world.failures() == 2)
+        #expect(try await bounces.isBlocked("Gus@example.org", in: world.database.snapshot()) == (to == .address))
+        try await bounces.clear(for: world.rita)
+        _ = try await world.database.transact { try await bounces.unblock("gus@example.org", in: $0) }
+        #expect(try await world.send(3, to: to) == .sent)
+        try await world.verify()
+    }
+
+    @Test(arguments: QuotaWorld.Addressee.allCases)
+    func aRefusalDecidesTheFate(to: QuotaWorld.Addressee) async throws {
+        let world = try await QuotaWorld(mailsPerDay: 10)
+        await world.jobs.outside.answer([
+            .refusedForGood(reason: "552"), .refusedForNow(reason: "451"),
+            .refusedForGood(reason: "550", isRecipient: true),
+        ])
+        #expect(try await world.send(1, to: to) == .failed)
+        #expect(try await world.send(2, to: to) == .queued)
+        try await world.run(after: .seconds(60))
+        #expect(try await world.status(2)?.fate == .bounced)
+        #expect(try await world.failures() == 2)
+    }
+
+    @Test func optingOutOfASenderKeepsOwnReceipts() async throws {
+        let world = try await QuotaWorld()
+        try await world.send(1, to: .user)
+        let mail = try #require(await world.mails().first)
+        let link = try #require(mail.firstMatch(of: #/List-Unsubscribe: <\S+/(\w+)>/#))
+        try await world.notifications.inbox.unsubscribe(String(link.1))
+        #expect(try await world.send(2, to: .user) == .optedOut)
+        #expect(try await world.send(3, to: .user, .cardPayment) == .sent)
+    }
+
+    @Test func aUsersFileKeepsItsNameAndCannotInjectAHeader() {
+        let file = MailAttachment(name: "Grüße\r\n\".pdf", mediaType: "a/b\r\nBcc: eve@example.org", bytes: [])
+        #expect(file.nameParameter("filename") == "filename*=utf-8''Gr%C3%BC%C3%9Fe%22.pdf")
+        #expect(file.mediaType == "application/octet-stream")
+    }
+
+    @Test func aFileThatDoesNotFitIsNamed() {
+        var content = MailContent()
+        content.attachments = [("film.mp4", MailAttachment.bytesLimit + 1), ("note.txt", 1)].map {
+            MailAttachment(name: $0, mediaType: "a/b", bytes: Array(repeating: 0, count: $1))
+        }
+        content.omitLargeFiles(in: .english)
+        #expect(content.attachments.map(\.name) == ["note.txt"])
+        #expect(content.paragraphs.count == 1 && content.paragraphs[0].contains("film.mp4"))
+    }
+}

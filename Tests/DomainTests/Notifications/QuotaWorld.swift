@@ -1,0 +1,117 @@
+import DomainHarness
+import KVStore
+import ModelStore
+import Testing
+
+@testable import Domain
+@testable import DomainAccounts
+@testable import DomainCore
+@testable import DomainNotifications
+
+/// The mail service with a scratch capability, whose mails Sam causes. Only Rita's address is confirmed.
+struct QuotaWorld {
+    /// A capability that knows nothing of quotas but the cause of its mails.
+    enum Raffles: NotificationProvider {
+        static let tables: [any DeclaredTables] = []
+        static let templates = [Notice(254, "raffle", .receipts, [.english: .init("You have won", "")])]
+        static let failures = Array("failures".utf8)
+
+        static func register(in registry: inout ServiceRegistry) {}
+
+        static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws {
+            try txn.add(1, to: failures)
+        }
+    }
+
+    enum Addressee: CaseIterable { case user, address }
+
+    let jobs: TestJobs
+    let notifications: Notifications
+    let sam: UserID
+    let rita: UserID
+    private let workers: JobWorkers
+
+    init(mailsPerDay: Int = 2) async throws {
+        var settings = NotificationSettings(hasMail: true, linkKeys: [TestJobs.linkKey])
+        settings.quotas.unconfirmed.mailsPerDay = mailsPerDay
+        let jobs = TestJobs(settings: settings)
+        self.jobs = jobs
+        notifications = Notifications(
+            jobs.services,
+            settings,
+            organizers: Organizations(jobs.services),
+            secrets: SimulatedOutbound(seed: 1),
+            outside: jobs.outside,
+            encoder: MessageEncoder(TestBodies()),
+            capabilities: [NotificationsCapability.self, Raffles.self]
+        )
+        workers = JobWorkers(jobs.services, JobHandlers(notifications.handlers), .init(sleep: { _ in }))
+        sam = try await jobs.user("sam").record.id
+        rita = try await jobs.user("rita").record.id
+        try await jobs.accounts.confirm(FoldedAddress("rita@example.org"), of: rita)
+        try await workers.drain()
+    }
+
+    var database: Database { jobs.services.database }
+
+    /// Commits a mail as a job would, with the tracking `number`. Nothing is sent before ``run(after:)``.
+    func queue(_ number: UInt64, to addressee: Addressee, _ cause: MailCause? = nil) async throws {
+        let (notifier, snapshot) = (Notifier(settings: jobs.settings), try await database.snapshot())
+        let group = JobGroup(at: Home(of: rita), jobs.services, now: jobs.services.now, snapshot)
+        let (notice, subject) = (Raffles.templates[0], NoticeSubject("raffle", number))
+        let (cause, tracking) = (cause ?? .account(sam), MailTracking(sam, part: number))
+        let changes: JobChanges
+        switch addressee {
+        case .address:
+            let mail = AddressMail(
+                to: "gus@example.org",
+                notice: notice,
+                subject: subject,
+                cause: cause,
+                tracking: tracking
+            )
+            changes = try await notifier.notify([mail], group)
+        case .user:
+            let keys = Notifier.keys(of: [rita])
+            let found = try await snapshot.entries(at: keys)
+            let recipients = try await notifier.recipients([rita], keys[...], found[...], of: notice.topic, snapshot)
+            let message = Notifier.Message(
+                user: rita,
+                notice: notice,
+                subject: subject,
+                cause: cause,
+                tracking: tracking
+            )
+            changes = try await notifier.notify([message], recipients, group)
+        }
+        _ = try await database.transact { try await changes($0) }
+    }
+
+    /// Returns the mail's fate after the jobs have run.
+    @discardableResult
+    func send(_ number: UInt64, to addressee: Addressee, _ cause: MailCause? = nil) async throws -> MailFate? {
+        try await queue(number, to: addressee, cause)
+        try await run()
+        return try await status(number)?.fate
+    }
+
+    func run(after duration: Duration = .zero) async throws {
+        jobs.model.advance(by: duration)
+        try await workers.drain()
+    }
+
+    func status(_ number: UInt64) async throws -> MailStatus? {
+        try await database.snapshot().mailStatus(MailTracking(sam, part: number))
+    }
+
+    func mails() async -> [String] { await jobs.outside.messages.filter { $0.contains("Gala-Notice: raffle") } }
+
+    func usage() async throws -> QuotaUsage { try await jobs.settings.quotas.usage(of: sam, in: database.snapshot()) }
+
+    /// The number of failures that the capability was told of.
+    func failures() async throws -> Int64 {
+        try await database.transact { try await $0.counter(Raffles.failures) }.value
+    }
+
+    func verify() async throws { #expect(try await Verification(database).run().breaches == []) }
+}
