@@ -6,7 +6,7 @@ internal import DomainLedger
 internal import DomainTickets
 internal import KVStore
 
-/// Counts an event's people by age: those who gave by name, and those who hold tickets.
+/// Counts an event's people by age: those who gave by name, and holders who bought or accepted their tickets.
 ///
 /// Nothing is stored, so a corrected or erased date of birth leaves no trace. The count reads all gifts and tickets,
 /// and a node therefore reuses the result for a large event for some minutes.
@@ -43,7 +43,8 @@ actor AgeCensus {
         }
         try await snapshot.allTickets(of: event).forEachPage { tickets in
             let held = tickets.map(\.record).filter { $0.status != .refunded && $0.status != .cancelled }
-            people.formUnion(held.map(\.holder))
+            let sales = Dictionary(uniqueKeysWithValues: try await snapshot.reservations(of: held).map { ($0.id, $0) })
+            people.formUnion(held.compactMap { $0.namedHolder(soldBy: sales[$0.reservation]).disclose(\.self) })
             rows += tickets.count
         }
         return (people.sorted(), rows)

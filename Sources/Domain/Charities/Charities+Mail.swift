@@ -21,7 +21,7 @@ extension CharitiesCapability {
             else {
                 return nil
             }
-            let inviter = try await mail.snapshot.user(invitation.inviter)?.profile.name
+            let inviter = try await mail.snapshot.disclose(.acting(invitation.inviter)).name
             content.arguments = ["link": site + invitation.path, "inviter": inviter ?? mail.text("organization") ?? ""]
             content.organization = organization
         case Notices.yearlyStatement.rawValue:

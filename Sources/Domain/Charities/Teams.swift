@@ -28,9 +28,9 @@ package struct Teams: Sendable {
         let snapshot = try await services.database.snapshot()
         try await services.require(.member, in: id, actor, snapshot)
         let all = try await snapshot.members(of: id)
-        let names = try await snapshot.userNames(all.filter { $0.addedBy == nil || $0.user == actor.user }.map(\.user))
-        return all.sorted { ($1.role, $0.since, $0.user) < ($0.role, $1.since, $1.user) }
-            .map { Member(membership: $0, name: names[$0.user]) }
+            .sorted { ($1.role, $0.since, $0.user) < ($0.role, $1.since, $1.user) }
+        let people = try await snapshot.disclose(all.map { $0.user == actor.user ? .acting($0.user) : $0.namedUser })
+        return zip(all, people).map { Member(membership: $0, name: $1.name) }
     }
 
     // MARK: Invitations
@@ -177,13 +177,6 @@ package struct Teams: Sendable {
         let snapshot = try await services.database.snapshot()
         try await services.require(.manager, in: id, actor, snapshot)
         return try await snapshot.records(under: ActivityEntry.keys(of: id), page)
-    }
-}
-
-extension Snapshot {
-    /// Users without a record are omitted.
-    fileprivate func userNames(_ ids: [UserID]) async throws -> [UserID: String] {
-        try await users(ids).compactMap(\.self).reduce(into: [:]) { $0[$1.id] = $1.profile.name }
     }
 }
 

@@ -28,12 +28,12 @@ extension Causes {
         let shown = postings.compactMap { posting in donations[posting.transfer].map { (posting.transfer, $0) } }
             .filter { $1.options.showsName && !$1.isAnonymous }
         if shown.isEmpty { return [:] }
-        let users = try await services.database.snapshot().users(shown.map { $1.donor })
+        let users = try await services.database.snapshot().disclose(shown.map { .acting($1.donor) })
         var names: [TransferID: String] = [:]
         for ((transfer, donation), user) in zip(shown, users) {
             // A donor whose erasure has begun has no record.
-            guard let user else { continue }
-            names[transfer] = donation.guest?.name ?? user.profile.name
+            guard let name = user.name else { continue }
+            names[transfer] = donation.guest?.name ?? name
         }
         return names
     }

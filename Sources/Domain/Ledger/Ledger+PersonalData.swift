@@ -6,10 +6,13 @@ extension LedgerCapability: PersonalDataProvider {
         .export("wallet") { context in
             let balances = try await context.registry[Wallets.self]
                 .balances(of: context.user, at: context.snapshot.timestamp)
+            let concealed = try await concealedSums(context)
             let rows = balances.map { balance -> ExportValue in
-                [
-                    "available": .init(balance.available), "held": .integer(balance.held),
-                    "incoming": .integer(balance.incoming), "debt": .integer(balance.debt),
+                let currency = balance.available.currency
+                let net: Int64 = balance.available.amount - balance.debt - concealed[currency, default: 0]
+                return [
+                    "available": ExportValue(Money(max(0, net), currency)), "held": .integer(balance.held),
+                    "incoming": .integer(balance.incoming), "debt": .integer(max(0, -net)),
                 ]
             }
             return (rows, nil)
@@ -29,6 +32,18 @@ extension LedgerCapability: PersonalDataProvider {
         // In the transaction, so that a concurrent transfer either refuses the erasure or follows it.
         .begin { user, _ in { try await requireEmptyWallet(user, $0) } },
     ]
+
+    /// Returns the sums of the wallet entries that an export omits.
+    private static func concealedSums(_ context: ExportContext) async throws -> [Currency: Int64] {
+        if context.concealed.isEmpty { return [:] }
+        var sums: [Currency: Int64] = [:]
+        let postings = ListCursor { try await context.snapshot.entries(of: .wallet(context.user), $0) }
+        for try await posting in postings
+        where !context.concealed.isDisjoint(with: [posting.transfer.rawValue, posting.entry.reference]) {
+            sums[posting.entry.money.currency, default: 0] += posting.entry.money.amount
+        }
+        return sums
+    }
 
     private static func requireEmptyWallet(_ user: UserID, _ txn: Transaction) async throws {
         guard try await txn.holds(at: .wallet(user)).collect().isEmpty else { throw DomainError.openPayment }

@@ -28,6 +28,8 @@ public struct Ticket: Record, Hashable {
     var hasShortCode = false
     /// Whether the holder got the ticket by their mail address. Belongs to feature level 3.
     var isPassedByMail = false
+    /// When the holder accepted a ticket that they did not buy. Belongs to feature level 4.
+    var acceptedAt: Instant?
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -109,6 +111,7 @@ public struct Ticket: Record, Hashable {
         attendee = try reader.record(ifPresent: 13)
         hasShortCode = try reader.flag(ifPresent: 14) ?? false
         isPassedByMail = try reader.flag(ifPresent: 15) ?? false
+        acceptedAt = try reader.instant(ifPresent: 16)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -127,5 +130,6 @@ public struct Ticket: Record, Hashable {
         writer.record(13, attendee)
         writer.flag(14, hasShortCode ? true : nil)
         writer.flag(15, isPassedByMail ? true : nil)
+        writer.instant(16, acceptedAt)
     }
 }

@@ -66,13 +66,19 @@ public struct TicketHolders: Sendable {
             guard let receiver = try await txn.userID(named: username) else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
-            let ticket = try await transfer(stored.record, to: receiver, in: txn)
-            for isForReceiver in [false, true] {
-                let job = TicketTransferred(ticket, by: user, isForReceiver: isForReceiver)
-                try txn.schedule(job, at: Home(of: isForReceiver ? receiver : user), due: services.now)
-            }
+            let ticket = try await give(stored.record, to: receiver, in: txn)
             return answer(VisibleTicket(ticket: ticket, code: nil))
         }
+    }
+
+    /// Transfers a ticket, and notifies both parties.
+    func give(_ old: Ticket, to receiver: UserID, in txn: Transaction) async throws -> Ticket {
+        let ticket = try await transfer(old, to: receiver, in: txn)
+        for isForReceiver in [false, true] {
+            let job = TicketTransferred(ticket, by: old.holder, isForReceiver: isForReceiver)
+            try txn.schedule(job, at: Home(of: isForReceiver ? receiver : old.holder), due: services.now)
+        }
+        return ticket
     }
 
     /// Transfers a ticket to the guest user of a mail address. The result does not reveal whether the address is known.
@@ -129,7 +135,7 @@ public struct TicketHolders: Sendable {
         var ticket = old
         ticket.holder = receiver
         ticket.revision += 1
-        (ticket.attendee, ticket.isPassedByMail) = (nil, false)
+        (ticket.attendee, ticket.isPassedByMail, ticket.acceptedAt) = (nil, false, nil)
         try await txn.save(ticket, replacing: old)
         try await txn.scheduleListing(ofChanged: ticket, at: services.now)
         return ticket

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
@@ -45,6 +46,12 @@ extension TicketsCapability: PersonalDataProvider {
             ticket.attendee = nil
             context.replace(stored, with: ticket)
         },
+        .exportPersonalEvents("ticketTypes") { event, snapshot in
+            try await snapshot.allRecords(TicketType.self, under: TicketKeys.types(of: event)).map(\.record).map {
+                ["id": .init($0.id), "eventId": .init(event), "name": .text($0.details.name), "price": .init($0.price)]
+            }
+        },
+        .eachPersonalEvent("ticket-type-names", eraseTypeNames),
         .step("ticket-transfers", eraseNameInTransfers),
         // After the names have left the account, the reservations and the tickets.
         .step("ticket-listings") { context in
@@ -57,6 +64,16 @@ extension TicketsCapability: PersonalDataProvider {
             return page.next
         },
     ]
+
+    @Sendable private static func eraseTypeNames(_ event: EventID, _ context: inout ErasureContext) async throws {
+        let types = try await context.snapshot.allRecords(TicketType.self, under: TicketKeys.types(of: event))
+        for (index, stored) in types.enumerated() {
+            var type = stored.record
+            type.details.name = "Ticket \(index + 1)"
+            guard type != stored.record else { continue }
+            context.replace(TicketKeys.type(type.id, of: event), version: stored.version, with: type)
+        }
+    }
 
     // MARK: Export
 
@@ -91,14 +108,17 @@ extension TicketsCapability: PersonalDataProvider {
             under: TicketKeys.tickets(of: context.user),
             context.page
         )
-        let rows = listed.items.map(\.record).map { ticket -> ExportValue in
-            [
-                "id": .init(ticket.id), "eventId": .init(ticket.event), "ticketTypeId": .init(ticket.type),
-                "status": .text(ticket.status.name), "price": .init(ticket.price), "usedAt": .init(ticket.use?.at),
-                "gate": .init(ticket.use?.gate), "attendee": exported(ticket.attendee),
-            ]
-        }
-        return (rows, listed.next)
+        return (listed.items.map { ticketRow($0.record) }, listed.next)
+    }
+
+    private static func ticketRow(_ ticket: Ticket) -> ExportValue {
+        [
+            "id": ExportValue(ticket.id), "eventId": ExportValue(ticket.event),
+            "ticketTypeId": ExportValue(ticket.type), "status": .text(ticket.status.name),
+            "price": ExportValue(ticket.price), "usedAt": ExportValue(ticket.use?.at),
+            "gate": ExportValue(ticket.use?.gate), "attendee": exported(ticket.attendee),
+            "acceptedAt": ExportValue(ticket.acceptedAt),
+        ]
     }
 
     // MARK: Transfers

@@ -54,6 +54,22 @@ import Testing
         }
     }
 
+    @Test func theBalanceInAnAdminsExportDoesNotRevealAnAnonymousDonation() async throws {
+        try await World.run { world in
+            try await world.topUp(10_000)
+            _ = try await world.give(4_321, #", "anonymous": true"#)
+            _ = try await world.give(1_000)
+            try await world.runJobs()
+            let own = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda).json
+            let foreign = try await world.client.send(.get, "/v1/users/\(world.zelda.id)/export").json
+            for (export, balance) in [(own, 4_679), (foreign, 9_000)] {
+                let entries = export["walletEntries"].array?.compactMap { $0["money"]["amount"].int }
+                #expect(export["wallet"].array?.first?["available"]["amount"].int == balance)
+                #expect(entries?.reduce(0, +) == balance)
+            }
+        }
+    }
+
     @Test func aLongListIsExportedWhole() async throws {
         try await World.run { world in
             try await world.topUp(230)

@@ -29,7 +29,7 @@ struct ActivityPages: OrganizerPageGroup {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
         let page = try await platform.teams.activity(of: visit.id, call.page(limit: 50), visit.actor)
         let entries = page.items.map(\.record)
-        let actors = try await lookup.names(entries.map(\.actor))
+        let actors = try await lookup.names(entries.map(\.namedActor))
         let members = try await platform.teams.members(of: visit.id, visit.actor)
         let events = try await platform.events.events(entries.compactMap(\.event))
         let zone = visit.identity?.profile.timeZone

@@ -46,7 +46,7 @@ struct GiftPages: OrganizerPageGroup {
             for: call.user(),
             call.page(limit: Self.pageSize)
         )
-        let names = try await lookup.names(page.items.compactMap { $0.donor(for: viewer) })
+        let names = try await lookup.names(page.items.compactMap { $0.donor(for: viewer).map(NamedUser.acting) })
         let guests = try await platform.services.database.snapshot().guestNames(of: page.items, for: viewer)
         let clock = EventTimeFormatter(event, platform.services.now)
         let erased = try await platform.services.database.snapshot().erased(among: Array(names.keys))

@@ -41,7 +41,7 @@ struct Dashboard: Sendable {
         let clock = EventTimeFormatter(event, platform.services.now)
         let gifts = try await platform.causes.history(of: event.id, for: user, PageRequest(limit: Self.latestCount))
         let donors = gifts.page.items.compactMap { $0.donor(for: gifts.viewer) }
-        let names = try await lookup.names(donors + sales.compactMap(\.reservation.buyer))
+        let names = try await lookup.names(donors.map(NamedUser.acting) + sales.map(\.reservation.namedHolder))
         let giftReturns = try await platform.causes.returns(of: gifts.page.items, to: event.id)
         let snapshot = try await platform.services.database.snapshot()
         let guests = try await snapshot.guestNames(of: gifts.page.items, for: gifts.viewer)

@@ -24,12 +24,10 @@ extension OrganizerPageGroup {
 /// The lookups shared by all organizer pages, including the authorization check for the event in the path.
 struct OrganizerLookup: Sendable {
     let platform: Platform
-    private let accounts: Accounts?
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
         self.platform = platform
-        accounts = services.users?.accounts
     }
 
     /// Returns the event in the path.
@@ -43,15 +41,18 @@ struct OrganizerLookup: Sendable {
         return stored
     }
 
-    /// Returns the users' display names.
-    func names(_ users: some Sequence<UserID>) async throws -> [UserID: String] {
-        guard let accounts else { return [:] }
-        return try await withThrowingTaskGroup(of: (UserID, String).self) { group in
-            for user in Set(users) {
-                group.addTask { (user, try await accounts.displayName(of: user)) }
+    /// Returns the display names of those users who have accepted or acted.
+    func names(_ users: [NamedUser]) async throws -> [UserID: String] {
+        let snapshot = try await platform.services.database.snapshot()
+        var names: [UserID: String] = [:]
+        for user in try await snapshot.disclose(users) where user.consent == .accepted && names[user.id] == nil {
+            if let name = user.name {
+                names[user.id] = name
+            } else {
+                names[user.id] = try await snapshot.isErased(user.id) ? Accounts.erasedName : "Operator"
             }
-            return try await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
         }
+        return names
     }
 }
 

@@ -41,7 +41,7 @@ struct SalePages: OrganizerPageGroup {
             for: call.user(),
             call.page(limit: Self.pageSize)
         )
-        let names = try await lookup.names(page.items.compactMap(\.reservation.buyer))
+        let names = try await lookup.names(page.items.map(\.reservation.namedHolder))
         let clock = EventTimeFormatter(event, platform.services.now)
         let snapshot = try await platform.services.database.snapshot()
         let returns = try await snapshot.returns(of: page.items.map(\.reservation), at: event.id)
@@ -116,7 +116,7 @@ struct SalePages: OrganizerPageGroup {
         let (state, tone) = shown.label(returned) ?? shown.status.words
         let view = One(
             event: event.id.description,
-            who: reservation.holderName(in: try await lookup.names([reservation.buyer].compactMap(\.self))),
+            who: reservation.holderName(in: try await lookup.names([reservation.namedHolder])),
             state: state,
             tone: tone,
             when: EventTimeFormatter(event, platform.services.now).text(reservation.made),

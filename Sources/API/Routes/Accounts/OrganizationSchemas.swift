@@ -15,13 +15,13 @@ enum OrganizationSchemas {
     /// A membership from the organization's side.
     static let member = ResponseSchema<Membership>(
         "Member",
-        [.id("userId") { $0.user }, .role { $0.role }, .time("since") { $0.since }]
+        [.id("userId") { $0.user }, .role { $0.role }, .time("since") { $0.since }, .consent]
     )
 
     /// A membership from the user's side.
     static let membership = ResponseSchema<Membership>(
         "Membership",
-        [.id("organizationId") { $0.organization }, .role { $0.role }, .time("since") { $0.since }]
+        [.id("organizationId") { $0.organization }, .role { $0.role }, .time("since") { $0.since }, .consent]
     )
 
     @Sendable static func name(_ body: inout Body) -> String {
@@ -34,6 +34,12 @@ enum OrganizationSchemas {
 extension OrganizationRole: NamedCase {}
 
 extension ResponseSchema<Membership>.Member {
+    fileprivate static var consent: Self {
+        .choice("consent", Consent.allCases.map(\.rawValue), "An added member is invited until they accept or act.") {
+            $0.namedUser.consent.rawValue
+        }
+    }
+
     fileprivate static func role(_ part: @escaping @Sendable (Membership) -> OrganizationRole) -> Self {
         .choice(
             "role",

@@ -74,7 +74,8 @@ package struct StatementRoutes: RouteGroup {
                     as: OrganizationID.self
                 )
                 let snapshot = try await platform.services.database.snapshot()
-                try await platform.services.require(.manager, in: id, call.actor(), snapshot)
+                // As with the donor list, the admin role gives no access to an organization's contacts.
+                try await platform.services.require(.manager, in: id, Actor(user: call.user(), roles: []), snapshot)
                 let year = try await year(call, id, snapshot)
                 let statement = try await snapshot.statement(ofContact: call.id("contact"), from: id, year: year)
                 return try await print(statement, for: call.user(), call, snapshot)
@@ -111,7 +112,7 @@ package struct StatementRoutes: RouteGroup {
 
     private func year(_ call: Call<Void>, _ id: OrganizationID, _ snapshot: Snapshot) async throws -> Int {
         if let year = try call.parameter(Self.year) { return Int(year) }
-        return platform.statements.currentYear(of: try await snapshot.identity(of: id)?.profile)
+        return platform.statements.currentYear(of: try await snapshot.profile(of: id))
     }
 
     private func print(

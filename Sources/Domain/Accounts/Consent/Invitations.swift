@@ -55,12 +55,29 @@ package struct Invitations: Sendable {
         sources = Dictionary(uniqueKeysWithValues: providers.map { ($0.invitationKind, $0.invitationSource(registry)) })
     }
 
-    package var kinds: [Invitation.Kind] { Invitation.Kind.allCases.filter { sources[$0] != nil } }
+    package typealias Entry = (kind: Invitation.Kind, invitation: Invitation)
 
-    package func list(_ kind: Invitation.Kind, of user: UserID, _ page: PageRequest) async throws -> Page<Invitation> {
-        let (source, snapshot) = (try source(of: kind), try await services.database.snapshot())
-        let all = ListCursor(after: page.after) { try await source.invitations(of: user, $0, in: snapshot) }
-        return try await all.collect(limit: page.limit)
+    /// Lists a user's open invitations, by kind.
+    package func list(of user: UserID, _ page: PageRequest) async throws -> Page<Entry> {
+        let snapshot = try await services.database.snapshot()
+        return try await ListCursor(pageSize: PageRequest.usualLimit, after: page.after) {
+            try await entries(of: user, $0, snapshot)
+        }.collect(limit: page.limit)
+    }
+
+    /// A cursor is the index of a kind, followed by the cursor of its source.
+    private func entries(of user: UserID, _ page: PageRequest, _ snapshot: Snapshot) async throws -> Page<Entry> {
+        let (index, inner) = (page.after?.first ?? 0, Array(page.after?.dropFirst() ?? []))
+        guard let kind = Invitation.Kind.allCases.filter(sources.keys.contains).dropFirst(Int(index)).first else {
+            return Page(items: [], places: [], next: nil)
+        }
+        let request = PageRequest(limit: page.limit, after: inner.isEmpty ? nil : inner)
+        let found = try await source(of: kind).invitations(of: user, request, in: snapshot)
+        return Page(
+            items: found.items.map { (kind, $0) },
+            places: found.places.map { [index] + $0 },
+            next: found.next.map { [index] + $0 } ?? [index + 1]
+        )
     }
 
     package func source(of kind: Invitation.Kind) throws(DomainError) -> any InvitationSource {

@@ -66,6 +66,11 @@ package struct ActivityEntry: Record, Hashable {
         writer.signed(8, count.map { Int64($0) })
     }
 
+    /// The actor. Declining is the one action that is not consent.
+    package var namedActor: NamedUser {
+        NamedUser(actor, action.name == ActivityAction.memberDeclined.name ? .invited : .accepted)
+    }
+
     package static func keys(of organization: OrganizationID) -> DomainKey {
         DomainKey(.activity, in: Bucket(of: organization)).appending(organization)
     }
@@ -129,6 +134,7 @@ extension ActivityAction {
     static let organizationRenamed = ActivityAction("organization-renamed", "renamed the organization")
     static let memberRemoved = ActivityAction("member-removed", "removed a member of the team")
     static let memberLeft = ActivityAction("member-left", "left the team")
+    static let memberDeclined = ActivityAction("member-declined", "declined to join the team")
 
     static func roleSet(_ role: OrganizationRole) -> ActivityAction {
         ActivityAction("member-role-set", "gave the role \(role.title) to a member")

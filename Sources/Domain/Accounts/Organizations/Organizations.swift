@@ -146,7 +146,7 @@ public struct Organizations: Sendable {
                 try await transaction.save(changed, replacing: known)
                 return changed
             }
-            guard try await transaction.record(User.self, at: .user(user)) != nil else {
+            guard try await transaction.account(user) != nil else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             guard members.count < Self.memberLimit else {
@@ -173,7 +173,8 @@ public struct Organizations: Sendable {
             guard let member = members.first(where: { $0.user == user }) else { return }
             if actor.user != user || member.addedBy == nil { try Self.requireOtherOwner(than: user, members) }
             try await announce(RoleChanged(member, to: nil, by: actor.user), among: members, transaction)
-            try await log(actor.user == user ? .memberLeft : .memberRemoved, of: user, in: id, actor, transaction)
+            let leaving: ActivityAction = member.namedUser.consent == .invited ? .memberDeclined : .memberLeft
+            try await log(actor.user == user ? leaving : .memberRemoved, of: user, in: id, actor, transaction)
             try await transaction.remove(member)
         }
     }

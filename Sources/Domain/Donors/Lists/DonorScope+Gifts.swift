@@ -125,13 +125,13 @@ extension DonorScope {
 
     /// Returns the donor of each donation, which must not be anonymous.
     func donors(of donations: [Donation]) async throws -> [ListedDonor] {
-        let users = try await snapshot.users(donations.map(\.donor))
+        let users = try await snapshot.disclose(donations.map { .acting($0.donor) })
         return zip(donations, users).map { donation, user in
             ListedDonor(
                 donation.donor,
-                name: user.map { donation.guest?.name ?? $0.profile.name },
-                email: user?.profile.email,
-                allowsContact: user != nil && donation.options.allowsContact
+                name: user.name.map { donation.guest?.name ?? $0 },
+                email: user.email,
+                allowsContact: user.email != nil && donation.options.allowsContact
             )
         }
     }

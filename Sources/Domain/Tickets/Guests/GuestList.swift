@@ -8,7 +8,7 @@ package struct GuestListEntry: Hashable, Sendable {
     /// With its answers only for organizers.
     package fileprivate(set) var ticket: Ticket
     package let typeName: String
-    /// The name on the ticket, or else ``buyerName`` if the buyer still holds it.
+    /// The name on the ticket, or else the holder's, once they have bought or accepted it.
     package let name: String?
     package let buyerName: String?
     /// The holder's address. Only for organizers.

@@ -3,11 +3,8 @@ internal import DomainCore
 internal import KVStore
 
 /// What an event's team may know about the people behind a ticket.
-///
-/// An organizer can give a ticket to any user without asking. A holder's account is therefore shown only if they bought
-/// the ticket, and their address also if the ticket was passed on to that address.
 struct TicketNames: Hashable, Sendable {
-    /// The name on the ticket, or else ``buyer`` if the buyer still holds it.
+    /// The name on the ticket, or else the holder's, once they have bought or accepted it.
     let attendee: String?
     let buyer: String?
     /// The holder's address. Only for organizers.
@@ -18,18 +15,19 @@ extension Snapshot {
     /// Returns the names for a page of tickets, in the same order.
     func names(on tickets: [Ticket]) async throws(TransactionError) -> [TicketNames] {
         let sales = Dictionary(uniqueKeysWithValues: try await reservations(of: tickets).map { ($0.id, $0) })
-        let users = try await users(Set(tickets.flatMap { [$0.buyer, $0.holder] }).sorted()).compactMap(\.self)
-        let profiles = Dictionary(uniqueKeysWithValues: users.map { ($0.id, $0.profile) })
-        return tickets.map { ticket in
+        let named = tickets.flatMap { ticket in
             let sale = sales[ticket.reservation]
-            let isBought = sale?.isComplimentary == false
-            let buyer = ticket.buyer.isGuest ? sale?.guest?.name : isBought ? profiles[ticket.buyer]?.name : nil
-            let isWithBuyer = isBought && ticket.holder == ticket.buyer
-            return TicketNames(
-                attendee: ticket.attendee?.name ?? (isWithBuyer ? buyer : nil),
-                buyer: buyer,
-                address: isWithBuyer || ticket.isPassedByMail ? profiles[ticket.holder]?.email : nil
-            )
+            // The guest user of a ticket that was passed on by mail holds only the address that the giver entered.
+            let holder = ticket.isPassedByMail ? NamedUser(ticket.holder, .accepted) : ticket.namedHolder(soldBy: sale)
+            return [sale?.namedHolder ?? NamedUser(ticket.buyer, .invited), holder]
+        }
+        var people = try await disclose(named)[...]
+        return tickets.map { ticket in
+            let (buyer, holder) = (people.removeFirst(), people.removeFirst())
+            // All guest users have the same name. A guest's own is stored with their purchase.
+            let buyerName = buyer.id.isGuest ? sales[ticket.reservation]?.guest?.name : buyer.name
+            let holderName = !holder.id.isGuest ? holder.name : holder.id == buyer.id ? buyerName : nil
+            return TicketNames(attendee: ticket.attendee?.name ?? holderName, buyer: buyerName, address: holder.email)
         }
     }
 }

@@ -80,7 +80,7 @@ package enum TicketMail {
     private static func giver(in mail: MailContext) async throws -> String? {
         guard let giver = mail.text("giverId").flatMap({ UserID($0) }) else { return nil }
         guard giver.isGuest else {
-            return try await mail.snapshot.user(giver)?.profile.name
+            return try await mail.snapshot.disclose(.acting(giver)).name
         }
         let ticket = try await mail.snapshot.ticket(TicketID(mail.subject.id)).record
         let key = TicketKeys.reservation(ticket.reservation, of: giver)

@@ -1,0 +1,92 @@
+package import DomainAccounts
+package import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+extension Reservation {
+    /// An organizer can make a complimentary reservation for any user.
+    package var namedHolder: NamedUser { NamedUser(holder, isComplimentary ? .invited : .accepted) }
+}
+
+extension Ticket {
+    /// The holder has agreed if they bought or accepted the ticket. Admission does not count: staff can admit anybody.
+    package func namedHolder(soldBy sale: Reservation?) -> NamedUser {
+        let isBought = sale?.namedHolder == .acting(holder)
+        return NamedUser(holder, isBought || acceptedAt != nil ? .accepted : .invited)
+    }
+}
+
+extension TicketsCapability: InvitationProvider {
+    package static let invitationKind = Invitation.Kind.ticket
+
+    package static func invitationSource(_ registry: ServiceRegistry) -> any InvitationSource {
+        TicketInvitations(services: registry.services, holders: registry[Tickets.self].holders)
+    }
+}
+
+/// Tickets that an organizer or another holder has given to a user. They admit whether or not they are accepted.
+private struct TicketInvitations: InvitationSource {
+    let services: Services
+    let holders: TicketHolders
+
+    func invitations(of user: UserID, _ page: PageRequest, in snapshot: Snapshot) async throws -> Page<Invitation> {
+        let held = try await snapshot.page(Ticket.ofHolder, under: TicketKeys.tickets(of: user), page).map(\.record)
+        let sales = try await snapshot.reservations(of: held.items)
+        return try await held.invitations { ticket in
+            guard ticket.isOpenInvitation(soldBy: sales.first { $0.id == ticket.reservation }) else { return nil }
+            let event = try await snapshot.requiredEvent(ticket.event)
+            guard event.status != .cancelled, snapshot.timestamp.instant < event.details.overAt ?? .latest else {
+                return nil
+            }
+            return Invitation(to: ticket.id, of: event.organizationID, title: event.details.name)
+        }
+    }
+
+    func accept(_ subject: UInt64, _ actor: Actor) async throws {
+        _ = try await services.database.transact { txn in
+            guard let (old, sale) = try await held(TicketID(subject), by: actor.user, txn) else {
+                throw DomainError.notFound
+            }
+            guard old.record.namedHolder(soldBy: sale.record).consent == .invited else { return }
+            guard services.database.level >= .consent else { throw DomainError.upgradeNotFinished }
+            var ticket = old.record
+            ticket.acceptedAt = try await txn.now()
+            try await txn.save(ticket, replacing: old.record)
+            try await txn.scheduleListing(ofChanged: ticket, at: services.now)
+        }
+    }
+
+    /// A ticket that was passed on returns to its buyer. A complimentary one ends, which frees its place.
+    func decline(_ subject: UInt64, _ actor: Actor) async throws {
+        _ = try await services.database.transact { txn in
+            guard let (stored, sale) = try await held(TicketID(subject), by: actor.user, txn),
+                stored.record.isOpenInvitation(soldBy: sale.record),
+                try await txn.ticketSales(of: stored.record.event).status != .cancelled
+            else { return }
+            let ticket = stored.record
+            guard ticket.holder == ticket.buyer else {
+                _ = try await holders.give(ticket, to: ticket.buyer, in: txn)
+                return
+            }
+            let id = RefundID(try await services.ids.mint(at: [Home(of: ticket.event)])[0])
+            _ = try await RefundPlan(sale, ending: [stored]).write(as: id, at: services.now, in: txn)
+        }
+    }
+
+    private func held(
+        _ id: TicketID,
+        by user: UserID,
+        _ txn: Transaction
+    ) async throws -> (Stored<Ticket>, Stored<Reservation>)? {
+        guard try await txn.get(TicketKeys.ticket(id, of: user).bytes) != nil else { return nil }
+        let ticket = try await txn.ticket(id)
+        let key = TicketKeys.reservation(ticket.record.reservation, of: ticket.record.buyer)
+        return try await txn.record(Reservation.self, at: key).map { (ticket, $0) }
+    }
+}
+
+extension Ticket {
+    fileprivate func isOpenInvitation(soldBy sale: Reservation?) -> Bool {
+        status == .valid && namedHolder(soldBy: sale).consent == .invited
+    }
+}

@@ -1,0 +1,65 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import HummingbirdTesting
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct ConsentCrawlTests {
+    @Test func anOrganizationLearnsNothingAboutAUserUntilTheyAccept() async throws {
+        try await ConsentScene.run { scene in
+            for kind in Invitation.Kind.allCases { try await scene.invite(kind) }
+            let before = try await ConsentCrawl(scene)
+            #expect(before.found == [:])
+            let expected: Set = ["webhook", "mail", "mail attachment", "/v1/users/me/export"]
+            #expect(expected.subtracting(before.sources) == [])
+
+            try await scene.answerAll("accept")
+            let after = try await ConsentCrawl(scene).found
+            for source in [
+                "/organizations/{organization}/team", "/dispatch/{organization}/helpers",
+                "/v1/meetings/{meeting}/attendees", "/organize/{event}/guests", "query tickets", "query answers",
+                "report csv", "report pdf", "guest search",
+            ] {
+                #expect(after[source]?.contains("quixote") == true, "\(source)")
+            }
+            #expect(after["/v1/events/{event}/guests/export"]?.contains("lamancha") == true)
+        }
+    }
+
+    @Test func neitherDecliningNorAnOrganizersEntryIsConsent() async throws {
+        try await ConsentScene.run { scene in
+            for kind in Invitation.Kind.allCases { try await scene.invite(kind) }
+            let (ticket, mia) = (try #require(TicketID(scene["ticket"])), try #require(UserID(scene.api.mia.id)))
+            _ = try await scene.api.server.platform.tickets.doors.admit(ticket, gate: "A", nonce: "1", by: mia)
+            try await scene.answerAll("decline")
+            let entry = "/v1/meetings/\(scene["meeting"])/attendees/\(scene["attendee"])/rsvp"
+            try await scene.send(.put, entry, #"{"answer": "accepted"}"#)
+            #expect(try await ConsentCrawl(scene).found == [:])
+        }
+    }
+
+    @Test func aPositionIsDisclosedOnlyAfterAnOfferIsTaken() async throws {
+        try await ConsentScene.run(.live) { scene in
+            try await scene.invite(.engagement)
+            let (api, zelda) = (scene.api, scene.zelda)
+            func isReachable() async throws -> Bool? {
+                let items = try await api.get(api.organization + "/associates", as: api.mia).json["items"].array
+                return items?.first { $0["userId"].string == zelda.id }?["reachable"].isJSONTrue
+            }
+            #expect(try await isReachable() == false)
+
+            let order = try #require(try await api.post(api.offer(to: zelda) + "/accept", as: zelda).json["id"].string)
+            #expect(try await isReachable() == true)
+            try await OrderFeed.with("/v1/orders/" + order, as: api.mia, api) { feed in
+                _ = try await feed.next("order")
+                let position = try await feed.next("position")
+                #expect(ConsentScene.marks.count(where: "\(position)".contains) == 2, "\(position)")
+            }
+        }
+    }
+}

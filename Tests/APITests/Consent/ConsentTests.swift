@@ -1,0 +1,116 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct ConsentTests {
+    private static let accept = ConsentScene.invitations + "/accept"
+
+    private static func guestNames(_ scene: ConsentScene) async throws -> [String] {
+        try await scene.api.list("name", "/v1/events/\(scene["event"])/guests", as: scene.api.mia)
+    }
+
+    @Test func invitationsOfAllKindsAreListedInPagesAndOnlyTheirUserAnswersThem() async throws {
+        try await ConsentScene.run { scene in
+            for kind in Invitation.Kind.allCases { try await scene.invite(kind) }
+            let (client, other) = (scene.api.client, try await scene.api.client.user("otto"))
+            var (kinds, query) = ([String](), Optional(""))
+            while let cursor = query {
+                let page = try await scene.api.get(ConsentScene.invitations + "?limit=1" + cursor, as: scene.zelda).json
+                query = page["nextCursor"].string.map { "&cursor=" + $0 }
+                for item in page["items"].array ?? [] {
+                    let choice = ["kind": item["kind"].string ?? "", "id": item["id"].string ?? ""]
+                    kinds.append(item["kind"].string ?? "")
+                    #expect(try await client.post(Self.accept, strings: choice, as: other).status == 404)
+                    _ = try await client.post(ConsentScene.invitations + "/decline", strings: choice, as: other)
+                }
+            }
+            #expect(kinds == ["membership", "engagement", "meeting", "ticket", "ticket"])
+            #expect(try await scene.openKinds() == kinds)
+        }
+    }
+
+    @Test(arguments: ["accept", "decline"])
+    func thePageAnswersAnInvitation(step: String) async throws {
+        try await ConsentScene.run { scene in
+            try await scene.invite(.membership)
+            #expect(try await scene.api.list("consent", "/v1/organizations", as: scene.zelda) == ["invited"])
+            let browser = try await scene.browser(ConsentScene.username)
+            let page = try await browser.open("/me/invitations")
+            #expect(page.text.contains("Helping Hands You were added to this team."))
+            #expect(try await browser.send(page.form(), ["step": step]).text.contains("You have no open invitations."))
+            let left = try await scene.api.list("consent", "/v1/organizations", as: scene.zelda)
+            #expect(left == (step == "accept" ? ["accepted"] : []))
+        }
+    }
+
+    @Test func aDeclinedTicketEndsOrReturnsToItsBuyer() async throws {
+        try await ConsentScene.run { scene in
+            try await scene.invite(.ticket)
+            try await scene.answerAll("decline")
+            #expect(try await scene.api.list("status", "/v1/users/me/tickets", as: scene.zelda) == ["refunded"])
+            #expect(try await scene.api.list("status", "/v1/users/me/tickets", as: scene.api.rita) == ["valid"])
+            #expect(try await Self.guestNames(scene) == ["Name of rita"])
+        }
+    }
+
+    @Test func acceptingATicketNeedsLevelFourAndDoesNotBindItsNextHolder() async throws {
+        try await ConsentScene.run { scene in
+            try await scene.invite(.ticket)
+            let (api, choice) = (scene.api, ["kind": "ticket", "id": scene["ticket"]])
+            api.server.backend.level = .realMoney
+            #expect(
+                try await api.client.post(Self.accept, strings: choice, as: scene.zelda).code == "upgrade-not-finished"
+            )
+            api.server.backend.level = .consent
+            #expect(try await api.client.post(Self.accept, strings: choice, as: scene.zelda).status == 204)
+            #expect(try await Self.guestNames(scene) == [ConsentScene.name])
+            try await scene.pass(scene["ticket"], from: scene.zelda, to: "alan")
+            #expect(try await Self.guestNames(scene) == [])
+        }
+    }
+
+    /// The organization knows an address that it has typed. It must not learn whose it is.
+    @Test func anAddressDoesNotTurnIntoAName() async throws {
+        try await ConsentScene.run { scene in
+            try await scene.invite(.engagement)
+            let email = #""email": "\#(ConsentScene.email)""#
+            try await scene.send(.post, scene.api.organization + "/invitations", #"{\#(email), "role": "member"}"#)
+            try await scene.send(.post, "/v1/meetings/\(scene["meeting"])/attendees", #"{"attendees": [{\#(email)}]}"#)
+            let items = #"[{"ticketTypeId": "\#(scene["type"])", "quantity": 1}]"#
+            try await scene.create(
+                "reservation",
+                "/v1/reservations",
+                #"{"eventId": "\#(scene["event"])", "items": \#(items)}"#
+            )
+            let ticket = try await scene.tickets(of: scene.api.mia)[0]
+            try await scene.create("ticket", "/v1/tickets/\(ticket)/transfer", "{\(email)}")
+            try await Self.recordCheque(from: #"{"name": "A donor", \#(email)}"#, &scene)
+            let found = try await ConsentCrawl(scene).found
+            #expect(!found.isEmpty && found.filter { !$0.value.isSubset(of: ["windmill", "lamancha"]) } == [:])
+        }
+    }
+
+    @Test func aContactsStatementIsClosedToAnAdmin() async throws {
+        try await ConsentScene.run { scene in
+            let api = scene.api
+            try await Self.recordCheque(from: #"{"name": "Carl", "address": "1 Mill Lane"}"#, &scene)
+            let contact = try #require(try await api.list("id", api.organization + "/donors", as: api.mia).first)
+            let statement = "\(api.organization)/contacts/\(contact)/statement?year=2020"
+            #expect(try await api.get(statement, as: api.mia).status == 200)
+            #expect(try await api.client.send(.get, statement).status == 403)
+        }
+    }
+
+    private static func recordCheque(from donor: String, _ scene: inout ConsentScene) async throws {
+        let gift = """
+            {"eventId": "\(scene["event"])", "amount": 500, "date": "2020-01-02", "method": "cheque", "donor": \(donor)}
+            """
+        try await scene.create("gift", scene.api.organization + "/offline-gifts", gift)
+    }
+}
