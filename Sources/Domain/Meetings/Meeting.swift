@@ -67,6 +67,16 @@ package struct Meeting: Record, Hashable {
     package var changes: [OccurrenceChange] = []
     /// Counts the changes of ``OccurrenceNotes``, so that each gives this record a new version.
     var notesRevision: UInt64 = 0
+    package var cancelReason: String?
+    /// The earlier and the later part of a series that was changed from one occurrence on.
+    package var previous: MeetingID?
+    package var next: MeetingID?
+    /// Whether an ``AttendeeCopyJob`` is still bringing the attendees of ``previous``.
+    var awaitsAttendees = false
+    /// When an edit last moved the start into the past.
+    var backdatedAt: Instant?
+    /// Set by an admin. Attendees can then neither read the meeting nor get mail about it.
+    package var isHidden = false
     package var unknownFields = UnknownFields()
 
     package var wasCancelled: Bool { cancelledAt != nil }
@@ -120,6 +130,12 @@ package struct Meeting: Record, Hashable {
         updatedAt = try reader.instant(22)
         changes = try reader.records(23)
         notesRevision = try reader.number(24)
+        cancelReason = try reader.text(ifPresent: 25)
+        previous = try reader.id(ifPresent: 26)
+        next = try reader.id(ifPresent: 27)
+        awaitsAttendees = try reader.flag(ifPresent: 28) ?? false
+        backdatedAt = try reader.instant(ifPresent: 29)
+        isHidden = try reader.flag(ifPresent: 30) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -147,13 +163,19 @@ package struct Meeting: Record, Hashable {
         writer.instant(22, updatedAt)
         writer.records(23, changes)
         writer.number(24, notesRevision)
+        writer.text(25, cancelReason)
+        writer.id(26, previous)
+        writer.id(27, next)
+        writer.flag(28, awaitsAttendees ? true : nil)
+        writer.instant(29, backdatedAt)
+        writer.flag(30, isHidden ? true : nil)
     }
 }
 
 /// How one occurrence differs from its series. A nil field follows the meeting.
 package struct OccurrenceChange: Record, Hashable {
     /// The local time that the rule gives the occurrence. It identifies the occurrence, also after a move.
-    package let occurrence: LocalDateTime
+    package internal(set) var occurrence: LocalDateTime
     package var start: LocalDateTime?
     package var durationMinutes: Int?
     package var location: String?
@@ -161,6 +183,7 @@ package struct OccurrenceChange: Record, Hashable {
     package var isCancelled = false
     /// Whether the occurrence has ``OccurrenceNotes``.
     package var hasNotes = false
+    package var cancelReason: String?
     package var unknownFields = UnknownFields()
 
     package init(_ occurrence: LocalDateTime) { self.occurrence = occurrence }
@@ -173,6 +196,7 @@ package struct OccurrenceChange: Record, Hashable {
         link = try reader.text(ifPresent: 5)
         isCancelled = try reader.flag(ifPresent: 6) ?? false
         hasNotes = try reader.flag(ifPresent: 7) ?? false
+        cancelReason = try reader.text(ifPresent: 8)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -183,6 +207,7 @@ package struct OccurrenceChange: Record, Hashable {
         writer.text(5, link)
         writer.flag(6, isCancelled ? true : nil)
         writer.flag(7, hasNotes ? true : nil)
+        writer.text(8, cancelReason)
     }
 }
 

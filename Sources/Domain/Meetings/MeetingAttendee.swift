@@ -28,12 +28,13 @@ package enum MeetingAnswer: UInt64, Hashable, Sendable, CaseIterable {
 /// A user or a guest who was invited to a meeting.
 package struct MeetingAttendee: Record, Hashable {
     package let id: AttendeeID
-    package let meeting: MeetingID
+    package internal(set) var meeting: MeetingID
     /// Nil for a guest.
-    package let user: UserID?
-    /// A guest's address. A user's address is in their profile.
+    package internal(set) var user: UserID?
+    /// The address that the organizer typed. Mail to a user goes to the one in their profile.
     package var email: String?
-    /// The name at the time of the invitation. Empty after the user was erased.
+    /// The name at the time of the invitation. Empty after the user was erased. Organizers see it only
+    /// through `Snapshot.disclosed(_:)`.
     package var name: String
     /// The answer for the whole meeting.
     package var answer = MeetingAnswer.invited
@@ -46,6 +47,10 @@ package struct MeetingAttendee: Record, Hashable {
     package var invitedAt: Instant
     /// A removed attendee has no access and no place. The record stays, so that their calendar can be told.
     package var isRemoved = false
+    /// Whether an organizer entered ``answer``. It then proves nothing about the attendee.
+    package var isEntered = false
+    /// The other record of the same person, in whose favour this one was removed. Its links lead there.
+    var mergedInto: AttendeeID?
     package var unknownFields = UnknownFields()
 
     package init(
@@ -68,12 +73,27 @@ package struct MeetingAttendee: Record, Hashable {
 
     /// Returns the answer that applies to an occurrence, or to the whole meeting if `occurrence` is nil.
     package func answer(for occurrence: LocalDateTime?) -> MeetingAnswer {
-        occurrenceAnswers.first { $0.occurrence == occurrence }?.answer ?? answer
+        exception(for: occurrence)?.answer ?? answer
+    }
+
+    package func isEntered(for occurrence: LocalDateTime?) -> Bool {
+        exception(for: occurrence)?.isEntered ?? isEntered
+    }
+
+    /// Whether they have said themselves that they may come. A guest has thereby confirmed their address.
+    var isConfirmed: Bool {
+        let own = (isEntered ? [] : [answer]) + occurrenceAnswers.filter { !$0.isEntered }.map(\.answer)
+        return own.contains { $0 == .accepted || $0 == .maybe }
+    }
+
+    /// An answer belongs to its date, so it survives a move of the series to another time of day.
+    func exception(for occurrence: LocalDateTime?) -> OccurrenceAnswer? {
+        occurrenceAnswers.filter { $0.occurrence.date == occurrence?.date }.max { $0.sequence < $1.sequence }
     }
 
     /// Returns whether the meeting got a new time after that answer was given.
     package func isOutdated(for occurrence: LocalDateTime? = nil, in meeting: Meeting) -> Bool {
-        if let own = occurrenceAnswers.first(where: { $0.occurrence == occurrence }) {
+        if let own = exception(for: occurrence) {
             return own.sequence < meeting.timeSequence
         }
         return answer != .invited && answeredSequence < meeting.timeSequence
@@ -92,6 +112,8 @@ package struct MeetingAttendee: Record, Hashable {
         invitedBy = try reader.id(10)
         invitedAt = try reader.instant(11)
         isRemoved = try reader.flag(ifPresent: 12) ?? false
+        isEntered = try reader.flag(ifPresent: 13) ?? false
+        mergedInto = try reader.id(ifPresent: 14)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -107,6 +129,8 @@ package struct MeetingAttendee: Record, Hashable {
         writer.id(10, invitedBy)
         writer.instant(11, invitedAt)
         writer.flag(12, isRemoved ? true : nil)
+        writer.flag(13, isEntered ? true : nil)
+        writer.id(14, mergedInto)
     }
 }
 
@@ -116,23 +140,27 @@ package struct OccurrenceAnswer: Record, Hashable {
     package let answer: MeetingAnswer
     /// The meeting's sequence when the answer was given.
     package let sequence: UInt64
+    let isEntered: Bool
     package var unknownFields = UnknownFields()
 
-    package init(_ occurrence: LocalDateTime, _ answer: MeetingAnswer, sequence: UInt64) {
+    package init(_ occurrence: LocalDateTime, _ answer: MeetingAnswer, sequence: UInt64, isEntered: Bool = false) {
         self.occurrence = occurrence
         self.answer = answer
         self.sequence = sequence
+        self.isEntered = isEntered
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         occurrence = try reader.localTime(1)
         answer = try reader.choice(2)
         sequence = try reader.number(3)
+        isEntered = try reader.flag(ifPresent: 4) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.localTime(1, occurrence)
         writer.choice(2, answer)
         writer.number(3, sequence)
+        writer.flag(4, isEntered ? true : nil)
     }
 }

@@ -1,6 +1,7 @@
 package import DomainAttachments
 package import DomainCalendar
 internal import DomainCore
+internal import KVStore
 
 package enum MeetingLimits {
     package static let nameCharacters = 1...200
@@ -8,6 +9,7 @@ package enum MeetingLimits {
     package static let linkCharacters = 1...2_000
     package static let notesCharacters = 0...50_000
     package static let commentCharacters = 0...2_000
+    package static let reasonCharacters = 1...500
     package static let durationMinutes: ClosedRange<Int64> = 1...10_080
     package static let capacity: ClosedRange<Int64> = 1...100_000
     package static let reminderMinutes: ClosedRange<Int64> = 1...40_320
@@ -42,10 +44,10 @@ package struct MeetingDetails: Hashable, Sendable {
         self.timeZone = timeZone
     }
 
-    /// Returns the details with the time zone's canonical name.
+    /// Returns the details with the time zone's canonical name and the rule's canonical form.
     ///
-    /// - Throws: `invalid` or `unsupported-recurrence`.
-    func validated() throws(DomainError) -> MeetingDetails {
+    /// - Throws: `invalid`, `unsupported-recurrence`, `upgrade-not-finished`.
+    func validated(at level: FeatureLevel) throws(DomainError) -> MeetingDetails {
         var errors = ValidationErrorCollector()
         errors.check("/name", name, characters: MeetingLimits.nameCharacters)
         errors.check("/durationMinutes", durationMinutes, in: MeetingLimits.durationMinutes)
@@ -60,12 +62,13 @@ package struct MeetingDetails: Hashable, Sendable {
             throw .invalid(errors.faults)
         }
         try errors.finish()
+        var details = self
         do throws(RecurrenceError) {
-            _ = try OccurrenceSeries(start: start, zone: zone, rule: recurrence)
+            details.recurrence = try OccurrenceSeries(start: start, zone: zone, rule: recurrence).rule
         } catch {
             throw .unsupportedRecurrence(error)
         }
-        var details = self
+        if details.recurrence?.isExtended == true { try level.requireMeetingRevisions() }
         details.timeZone = zone.name
         return details
     }
@@ -73,19 +76,7 @@ package struct MeetingDetails: Hashable, Sendable {
     /// Returns whether both give the same times to the occurrences that they share.
     func hasSameSlots(as other: MeetingDetails) -> Bool {
         guard start == other.start, timeZone == other.timeZone else { return false }
-        return pattern == other.pattern
-    }
-
-    /// The rule without its end, and with the days that it takes from the start spelled out.
-    private var pattern: RecurrenceRule? {
-        recurrence.map { rule in
-            RecurrenceRule(
-                frequency: rule.frequency,
-                interval: rule.interval,
-                weekdays: rule.weekdays.isEmpty ? [start.date.dayOfWeek] : rule.weekdays,
-                monthlyDay: rule.monthlyDay ?? .day(start.date.day)
-            )
-        }
+        return recurrence?.pattern(from: start.date) == other.recurrence?.pattern(from: start.date)
     }
 
     /// Returns whether attendees' calendars show both alike, apart from the agenda.

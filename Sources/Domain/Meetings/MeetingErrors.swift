@@ -1,5 +1,6 @@
 package import DomainCalendar
 package import DomainCore
+internal import KVStore
 
 extension DomainError {
     static let meetingArchived = DomainError(.conflict, "archived", "The meeting is archived and cannot be changed.")
@@ -15,7 +16,7 @@ extension DomainError {
     static let meetingBegun = DomainError(
         .conflict,
         "already-begun",
-        "The meeting has begun. Its start, time zone and rhythm are fixed, but a series can end earlier or later."
+        "The meeting has begun. To give a series another time or rhythm, change a coming date and the following."
     )
 
     static let unknownOccurrence = DomainError.invalid(
@@ -31,6 +32,13 @@ extension DomainError {
 
     /// Returns `illegal-transition` for a step that the time forbids, whatever the status.
     static func meetingStep(_ detail: String) -> DomainError { DomainError(.conflict, "illegal-transition", detail) }
+}
+
+extension FeatureLevel {
+    /// Extended recurrence rules, split series, hidden meetings, reasons, attendees' messages and feedback requests.
+    static let meetingRevisions: FeatureLevel = 4
+
+    func requireMeetingRevisions() throws(DomainError) { if self < .meetingRevisions { throw .upgradeNotFinished } }
 }
 
 extension Meeting {

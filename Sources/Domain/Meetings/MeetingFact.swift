@@ -14,6 +14,13 @@ package struct MeetingFact: Job, Hashable {
         case cancelled(occurrence: LocalDateTime?)
         case reminder(occurrence: LocalDateTime)
         case answered(AttendeeID, MeetingAnswer, occurrence: LocalDateTime?)
+        /// A change that keeps the sequence.
+        case revised(MeetingTopic, occurrence: LocalDateTime?)
+        /// An organizer has answered for an attendee.
+        case entered(AttendeeID, occurrence: LocalDateTime?)
+        case feedbackDue(occurrence: LocalDateTime)
+        /// The fact has the number of the ``AttendeeMessage``.
+        case wrote(AttendeeID)
     }
 
     package let meeting: MeetingID
@@ -39,7 +46,7 @@ package struct MeetingFact: Job, Hashable {
 
     private enum Tag: UInt64 {
         case invited = 1
-        case removed, changed, cancelled, reminder, answered
+        case removed, changed, cancelled, reminder, answered, revised, entered, feedbackDue, wrote
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -53,6 +60,10 @@ package struct MeetingFact: Job, Hashable {
         case .changed: change = .changed(occurrence: try reader.localTime(ifPresent: 8))
         case .cancelled: change = .cancelled(occurrence: try reader.localTime(ifPresent: 8))
         case .reminder: change = .reminder(occurrence: try reader.localTime(8))
+        case .revised: change = .revised(try reader.choice(7), occurrence: try reader.localTime(ifPresent: 8))
+        case .entered: change = .entered(try reader.id(6), occurrence: try reader.localTime(ifPresent: 8))
+        case .feedbackDue: change = .feedbackDue(occurrence: try reader.localTime(8))
+        case .wrote: change = .wrote(try reader.id(6))
         case .answered:
             change = .answered(try reader.id(6), try reader.choice(7), occurrence: try reader.localTime(ifPresent: 8))
         }
@@ -79,6 +90,20 @@ package struct MeetingFact: Job, Hashable {
         case .reminder(let occurrence):
             writer.choice(5, Tag.reminder)
             writer.localTime(8, occurrence)
+        case .revised(let topic, let occurrence):
+            writer.choice(5, Tag.revised)
+            writer.choice(7, topic)
+            writer.localTime(8, occurrence)
+        case .entered(let attendee, let occurrence):
+            writer.choice(5, Tag.entered)
+            writer.id(6, attendee)
+            writer.localTime(8, occurrence)
+        case .feedbackDue(let occurrence):
+            writer.choice(5, Tag.feedbackDue)
+            writer.localTime(8, occurrence)
+        case .wrote(let attendee):
+            writer.choice(5, Tag.wrote)
+            writer.id(6, attendee)
         case .answered(let attendee, let answer, let occurrence):
             writer.choice(5, Tag.answered)
             writer.id(6, attendee)

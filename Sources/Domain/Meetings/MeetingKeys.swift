@@ -44,6 +44,17 @@ package enum MeetingKeys {
         invitations(of: user).appendingNewestFirst(id)
     }
 
+    /// Returns the prefix of the meetings to which an address was invited as a guest.
+    static func invitations(to address: FoldedAddress) -> DomainKey {
+        DomainKey(.meetingsOfAddresses, in: Bucket(of: address.text)).appending(address.text)
+    }
+
+    static func messages(of id: MeetingID) -> DomainKey { rows(.messagesOfMeetings, of: id) }
+
+    static func messages(of attendee: AttendeeID, in id: MeetingID) -> DomainKey {
+        rows(.attendeeMessages, of: id).appending(attendee)
+    }
+
     /// Returns the prefix of the feedback on an occurrence, or on all occurrences if it is nil.
     static func feedback(on occurrence: LocalDateTime?, of id: MeetingID) -> DomainKey {
         let all = rows(.meetingFeedback, of: id)
@@ -85,6 +96,9 @@ package struct MeetingIndexEntry: Record, Hashable {
         event = meeting.event
         self.attendee = attendee
     }
+
+    /// An entry without the event, which an attendee's record does not have.
+    init(_ attendee: MeetingAttendee) { (meeting, event, self.attendee) = (attendee.meeting, nil, attendee.id) }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         meeting = try reader.id(1)

@@ -101,7 +101,12 @@ struct MeetingRule: VerificationRule {
             : Expectation(Self.rule, MeetingKeys.timer(of: id), label) { (state: MeetingTimerState) in
                 state.due != nil || !needsJob
             }
-        return [timer]
+        let parts = [meeting.previous, meeting.next].compactMap(\.self).map { other in
+            Expectation(Self.rule, MeetingKeys.meeting(other), "part \(other) of the series of meeting \(id)") {
+                [organization = meeting.organization] (part: Meeting) in part.organization == organization
+            }
+        }
+        return [timer] + parts
             + meeting.changes.filter(\.hasNotes).map { change in
                 let label = "the notes of \(change.occurrence) of meeting \(id)"
                 return Expectation(Self.rule, MeetingKeys.notes(change.occurrence, of: id), label) {

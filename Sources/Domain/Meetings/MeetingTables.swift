@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+internal import KVStore
 
 extension Table {
     static let calendarFeeds = Table(0x91)
@@ -16,6 +17,9 @@ extension Table {
     static let meetingFeedbackLinks = Table(0x9D)
     static let meetingFeedbackTotals = Table(0x9E)
     static let guestAllowances = Table(0x9F)
+    static let meetingsOfAddresses = Table.extended(90)
+    static let attendeeMessages = Table.extended(91)
+    static let messagesOfMeetings = Table.extended(92)
 }
 
 extension Meeting: TableRecord {
@@ -42,6 +46,38 @@ extension Meeting: TableRecord {
     )
 }
 
+extension MeetingAttendee: TableRecord {
+    package static let table = RecordTable<MeetingAttendee>(
+        TableDeclaration(
+            .meetingAttendees,
+            "meeting-attendees",
+            key: "meeting │ attendee",
+            value: .record(MeetingAttendee.self),
+            personalData: .erased("ids and answers remain, without name and address")
+        ),
+        indexes: [byAddress],
+        key: { MeetingKeys.attendee($0.id, of: $0.meeting) }
+    )
+
+    static let byAddress = TableIndex<MeetingAttendee>(
+        .meetingsOfAddresses,
+        "meetings-of-addresses",
+        key: "folded address │ newest meeting first",
+        value: .record(MeetingIndexEntry.self),
+        backfill: Backfill("meetings-of-addresses", since: .meetingRevisions),
+        entries: { guest in
+            guard guest.user == nil, let email = guest.email else { return [] }
+            let key = MeetingKeys.invitations(to: FoldedAddress(email)).appendingNewestFirst(guest.meeting)
+            return [IndexEntry(key, MeetingIndexEntry(guest))]
+        },
+        record: { row in
+            let entry = try row.record(MeetingIndexEntry.self)
+            guard let attendee = entry.attendee else { throw RecordError("an index entry names no attendee") }
+            return MeetingKeys.attendee(attendee, of: entry.meeting)
+        }
+    )
+}
+
 extension MeetingsCapability {
     package static let tables: [any DeclaredTables] = [
         Meeting.table,
@@ -60,13 +96,7 @@ extension MeetingsCapability {
             value: .record(OccurrenceNotes.self),
             personalData: .erased("those of a personal meeting are deleted")
         ),
-        TableDeclaration(
-            .meetingAttendees,
-            "meeting-attendees",
-            key: "meeting │ attendee",
-            value: .record(MeetingAttendee.self),
-            personalData: .erased("ids and answers remain, without the name")
-        ),
+        MeetingAttendee.table, AttendeeMessage.table,
         // The entries of the next two tables hold the meeting's event, so they are no function of an attendee.
         // `MeetingRule` compares them with the attendees in both directions.
         TableDeclaration(
@@ -74,7 +104,7 @@ extension MeetingsCapability {
             "meeting-guests",
             key: "meeting │ folded address",
             value: .record(MeetingIndexEntry.self),
-            personalData: .retained("addresses of guests, who are not users")
+            personalData: .erased("the entries of the user's confirmed address are deleted")
         ),
         TableDeclaration(
             .meetingsOfUsers,

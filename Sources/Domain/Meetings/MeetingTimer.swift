@@ -1,8 +1,10 @@
+internal import DomainCalendar
 internal import DomainConfiguration
 internal import DomainCore
 internal import KVStore
 
-/// The one timer of a meeting. It is due at the next of its reminders, its end and its archiving.
+/// The one timer of a meeting. It is due at the next of its reminders, its requests for feedback, its end
+/// and its archiving.
 struct MeetingTimer: Job {
     static let kind = JobKind(136, "meeting-timer")
 
@@ -31,7 +33,7 @@ struct MeetingTimer: Job {
 /// The state of a meeting's timer. It is not part of the meeting, so that a reminder does not change its version.
 struct MeetingTimerState: Record, Hashable {
     var revision: UInt64 = 0
-    /// Nil if nothing is left to do, as in an endless series without reminders.
+    /// Nil if nothing is left to do.
     var due: Instant?
     /// The coming starts whose reminder was sent.
     var reminded: [Instant] = []
@@ -39,6 +41,10 @@ struct MeetingTimerState: Record, Hashable {
     var skipped: [Instant] = []
     /// Fixed when the meeting ends or is cancelled.
     var archiveAt: Instant?
+    /// ``reminded`` as local times, which new time zone rules do not change.
+    var remindedLocal: [LocalDateTime] = []
+    /// Occurrences that ended by this time need no request for feedback.
+    var feedbackAskedUntil: Instant?
     var unknownFields = UnknownFields()
 
     init() {}
@@ -49,6 +55,8 @@ struct MeetingTimerState: Record, Hashable {
         reminded = try reader.numbers(3).map { Instant(milliseconds: $0) }
         skipped = try reader.numbers(4).map { Instant(milliseconds: $0) }
         archiveAt = try reader.instant(ifPresent: 5)
+        remindedLocal = try reader.numbers(6).map { LocalDateTime(minutesSince1970: Int(clamping: $0)) }
+        feedbackAskedUntil = try reader.instant(ifPresent: 7)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -57,6 +65,8 @@ struct MeetingTimerState: Record, Hashable {
         writer.numbers(3, reminded.map(\.milliseconds))
         writer.numbers(4, skipped.map(\.milliseconds))
         writer.instant(5, archiveAt)
+        writer.numbers(6, remindedLocal.map { UInt64(clamping: $0.minutesSince1970) })
+        writer.instant(7, feedbackAskedUntil)
     }
 
     /// Returns the coming occurrences that still need their reminder, by start.
@@ -66,7 +76,7 @@ struct MeetingTimerState: Record, Hashable {
         startingBy latest: Instant? = nil,
         limit: Int
     ) -> [MeetingOccurrence] {
-        let done = Set(reminded + skipped)
+        let done = Set(reminded + skipped + remindedLocal.map(timetable.zone.instant(of:)))
         return timetable.occurrences(from: now, to: latest?.advanced(by: .milliseconds(1)), limit: limit) {
             !$0.isCancelled && $0.startsAt > now && !done.contains($0.startsAt)
         }
@@ -76,10 +86,12 @@ struct MeetingTimerState: Record, Hashable {
 extension Meetings {
     /// A daily series has at most 29 occurrences within the longest reminder time. More can only be moved there.
     private static let remindersPerRun = 32
+    /// New time zone rules can move a start, so a timer looks again this long before a reminder.
+    private static let recheckLead = Duration.seconds(2 * 3_600)
 
     var timerHandler: JobHandler {
         JobHandler.commit(MeetingTimer.self) { job, run in
-            let numbers = try await run.mint(Self.remindersPerRun)
+            let numbers = try await run.mint(Self.remindersPerRun + 1)
             return { txn in try await fire(job, numbers: numbers, in: txn) }
         }
     }
@@ -95,12 +107,17 @@ extension Meetings {
             let timetable = MeetingTimetable(meeting)
             for (next, number) in zip(overdue(state, meeting, timetable, at: now), numbers) {
                 state.reminded.append(next.startsAt)
+                if txn.level >= .meetingRevisions { state.remindedLocal.append(next.start) }
                 try announce(
                     MeetingFact(.reminder(occurrence: next.occurrence), of: meeting, number: number, by: nil),
                     in: txn
                 )
             }
-            if let last = timetable.last, last.endsAt <= now { try meeting.take(.end, at: now) }
+            if txn.level >= .meetingRevisions, let held = awaitingFeedback(state, timetable, at: now) {
+                let change = MeetingFact.Change.feedbackDue(occurrence: held.occurrence)
+                try announce(MeetingFact(change, of: meeting, number: numbers[Self.remindersPerRun], by: nil), in: txn)
+            }
+            if timetable.isOver(at: now) { try meeting.take(.end, at: now) }
         } else if let archiveAt = state.archiveAt, archiveAt <= now {
             try meeting.take(.archive, at: now)
         }
@@ -121,6 +138,7 @@ extension Meetings {
             state = stored.record
         }
         if meeting.reminderMinutes != old?.reminderMinutes { state.skipped = [] }
+        if meeting.timeZone != old?.timeZone { state.remindedLocal = [] }
         if meeting.status == .scheduled, meeting.sequence != old?.sequence {
             let earlier = old.map(MeetingTimetable.init)
             for next in overdue(state, meeting, MeetingTimetable(meeting), at: now)
@@ -129,6 +147,31 @@ extension Meetings {
             }
         }
         try schedule(state, of: meeting, at: now, in: txn)
+    }
+
+    /// Returns the occurrence that has ended since the timer last ran. After an outage, it is the latest of them.
+    private func awaitingFeedback(
+        _ state: MeetingTimerState,
+        _ timetable: MeetingTimetable,
+        at now: Instant
+    ) -> MeetingOccurrence? {
+        let asked = state.feedbackAskedUntil ?? (state.due ?? now).advanced(by: .milliseconds(-1))
+        let from = max(asked, earliestEndForFeedback(at: now))
+        return timetable.occurrences(from: from, to: now, limit: MeetingLimits.exceptions) {
+            !$0.isCancelled && $0.endsAt <= now
+        }.last
+    }
+
+    /// Returns when the timer of a scheduled meeting is due.
+    private func nextRun(_ state: MeetingTimerState, of meeting: Meeting, at now: Instant) -> Instant? {
+        let timetable = MeetingTimetable(meeting)
+        let reminder = meeting.reminderMinutes.flatMap { minutes in
+            state.unreminded(in: timetable, at: now, limit: 1).first?.startsAt.advanced(by: .seconds(-60 * minutes))
+        }
+        let recheck = reminder.map { $0.advanced(by: .zero - Self.recheckLead) }.flatMap { $0 > now ? $0 : nil }
+        let feedback = state.feedbackAskedUntil.flatMap { timetable.first(from: $0)?.endsAt }
+        // Workers do not look for new jobs that were due long ago.
+        return [recheck, reminder, feedback, timetable.last?.endsAt].compactMap(\.self).min().map { max($0, now) }
     }
 
     private func overdue(
@@ -147,15 +190,14 @@ extension Meetings {
         var state = state
         state.reminded = state.reminded.filter { $0 > now }.suffix(MeetingLimits.exceptions)
         state.skipped = state.skipped.filter { $0 > now }.suffix(MeetingLimits.exceptions)
+        let zone = NamedTimeZone(storedOrUTC: meeting.timeZone)
+        state.remindedLocal = state.remindedLocal.filter { zone.instant(of: $0) > now }.suffix(MeetingLimits.exceptions)
         var due: Instant?
         switch meeting.status {
         case .scheduled:
-            let timetable = MeetingTimetable(meeting)
-            let reminder = meeting.reminderMinutes.flatMap { minutes in
-                state.unreminded(in: timetable, at: now, limit: 1).first?.startsAt.advanced(by: .seconds(-60 * minutes))
-            }
-            // Workers do not look for new jobs that were due long ago.
-            due = [reminder, timetable.last?.endsAt].compactMap(\.self).min().map { max($0, now) }
+            // An overdue timer may still owe a request.
+            if txn.level >= .meetingRevisions, state.due ?? .latest > now { state.feedbackAskedUntil = now }
+            (due, state.archiveAt) = (nextRun(state, of: meeting, at: now), nil)
         case .ended, .cancelled:
             due = state.archiveAt ?? now.advanced(by: .seconds(86_400 * settings[.meetingArchiveDays]))
             state.archiveAt = due

@@ -11,6 +11,7 @@ package struct MeetingOccurrence: Hashable, Comparable, Sendable {
     package let durationMinutes: Int
     /// Whether it was cancelled, alone or with the whole meeting before it started.
     package let isCancelled: Bool
+    package let cancelReason: String?
     package let location: String?
     package let link: String?
     package let hasNotes: Bool
@@ -95,18 +96,29 @@ package struct MeetingTimetable: Sendable {
 
     package func hasBegun(at now: Instant) -> Bool { first().map { $0.startsAt <= now } ?? false }
 
+    func isOver(at now: Instant) -> Bool { last.map { $0.endsAt <= now } ?? false }
+
     private func resolve(_ change: OccurrenceChange, startingAt known: Instant? = nil) -> MeetingOccurrence {
         let start = change.start ?? change.occurrence
         let startsAt = known ?? zone.instant(of: start)
+        let isCancelledWithAll = meeting.cancelledAt.map { $0 <= startsAt } ?? false
         return MeetingOccurrence(
             occurrence: change.occurrence,
             start: start,
             startsAt: startsAt,
             durationMinutes: change.durationMinutes ?? meeting.durationMinutes,
-            isCancelled: change.isCancelled || meeting.cancelledAt.map { $0 <= startsAt } ?? false,
+            isCancelled: change.isCancelled || isCancelledWithAll,
+            cancelReason: change.cancelReason ?? (isCancelledWithAll ? meeting.cancelReason : nil),
             location: change.location ?? meeting.location,
             link: change.link ?? meeting.link,
             hasNotes: change.hasNotes
         )
+    }
+}
+
+extension Meeting {
+    /// Returns the series' time of day on the date of an occurrence, which may be from before the series was moved.
+    package func slot(onDateOf occurrence: LocalDateTime) -> LocalDateTime {
+        LocalDateTime(occurrence.date, minute: start.minuteOfDay)
     }
 }

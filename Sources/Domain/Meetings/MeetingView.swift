@@ -49,10 +49,10 @@ extension Meetings {
         switch caller {
         case .user(let user, let id):
             let stored = try await store.meeting(id)
-            let attendee = try await store.attendee(indexedAt: MeetingKeys.invitation(to: id, of: user))
-                .flatMap { $0.isRemoved ? nil : $0 }
+            let attendee = try await store.invitation(of: user, to: id)
             guard let role = try await role(of: user, in: stored.record, store) ?? attendee.map({ _ in .attendee })
             else { throw DomainError.notFound }
+            if role == .attendee, try await store.isWithheld(stored.record) { throw DomainError.notFound }
             return MeetingView(
                 meeting: stored.record,
                 version: stored.version,
@@ -65,10 +65,10 @@ extension Meetings {
             return try await view(as: .attendee(AttendeeID(numbers[1]), of: MeetingID(numbers[0])), in: store, at: now)
         case .attendee(let attendee, let id):
             let stored = try await store.meeting(id)
-            let key = MeetingKeys.attendee(attendee, of: id)
-            guard let found = try await store.record(MeetingAttendee.self, at: key)?.record, !found.isRemoved,
-                !found.isErased
-            else { throw DomainError.notFound }
+            let found = try await store.attendee(attendee, of: id)
+            guard try await !store.isWithheld(stored.record), try await !store.isBlocked(attendee: found) else {
+                throw DomainError.notFound
+            }
             return MeetingView(
                 meeting: stored.record,
                 version: stored.version,
@@ -77,6 +77,11 @@ extension Meetings {
                 now: now
             )
         }
+    }
+
+    /// Returns the token with which the holder of an invitation's link reads another part of the same series.
+    package func token(for other: MeetingID, _ view: MeetingView) -> String? {
+        view.attendee.flatMap { tokens.sign("rsvp", [other.rawValue, $0.id.rawValue]) }
     }
 
     /// Reads a meeting that the user is about to change.
@@ -105,6 +110,14 @@ extension RecordView {
         guard let found = try await storedMeeting(id) else {
             throw DomainError.notFound
         }
+        return found
+    }
+
+    /// - Throws: `not-found`, also for an attendee who was removed or erased.
+    func attendee(_ attendee: AttendeeID, of id: MeetingID) async throws -> MeetingAttendee {
+        var found: MeetingAttendee? = try await record(at: MeetingKeys.attendee(attendee, of: id))?.record
+        if let other = found?.mergedInto { found = try await record(at: MeetingKeys.attendee(other, of: id))?.record }
+        guard let found, !found.isRemoved, !found.isErased else { throw DomainError.notFound }
         return found
     }
 

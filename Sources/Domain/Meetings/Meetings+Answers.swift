@@ -1,5 +1,5 @@
 package import DomainCalendar
-internal import DomainCore
+package import DomainCore
 internal import KVStore
 
 /// An attendee's answer to an invitation.
@@ -9,6 +9,8 @@ package struct MeetingReply: Hashable, Sendable {
     package let occurrence: LocalDateTime?
     /// The sequence of the meeting that the attendee saw, if it is known.
     package let sequence: UInt64?
+    /// A message to the organizers.
+    package var note: String?
 
     package init(answer: MeetingAnswer, occurrence: LocalDateTime? = nil, sequence: UInt64? = nil) {
         self.answer = answer
@@ -27,30 +29,83 @@ extension Meetings {
     ///   `illegal-transition`.
     @discardableResult package func answer(_ reply: MeetingReply, as caller: MeetingCaller) async throws -> MeetingView
     {
+        try await record(reply) { txn, numbers in
+            var view = try await view(as: caller, in: txn, at: txn.now())
+            guard var attendee = view.attendee else { throw DomainError.notFound }
+            if reply.answer != .rejected { attendee = try await txn.mergeTwin(into: attendee) }
+            if case .user(let user, _) = caller, reply.answer != .rejected {
+                attendee = try await txn.claim(attendee, for: user, in: view.meeting)
+            }
+            view.attendee = try await apply(reply, to: attendee, enteredBy: nil, view, number: numbers[0], in: txn)
+            if let note = reply.note, !note.isEmpty {
+                try await add(
+                    AttendeeMessage(numbers[1], note, from: attendee, at: view.now),
+                    to: view.meeting,
+                    in: txn
+                )
+            }
+            return view
+        }
+    }
+
+    /// Records an answer that an organizer got in another way, and tells the attendee.
+    ///
+    /// - Returns: The organizer's view, with that attendee.
+    /// - Throws: As ``answer(_:as:)``, and `forbidden`, `upgrade-not-finished`.
+    @discardableResult package func enter(
+        _ reply: MeetingReply,
+        for attendee: AttendeeID,
+        of id: MeetingID,
+        by user: UserID
+    ) async throws -> MeetingView {
+        try services.database.level.requireMeetingRevisions()
+        let snapshot = try await services.database.snapshot()
+        return try await record(reply) { txn, numbers in
+            var view = try await organized(id, by: user, in: txn)
+            let old = try await txn.attendee(attendee, of: id)
+            let new = try await apply(reply, to: old, enteredBy: user, view, number: numbers[0], in: txn)
+            view.attendee = try await snapshot.disclosed([new]).first
+            return view
+        }
+    }
+
+    private func record(
+        _ reply: MeetingReply,
+        _ body: (Transaction, _ numbers: [UInt64]) async throws -> MeetingView
+    ) async throws -> MeetingView {
         guard reply.answer != .invited else {
             throw DomainError.invalid("/answer", "invalid", "must be one of accepted, rejected, maybe")
         }
-        let number = try await services.ids.mint(1)[0]
+        let numbers = try await services.ids.mint(2)
         do {
-            return try await services.database.transact { txn in
-                var view = try await view(as: caller, in: txn, at: txn.now())
-                let meeting = view.meeting
-                guard let old = view.attendee else { throw DomainError.notFound }
-                try meeting.requireScheduled()
-                if let seen = reply.sequence, seen < meeting.timeSequence { throw DomainError.meetingChanged }
-                let occurrence = try meeting.occurrence(answeredBy: reply)
-                if old.hasGiven(reply.answer, for: occurrence, in: meeting) { return view }
-                var attendee = old
-                attendee.give(reply.answer, for: occurrence, in: meeting, at: view.now)
-                try txn.put(attendee, replacing: old, in: meeting)
-                let change = MeetingFact.Change.answered(attendee.id, reply.answer, occurrence: occurrence)
-                try announce(MeetingFact(change, of: meeting, number: number, by: attendee.user), in: txn)
-                view.attendee = attendee
-                return view
-            }.value
+            return try await services.database.transact { try await body($0, numbers) }.value
         } catch TransactionError.refused(.boundReached, _) {
             throw DomainError.meetingFull
         }
+    }
+
+    private func apply(
+        _ reply: MeetingReply,
+        to old: MeetingAttendee,
+        enteredBy organizer: UserID?,
+        _ view: MeetingView,
+        number: UInt64,
+        in txn: Transaction
+    ) async throws -> MeetingAttendee {
+        let meeting = view.meeting
+        try meeting.requireScheduled()
+        if let seen = reply.sequence, seen < meeting.timeSequence { throw DomainError.meetingChanged }
+        let occurrence = try meeting.occurrence(answeredBy: reply)
+        let confirmsEntry = organizer == nil && old.isEntered(for: occurrence)
+        if old.hasGiven(reply.answer, for: occurrence, in: meeting), !confirmsEntry { return old }
+        var attendee = old
+        attendee.give(reply.answer, for: occurrence, isEntered: organizer != nil, in: meeting, at: view.now)
+        try await txn.put(attendee, replacing: old, in: meeting)
+        let change: MeetingFact.Change =
+            organizer == nil
+            ? .answered(old.id, reply.answer, occurrence: occurrence) : .entered(old.id, occurrence: occurrence)
+        try announce(MeetingFact(change, of: meeting, number: number, by: organizer ?? old.user), in: txn)
+        return attendee
     }
 }
 
@@ -67,32 +122,35 @@ extension Meeting {
 extension MeetingAttendee {
     fileprivate func hasGiven(_ new: MeetingAnswer, for occurrence: LocalDateTime?, in meeting: Meeting) -> Bool {
         answer(for: occurrence) == new && !isOutdated(for: occurrence, in: meeting)
-            && (occurrence == nil || occurrenceAnswers.contains { $0.occurrence == occurrence })
+            && (occurrence == nil || exception(for: occurrence) != nil)
     }
 
     fileprivate mutating func give(
         _ new: MeetingAnswer,
         for occurrence: LocalDateTime?,
+        isEntered: Bool,
         in meeting: Meeting,
         at now: Instant
     ) {
         guard let occurrence else {
-            (answer, answeredSequence, answeredAt) = (new, meeting.sequence, now)
+            (answer, answeredSequence, answeredAt, self.isEntered) = (new, meeting.sequence, now, isEntered)
             occurrenceAnswers.removeAll { $0.sequence < meeting.timeSequence }
             return
         }
-        occurrenceAnswers.removeAll { $0.occurrence == occurrence }
+        occurrenceAnswers.removeAll { $0.occurrence.date == occurrence.date }
         if occurrenceAnswers.count >= MeetingLimits.exceptions { occurrenceAnswers.removeFirst() }
         let position = occurrenceAnswers.count { $0.occurrence < occurrence }
-        occurrenceAnswers.insert(OccurrenceAnswer(occurrence, new, sequence: meeting.sequence), at: position)
+        occurrenceAnswers.insert(
+            OccurrenceAnswer(occurrence, new, sequence: meeting.sequence, isEntered: isEntered),
+            at: position
+        )
     }
 }
 
 extension Transaction {
     /// Writes an attendee and moves them between the counts of answers. The commit is refused if no place is left.
-    func put(_ attendee: MeetingAttendee, replacing old: MeetingAttendee, in meeting: Meeting) throws(TransactionError)
-    {
-        put(attendee, at: MeetingKeys.attendee(attendee.id, of: meeting.id))
+    func put(_ attendee: MeetingAttendee, replacing old: MeetingAttendee, in meeting: Meeting) async throws {
+        try await save(attendee, replacing: old)
         guard attendee.answer != old.answer, !attendee.isRemoved else { return }
         let ceiling = attendee.answer == .accepted ? meeting.capacity.map { Int64($0) } : nil
         try add(-1, to: MeetingKeys.count(old.answer, of: meeting.id).bytes)

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 internal import DomainConfiguration
 package import DomainCore
+package import DomainNotifications
 internal import KVStore
 
 /// Somebody to invite.
@@ -21,7 +22,7 @@ package struct MeetingTally: Hashable, Sendable {
 }
 
 extension Meetings {
-    /// An invitation takes about five operations, so a request is committed in parts of this size.
+    /// An invitation takes up to nine operations, so a request is committed in parts of this size.
     private static let inviteesPerCommit = 100
 
     /// An invitee whose name was resolved.
@@ -67,6 +68,9 @@ extension Meetings {
         func inviteNextPart(in txn: Transaction) async throws -> (Meeting, [MeetingAttendee]) {
             let view = try await organized(id, by: user, in: txn)
             try view.meeting.requireScheduled()
+            if try await txn.isWithheld(view.meeting) {
+                throw DomainError.meetingStep("An admin has hidden this meeting.")
+            }
             var guests = 0
             var (part, new): ([MeetingAttendee], [AttendeeID]) = ([], [])
             for index in candidates.indices.dropFirst(attendees.count).prefix(Self.inviteesPerCommit) {
@@ -83,7 +87,7 @@ extension Meetings {
                 let number = numbers[candidates.count + attendees.count]
                 try announce(MeetingFact(.invited(new), of: view.meeting, number: number, by: user), in: txn)
             }
-            return (view.meeting, part)
+            return (view.meeting, try await snapshot.disclosed(part))
         }
 
         do {
@@ -93,7 +97,8 @@ extension Meetings {
             }
             let result = try await requests.run(key, subject) { txn in
                 let (meeting, part) = try await inviteNextPart(in: txn)
-                return answer(meeting, attendees + part)
+                var seen: Set<AttendeeID> = []
+                return answer(meeting, (attendees + part).filter { seen.insert($0.id).inserted })
             }
             if case .refused = result.conclusion, !attendees.isEmpty { throw TransactionError.unknown }
             return result
@@ -162,6 +167,11 @@ extension Meetings {
     ) async throws -> (MeetingAttendee, isNew: Bool) {
         let known = try await txn.attendee(indexedAt: candidate.indexKey)
         if let known, !known.isRemoved { return (known, false) }
+        // Only a link that the person has made themselves may show here.
+        if let twin = try await txn.twin(user: candidate.user, email: candidate.email, in: view.meeting.id) {
+            let isClaimed = twin.email.map(FoldedAddress.init) == candidate.email.map(FoldedAddress.init)
+            if isClaimed || known?.mergedInto == twin.id { return (twin, false) }
+        }
         // Somebody who was removed keeps their id, and thereby the links in their earlier mails.
         let attendee = MeetingAttendee(
             id: known?.id ?? AttendeeID(number),
@@ -175,7 +185,7 @@ extension Meetings {
         if let user = candidate.user, try await txn.isErased(user) {
             throw DomainError.invalid("/attendees", "unknown-user", "must not name a user who has left")
         }
-        txn.put(attendee, at: MeetingKeys.attendee(attendee.id, of: attendee.meeting))
+        try await txn.save(attendee, replacing: known)
         txn.put(MeetingIndexEntry(view.meeting, attendee: attendee.id), at: candidate.indexKey)
         return (attendee, true)
     }
@@ -216,7 +226,20 @@ extension Meetings {
                 try await snapshot.records(under: MeetingKeys.attendees(of: id), part)
             }
         )
-        return (view.meeting, Page(items: found.items.map(\.record), places: found.places, next: found.next))
+        let items = try await snapshot.disclosed(found.items.map(\.record))
+        return (view.meeting, Page(items: items, places: found.places, next: found.next))
+    }
+
+    /// - Throws: `not-found`, also for a reader who is no organizer.
+    package func attendee(_ id: AttendeeID, of view: MeetingView) async throws -> MeetingAttendee {
+        guard view.role == .organizer else { throw DomainError.notFound }
+        let snapshot = try await services.database.snapshot()
+        return try await snapshot.disclosed([snapshot.attendee(id, of: view.meeting.id)])[0]
+    }
+
+    /// Returns what became of the latest invitation, change or cancellation that was mailed to each attendee.
+    package func mailStatuses(of attendees: [MeetingAttendee]) async throws -> [MailStatus?] {
+        try await services.database.snapshot().mailStatuses(attendees.map(\.mailTracking))
     }
 
     /// Counts the answers for a meeting that the caller has read.
@@ -237,8 +260,9 @@ extension Meetings {
                 throw DomainError.notFound
             }
             if found.isRemoved { return }
+            let old = found
             found.isRemoved = true
-            txn.put(found, at: key)
+            try await txn.save(found, replacing: old)
             try txn.add(-1, to: MeetingKeys.count(found.answer, of: id).bytes)
             // After the meeting, a removal only ends the attendee's access to its notes and files.
             guard meeting.status == .scheduled else { return }

@@ -68,7 +68,7 @@ extension Meetings {
         return (attendee, found.occurrence)
     }
 
-    private func earliestEndForFeedback(at now: Instant) -> Instant {
+    func earliestEndForFeedback(at now: Instant) -> Instant {
         now.advanced(by: .seconds(-86_400 * settings[.meetingFeedbackDays]))
     }
 

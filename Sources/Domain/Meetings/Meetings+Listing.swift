@@ -20,6 +20,7 @@ package struct MeetingFilter: Hashable, Sendable {
     fileprivate func matches(_ view: MeetingView, for user: UserID) -> Bool {
         let meeting = view.meeting
         if let organization, meeting.organization != organization { return false }
+        if let event, meeting.event != event { return false }
         if let statuses, !statuses.contains(meeting.status) { return false }
         if isOwn, view.attendee == nil, meeting.creator != user { return false }
         return (from == nil && to == nil) || MeetingTimetable(meeting).first(from: from, to: to) != nil
@@ -39,7 +40,11 @@ extension Meetings {
     {
         let roles = try await roles(of: user, in: filter.organization)
         let snapshot = try await services.database.snapshot()
-        let prefixes = [MeetingKeys.invitations(of: user)] + roles.keys.sorted().map { MeetingKeys.meetings(of: $0) }
+        let remembering = snapshot.remembering()
+        let address = try await snapshot.confirmedAddress(of: user)
+        let prefixes =
+            [MeetingKeys.invitations(of: user), address.map(MeetingKeys.invitations(to:))].compactMap(\.self)
+            + roles.keys.sorted().map { MeetingKeys.meetings(of: $0) }
         var (items, places): ([MeetingView], [[UInt8]]) = ([], [])
         var (after, bytes) = (page.after, 0)
         for _ in 0..<Self.scanLimit / Self.batchSize {
@@ -48,14 +53,15 @@ extension Meetings {
             for (item, place) in zip(part.items, part.places) {
                 let entry = try Stored<MeetingIndexEntry>(item.entry, at: item.key).record
                 // A member who is also invited has the meeting in two indexes, at the same place.
-                guard entry.meeting != listed.last?.id, filter.event == nil || entry.event == filter.event else {
+                guard entry.meeting != listed.last?.id, entry.mayBelong(to: filter.event) else {
                     continue
                 }
                 listed.append((entry.meeting, place))
             }
-            let views = try await snapshot.views(of: listed.map(\.id), for: user, roles: roles)
+            let views = try await snapshot.views(of: listed.map(\.id), for: user, at: address, roles: roles)
             for (view, place) in zip(views, listed.map(\.place)) {
                 guard let view else { continue }
+                if view.role == .attendee, try await remembering.isWithheld(view.meeting) { continue }
                 if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
                 bytes += view.meeting.textBytes
                 if filter.matches(view, for: user), try await snapshot.finds(filter.words, in: view.meeting, &bytes) {
@@ -84,6 +90,13 @@ extension Meetings {
     }
 }
 
+extension MeetingIndexEntry {
+    /// An invitation's entry may lack the event.
+    fileprivate func mayBelong(to wanted: EventID?) -> Bool {
+        wanted == nil || event == wanted || event == nil && attendee != nil
+    }
+}
+
 extension Meeting {
     fileprivate var textBytes: Int { (agenda?.utf8.count ?? 0) + (minutes?.utf8.count ?? 0) + 64 * changes.count }
 }
@@ -93,10 +106,13 @@ extension Snapshot {
     fileprivate func views(
         of ids: [MeetingID],
         for user: UserID,
+        at address: FoldedAddress?,
         roles: [OrganizationID: MeetingView.Role]
     ) async throws -> [MeetingView?] {
         let meetings: [Stored<Meeting>] = try await records(at: ids.map { MeetingKeys.meeting($0) })
-        let indexKeys = ids.map { MeetingKeys.invitation(to: $0, of: user) }
+        let indexKeys =
+            ids.map { MeetingKeys.invitation(to: $0, of: user) }
+            + ids.compactMap { id in address.map { MeetingKeys.guest($0.text, of: id) } }
         var attendeeKeys: [DomainKey] = []
         for (key, found) in zip(indexKeys, try await entries(at: indexKeys)) {
             guard let found else { continue }

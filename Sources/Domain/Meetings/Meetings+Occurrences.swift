@@ -20,12 +20,15 @@ package struct OccurrenceDetails: Hashable, Sendable {
     package var agenda: String?
     package var minutes: String?
     package var isCancelled = false
+    /// Ignored unless the occurrence is cancelled.
+    package var cancelReason: String?
 
     package init() {}
 
     fileprivate init(_ change: OccurrenceChange, _ notes: OccurrenceNotes) {
         (start, durationMinutes, location, link) = (change.start, change.durationMinutes, change.location, change.link)
         (agenda, minutes, isCancelled) = (notes.agenda, notes.minutes, change.isCancelled)
+        cancelReason = change.cancelReason
     }
 
     fileprivate func validate() throws(DomainError) {
@@ -98,7 +101,7 @@ extension Meetings {
             let fact =
                 try await isSingle
                 ? apply(edit, toSingle: &meeting, by: user, at: now, in: txn)
-                : apply(edit, to: local, of: &meeting, in: txn)
+                : apply(edit, to: local, of: &meeting, at: now, in: txn)
             if let changed = MeetingTimetable(meeting).occurrence(at: isSingle ? meeting.start : local) {
                 result = try await txn.view(of: changed, in: meeting)
             }
@@ -112,6 +115,7 @@ extension Meetings {
         _ edit: (inout OccurrenceDetails) -> Void,
         to local: LocalDateTime,
         of meeting: inout Meeting,
+        at now: Instant,
         in txn: Transaction
     ) async throws -> MeetingFact.Change? {
         let notesKey = MeetingKeys.notes(local, of: meeting.id)
@@ -120,6 +124,7 @@ extension Meetings {
         var details = OccurrenceDetails(old, oldNotes)
         edit(&details)
         try details.validate()
+        try Self.validate(reason: details.cancelReason, at: "/cancelReason", in: txn)
 
         // A value that equals the meeting's is no exception, and follows later changes of the meeting.
         var (new, notes) = (old, oldNotes)
@@ -128,6 +133,7 @@ extension Meetings {
         new.location = details.location == meeting.location ? nil : details.location
         new.link = details.link == meeting.link ? nil : details.link
         new.isCancelled = details.isCancelled
+        new.cancelReason = details.isCancelled ? details.cancelReason : nil
         (notes.agenda, notes.minutes) = (details.agenda == meeting.agenda ? nil : details.agenda, details.minutes)
         new.hasNotes = notes != OccurrenceNotes()
 
@@ -143,7 +149,14 @@ extension Meetings {
             meeting.changes.reduce(0, { $0 + $1.encoded.count }) <= MeetingLimits.changesBytes
         else { throw DomainError.tooManyOccurrenceChanges }
 
-        if new.hasSameEntry(as: old, in: meeting) { return nil }
+        if new.hasSameEntry(as: old, in: meeting) {
+            let topics: KeyValuePairs<MeetingTopic, Bool> = [
+                .agenda: notes.agenda != oldNotes.agenda, .minutes: notes.minutes != oldNotes.minutes,
+                .details: new.cancelReason != old.cancelReason,
+            ]
+            return .revision(topics, of: local, at: txn.level)
+        }
+        meeting.reopenIfUnfinished(at: now)
         try meeting.requireScheduled()
         meeting.sequence += 1
         return new.isCancelled && !old.isCancelled ? .cancelled(occurrence: local) : .changed(occurrence: local)
@@ -169,15 +182,17 @@ extension Meetings {
         )
         let fact = try await apply(details, to: &meeting, by: user, at: now, in: txn)
         if own.isCancelled == meeting.wasCancelled { return fact }
-        try cancel(&meeting, at: now)
+        try cancel(&meeting, reason: own.cancelReason, at: now, in: txn)
         return .cancelled(occurrence: nil)
     }
 
     // Inlined into an async function, the two error paths crash the optimizer of Swift 6.3.1.
     @inline(never)
-    private func cancel(_ meeting: inout Meeting, at now: Instant) throws {
+    private func cancel(_ meeting: inout Meeting, reason: String?, at now: Instant, in txn: Transaction) throws {
+        try Self.validate(reason: reason, at: "/cancelReason", in: txn)
         try meeting.requireScheduled()
         try meeting.take(.cancel, at: now)
+        meeting.cancelReason = reason
     }
 }
 

@@ -58,7 +58,7 @@ extension MeetingsCapability: PersonalDataProvider {
                     "occurrence": .text(change.occurrence.description), "start": .init(change.start?.description),
                     "location": .init(change.location), "link": .init(change.link),
                     "agenda": .init(notes?.record.agenda), "minutes": .init(notes?.record.minutes),
-                    "cancelled": .flag(change.isCancelled),
+                    "cancelled": .flag(change.isCancelled), "cancelReason": .init(change.cancelReason),
                 ])
             }
             rows.append([
@@ -68,6 +68,7 @@ extension MeetingsCapability: PersonalDataProvider {
                 "recurrence": .init(meeting.recurrence?.description), "location": .init(meeting.location),
                 "link": .init(meeting.link), "agenda": .init(meeting.agenda), "minutes": .init(meeting.minutes),
                 "changedOccurrences": .list(changes), "createdAt": .init(meeting.createdAt),
+                "cancelReason": .init(meeting.cancelReason),
             ])
         }
         return (rows, page.next)
@@ -77,16 +78,22 @@ extension MeetingsCapability: PersonalDataProvider {
         _ context: ExportContext
     ) async throws -> (rows: [ExportValue], next: [UInt8]?) {
         let snapshot = context.snapshot
-        let page: Page<Stored<MeetingIndexEntry>> = try await snapshot.records(
-            under: MeetingKeys.invitations(of: context.user),
+        let addresses = try await context.confirmedAddresses().map(MeetingKeys.invitations(to:))
+        // The entries of users have the same form as those of addresses.
+        let page = try await snapshot.page(
+            MeetingAttendee.byAddress,
+            under: [MeetingKeys.invitations(of: context.user)] + addresses,
             PageRequest(limit: pageSize, after: context.page.after)
         )
         var rows: [ExportValue] = []
-        for id in page.items.map(\.record.meeting) {
-            guard
-                let attendee = try await snapshot.attendee(indexedAt: MeetingKeys.invitation(to: id, of: context.user))
-            else { continue }
-            let found: [Stored<MeetingFeedback>] = try await snapshot.records(at: snapshot.feedbackKeys(of: attendee))
+        for attendee in page.items.map(\.record) {
+            let id = attendee.meeting
+            let messages = try await snapshot.messages(of: attendee.id, in: id).map { message -> ExportValue in
+                ["text": .text(message.text), "from": .init(message.sender), "createdAt": .init(message.createdAt)]
+            }
+            let found: [Stored<MeetingFeedback>] = try await snapshot.records(
+                at: snapshot.feedbackKeys(of: attendee.id, in: id)
+            )
             let feedback = found.map(\.record).map { feedback -> ExportValue in
                 [
                     "occurrence": .text(feedback.occurrence.description), "rating": .integer(Int64(feedback.rating)),
@@ -101,6 +108,7 @@ extension MeetingsCapability: PersonalDataProvider {
                 "meetingId": .init(id), "meetingName": .init(name), "name": .text(attendee.name),
                 "answer": .text(attendee.answer.name), "occurrences": .list(answers), "feedback": .list(feedback),
                 "removed": .flag(attendee.isRemoved), "invitedAt": .init(attendee.invitedAt),
+                "email": .init(attendee.email), "messages": .list(messages),
             ])
         }
         return (rows, page.next)
@@ -108,25 +116,29 @@ extension MeetingsCapability: PersonalDataProvider {
 }
 
 extension Meetings {
-    /// Removes a user's name and comments, and rejects the meeting for them if it is still to come.
-    fileprivate func eraseAttendee(_ entry: MeetingIndexEntry) async throws {
+    /// Removes an attendee's name, address and texts, and rejects the meeting for them if it is still to come.
+    func eraseAttendee(_ entry: MeetingIndexEntry) async throws {
         guard let id = entry.attendee else { return }
         let key = MeetingKeys.attendee(id, of: entry.meeting)
-        let attendee = try await services.database.transact { txn -> MeetingAttendee? in
-            guard let old = try await txn.record(MeetingAttendee.self, at: key)?.record else { return nil }
-            if old.isErased { return old }
+        // A guest cannot be found again once their address is gone, so their comments go first.
+        try await eraseComments(of: id, in: entry.meeting)
+        _ = try await services.database.transact { txn in
+            guard let old = try await txn.record(MeetingAttendee.self, at: key)?.record, !old.isErased else { return }
             let meeting = try await txn.meeting(entry.meeting).record
             var attendee = old
-            attendee.name = ""
+            (attendee.name, attendee.email) = ("", nil)
             if meeting.status == .scheduled {
                 (attendee.answer, attendee.answeredSequence) = (.rejected, meeting.sequence)
                 (attendee.answeredAt, attendee.occurrenceAnswers) = (try await txn.now(), [])
             }
-            try txn.put(attendee, replacing: old, in: meeting)
-            return attendee
-        }.value
-        guard let attendee else { return }
-        for key in try await services.database.snapshot().feedbackKeys(of: attendee) {
+            if old.user == nil, let indexKey = old.indexKey { txn.delete(indexKey) }
+            for message in try await txn.messages(of: id, in: meeting.id) { try await txn.remove(message) }
+            try await txn.put(attendee, replacing: old, in: meeting)
+        }
+    }
+
+    private func eraseComments(of attendee: AttendeeID, in id: MeetingID) async throws {
+        for key in try await services.database.snapshot().feedbackKeys(of: attendee, in: id) {
             _ = try await services.database.transact { txn in
                 guard var feedback = try await txn.record(MeetingFeedback.self, at: key)?.record,
                     feedback.comment != nil
@@ -148,9 +160,10 @@ extension Meetings {
                 var meeting = old
                 (meeting.location, meeting.link, meeting.agenda, meeting.minutes) = (nil, nil, nil, nil)
                 try await txn.removeAttachments(meeting.attachments)
-                meeting.attachments = []
+                (meeting.attachments, meeting.cancelReason) = ([], nil)
                 for index in meeting.changes.indices {
                     (meeting.changes[index].location, meeting.changes[index].link) = (nil, nil)
+                    meeting.changes[index].cancelReason = nil
                 }
                 for index in meeting.changes.indices.filter({ meeting.changes[$0].hasNotes }).prefix(200) {
                     txn.delete(MeetingKeys.notes(meeting.changes[index].occurrence, of: id))
@@ -169,8 +182,11 @@ extension Meetings {
 }
 
 extension Snapshot {
-    fileprivate func feedbackKeys(of attendee: MeetingAttendee) async throws(TransactionError) -> [DomainKey] {
-        let prefix = MeetingKeys.feedbackLinks(of: attendee.id, in: attendee.meeting)
-        return try await allRecords(MeetingFeedbackLink.self, under: prefix).map { $0.record.key(in: attendee.meeting) }
+    fileprivate func feedbackKeys(
+        of attendee: AttendeeID,
+        in id: MeetingID
+    ) async throws(TransactionError) -> [DomainKey] {
+        let prefix = MeetingKeys.feedbackLinks(of: attendee, in: id)
+        return try await allRecords(MeetingFeedbackLink.self, under: prefix).map { $0.record.key(in: id) }
     }
 }

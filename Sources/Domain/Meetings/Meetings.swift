@@ -45,7 +45,7 @@ package struct Meetings: Sendable {
         answer: (MeetingView) -> RecordedResponse
     ) async throws -> IdempotentResult {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        let details = try details.validated()
+        let details = try details.validated(at: services.database.level)
         let id: MeetingID = try await services.ids.mint()
         return try await requests.run(key, .init(.meeting, id)) { txn in
             let (organization, event) = try await resolve(owner, in: txn)
@@ -84,7 +84,8 @@ package struct Meetings: Sendable {
 
     // MARK: Changing
 
-    /// Changes the whole meeting. After it has ended or was cancelled, only its agenda, minutes and files can change.
+    /// Changes the whole meeting. After it has ended or was cancelled, only its agenda, minutes and files can change,
+    /// unless the change reopens it or corrects its date.
     ///
     /// - Parameter version: The version that the organizer last read.
     /// - Throws: `not-found`, `forbidden`, `precondition-failed`, `invalid`, `unsupported-recurrence`, `archived`,
@@ -126,82 +127,31 @@ package struct Meetings: Sendable {
         return view
     }
 
-    func apply(
-        _ details: MeetingDetails,
-        to meeting: inout Meeting,
-        by user: UserID,
-        at now: Instant,
-        in txn: Transaction
-    ) async throws -> MeetingFact.Change? {
-        let (old, new) = (meeting.details, try details.validated())
-        let isSameEntry = new.hasSameEntry(as: old)
-        if !isSameEntry || new.capacity != old.capacity || new.reminderMinutes != old.reminderMinutes {
-            try meeting.requireScheduled()
-        }
-        let keepsSlots = new.hasSameSlots(as: old)
-        let before = MeetingTimetable(meeting)
-        if !keepsSlots, before.hasBegun(at: now) { throw DomainError.meetingBegun }
-        if let capacity = new.capacity, capacity != old.capacity {
-            let accepted = try await txn.count(at: MeetingKeys.count(.accepted, of: meeting.id))
-            guard accepted <= capacity else {
-                throw DomainError(.conflict, "capacity-below-accepted", "\(accepted) attendees have accepted already.")
-            }
-        }
-        if new.attachments != old.attachments {
-            let owner = AttachmentOwner(.meeting, meeting.id)
-            try await txn.bindAttachments(new.attachments, replacing: old.attachments, to: owner, by: user)
-        }
-        meeting.details = new
-        if !keepsSlots || new.recurrence != old.recurrence {
-            let series = MeetingTimetable(meeting).series
-            let isKept = { (change: OccurrenceChange) in keepsSlots && series.contains(change.occurrence) }
-            try discardChanges(of: &meeting, except: isKept, before, at: now, in: txn)
-        }
-        if isSameEntry { return nil }
-        meeting.sequence += 1
-        if !keepsSlots || new.durationMinutes != old.durationMinutes { meeting.timeSequence = meeting.sequence }
-        return .changed(occurrence: nil)
-    }
-
-    private func discardChanges(
-        of meeting: inout Meeting,
-        except isKept: (OccurrenceChange) -> Bool,
-        _ timetable: MeetingTimetable,
-        at now: Instant,
-        in txn: Transaction
-    ) throws(DomainError) {
-        let withNotes = meeting.changes.filter { $0.hasNotes && !isKept($0) }
-        guard withNotes.count <= TransactionLimits.operations / 2 else { throw .tooManyOccurrenceChanges }
-        for change in withNotes {
-            if let lost = timetable.occurrence(at: change.occurrence), !lost.isCancelled, lost.startsAt <= now {
-                let detail =
-                    "The occurrence \(change.occurrence) has begun and has notes, so it must stay in the series."
-                throw DomainError(.conflict, DomainError.meetingBegun.code, detail)
-            }
-            txn.delete(MeetingKeys.notes(change.occurrence, of: meeting.id))
-        }
-        meeting.changes = meeting.changes.filter(isKept)
-    }
-
     // MARK: Life cycle
 
-    /// Cancels or archives a meeting. Repeating a step changes nothing.
+    /// Cancels or archives a meeting. Repeating a step changes nothing. Admins can cancel any meeting.
     ///
     /// - Throws: `not-found`, `forbidden`, `illegal-transition`, `archived`.
     package func take(
         _ step: Meeting.Step,
         of id: MeetingID,
+        reason: String? = nil,
         by user: UserID,
+        isAdmin: Bool = false,
         once key: RequestKey?,
         answer: (MeetingView) -> RecordedResponse
     ) async throws -> IdempotentResult {
         precondition(step != .end, "only the timer ends a meeting")
         let number = try await services.ids.mint(1)[0]
         return try await requests.run(key, .init(.existingMeeting, id)) { txn in
-            var view = try await organized(id, by: user, in: txn)
+            var view =
+                try await isAdmin && step == .cancel
+                ? txn.moderatorsView(of: id, at: txn.now()) : organized(id, by: user, in: txn)
             let old = view.meeting
+            try Self.validate(reason: reason, at: "/reason", in: txn)
             if step == .cancel { try old.requireNotArchived() }
             guard try view.meeting.take(step, at: view.now) else { return answer(view) }
+            if step == .cancel { view.meeting.cancelReason = reason }
             try await save(&view.meeting, replacing: old, at: view.now, in: txn)
             if step == .cancel {
                 try announce(
@@ -211,6 +161,14 @@ package struct Meetings: Sendable {
             }
             return answer(view)
         }
+    }
+
+    static func validate(reason: String?, at pointer: String, in txn: Transaction) throws(DomainError) {
+        guard let reason else { return }
+        try txn.level.requireMeetingRevisions()
+        var errors = ValidationErrorCollector()
+        errors.check(pointer, reason, characters: MeetingLimits.reasonCharacters)
+        try errors.finish()
     }
 
     /// Writes a changed meeting and adjusts its timer.

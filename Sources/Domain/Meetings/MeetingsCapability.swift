@@ -8,7 +8,7 @@ package import KVStore
 package enum MeetingsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         let meetings = Meetings(registry)
-        registry.add(meetings, jobHandlers: [meetings.timerHandler])
+        registry.add(meetings, jobHandlers: [meetings.timerHandler, meetings.copyHandler])
         MeetingInvitations.register(in: &registry)
     }
 

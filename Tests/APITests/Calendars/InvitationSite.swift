@@ -24,9 +24,50 @@ struct InvitationSite: Sendable {
             let body = #"{"name": "Board", "start": "2090-01-02T10:00", "timeZone": "Europe/Berlin"\#(members)}"#
             let id = try #require(try await client.send(.post, "/v1/meetings", as: olga, body: body).json["id"].string)
             let world = InvitationSite(site: site, client: client, olga: olga, ada: ada, path: "/v1/meetings/\(id)")
+            try await world.confirmAddress(of: olga)
             try await world.invite(#"{"username": "ada"}, {"username": "olga"}, {"email": "\#(guest)", "name": "Gus"}"#)
             try await script(world)
         }
+    }
+
+    var page: String { String(path.dropFirst("/v1".count)) }
+
+    /// Creates another meeting of Olga's, without attendees.
+    func another(start: String = "2090-02-02T10:00", _ members: String = "") async throws -> InvitationSite {
+        let body = #"{"name": "Outing", "start": "\#(start)", "timeZone": "UTC"\#(members)}"#
+        let path = try #require(try await client.send(.post, "/v1/meetings", as: olga, body: body).headers[.location])
+        return InvitationSite(site: site, client: client, olga: olga, ada: ada, path: path)
+    }
+
+    func confirmAddress(of user: TestUser) async throws {
+        let token = try await site.token("welcome", to: user.username + "@example.org")
+        try #require(
+            try await client.post("/v1/users/me/email/confirm", strings: ["token": token], as: user).status < 300
+        )
+    }
+
+    /// Signs in, by default as Olga.
+    func browser(of user: TestUser? = nil) async throws -> Browser {
+        let (browser, user) = (Browser(client.client), user ?? olga)
+        _ = try await browser.send(
+            browser.open("/sign-in").form(),
+            ["username": user.username, "password": user.password]
+        )
+        return browser
+    }
+
+    /// Returns a list below the meeting, as Olga sees it.
+    func items(_ list: String) async throws -> [ReadJSON] {
+        try #require(try await client.send(.get, path + "/" + list, as: olga).json["items"].array)
+    }
+
+    @discardableResult func answer(_ answer: String, as user: TestUser) async throws -> APIResponse {
+        try await client.send(.put, path + "/rsvp", as: user, body: #"{"answer": "\#(answer)"}"#)
+    }
+
+    /// Returns the API's path for the newest invitation to an address.
+    func link(of address: String = guest) async throws -> String {
+        try await "/v1/rsvps/" + newest("invited", to: address).token(after: "/rsvps/")
     }
 
     func invite(_ attendees: String) async throws {

@@ -73,24 +73,22 @@ import Testing
         }
     }
 
-    @Test func anInviterAndAConfirmedGuestHaveDailyLimitsToo() async throws {
+    @Test func mailBeyondALimitIsDelayedAndShownButACancellationGoesOut() async throws {
         try await InvitationSite.test { world in
-            let invitation = try await world.newest("invited")
-            let inviter = GuestMailLimits(settings: ClusterSettings()).allowance(
-                ofInviter: try #require(UserID(world.olga.id))
-            )
-            func changeAfterUsingUp(_ allowance: Allowance, name: String) async throws -> Int {
-                _ = try await world.site.server.platform.services.database.transact { txn in
-                    let now = try await txn.now()
-                    while try await allowance.take(at: now, txn) {}
-                }
-                try await world.change(#"{"name": "\#(name)"}"#)
-                return try await world.site.mails(to: Self.guest, "meeting-changed").count
+            var last = world
+            for _ in 2...12 {
+                _ = try await world.site.mails(to: Self.guest)
+                last = try await world.another()
+                try await last.invite(#"{"email": "\#(Self.guest)", "name": "Gus"}"#)
             }
-            #expect(try await changeAfterUsingUp(inviter, name: "A") == 0)
-            try await world.reply("ACCEPTED", to: invitation)
-            #expect(try await changeAfterUsingUp(inviter, name: "B") == 1)
-            #expect(try await changeAfterUsingUp(GuestMailLimits.allowance(ofConfirmed: Self.guest), name: "C") == 1)
+            #expect(try await world.site.mails(to: Self.guest).count == 10)
+            #expect(try await world.guestRecord()["mail"].string == "sent")
+            #expect(try await last.guestRecord()["mail"].string == "delayed")
+            #expect(try await last.browser().open(last.page + "/attendees").text.contains("mail is delayed"))
+            _ = try await world.client.send(.post, world.path + "/cancel", as: world.olga)
+            #expect(try await world.site.mails(to: Self.guest, "meeting-cancelled").count == 1)
+            try await world.site.advance(seconds: 90_000)
+            #expect(try await world.site.mails(to: Self.guest, "meeting-invited").count == 12)
         }
     }
 

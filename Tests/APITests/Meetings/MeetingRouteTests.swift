@@ -80,7 +80,7 @@ import Testing
             let keyed: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
             let invited = try await client.send(.post, uri + "/attendees", keyed, body: people)
             let items = try #require(invited.json["items"].array, "\(invited.text)")
-            #expect(items.map { $0["name"].string } == ["Name of berta", "Gus"])
+            #expect(items.map { $0["name"].string } == ["berta", "Gus"])
             let replay = try await client.send(.post, uri + "/attendees", keyed, body: people)
             #expect(replay.text == invited.text && replay.headers[.idempotentReplayed] == "true")
             let other = #"{"attendees": [{"username": "ada"}]}"#

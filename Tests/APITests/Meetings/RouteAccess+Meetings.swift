@@ -18,6 +18,11 @@ extension RouteAccess.Part {
             "PUT /v1/meetings/:meeting/rsvp": .users(foreign: 404),
             "GET /v1/meetings/:meeting/feedback": .users(foreign: 404),
             "PUT /v1/meetings/:meeting/feedback": .users(foreign: 404),
+            "PATCH /v1/meetings/:meeting/occurrences/:occurrence/following": .users(foreign: 404),
+            "DELETE /v1/meetings/:meeting/occurrences/:occurrence/following": .users(foreign: 404),
+            "PUT /v1/meetings/:meeting/attendees/:attendee/rsvp": .users(foreign: 404),
+            "GET /v1/meetings/:meeting/messages": .users(foreign: 404),
+            "POST /v1/meetings/:meeting/hide": .admins, "POST /v1/meetings/:meeting/show": .admins,
             // The token in the path identifies the caller.
             "GET /v1/rsvps/:token": .everybody, "PUT /v1/rsvps/:token": .everybody,
             "PUT /v1/rsvps/:token/feedback": .everybody,
@@ -27,6 +32,7 @@ extension RouteAccess.Part {
             "DELETE /v1/users/me/calendar": .ownData,
         ],
         bodies: [
+            "PUT /v1/meetings/:meeting/attendees/:attendee/rsvp": #"{"answer": "accepted"}"#,
             "POST /v1/meetings/:meeting/attendees": #"{"attendees": [{"username": "berta"}]}"#,
             "PUT /v1/meetings/:meeting/rsvp": #"{"answer": "accepted"}"#,
             "PUT /v1/meetings/:meeting/feedback": #"{"rating": 5}"#,

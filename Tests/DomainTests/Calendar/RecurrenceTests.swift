@@ -55,6 +55,13 @@ import Testing
         #expect(rule.description == stored && rule.isExtended == isExtended)
     }
 
+    @Test(arguments: [("2027-01-02", 53), ("2028-01-01", 52)])
+    func theLastWeeksOfAYearFollowISO8601(start: String, week: Int) throws {
+        let series = try Self.series(start + "T10:00", "FREQ=YEARLY;BYWEEKNO=\(week);BYDAY=SA")
+        let expected = (0..<2_000).map { series.start.adding(days: 7 * $0) }.filter { $0.date.isoWeek.week == week }
+        #expect(expected.count > 5 && series.occurrences().prefix(expected.count).map(\.local) == expected)
+    }
+
     @Test func spellingDoesNotMatter() throws {
         let rule = try RecurrenceRule(parsing: "rrule:count=4; byday=fr,mo,fr; freq=weekly; interval=1;")
         #expect(rule.description == "FREQ=WEEKLY;BYDAY=MO,FR;COUNT=4")

@@ -52,12 +52,13 @@ import Testing
                 ($0.agenda, $0.reminderMinutes, $0.recurrence) = ("Budget", 5, sameRule)
             }
             #expect((quiet.sequence, quiet.changes.count) == (0, 1))
-            #expect(try await world.facts() == [])
+            let minutes = MeetingFact.Change.revised(.minutes, occurrence: World.local("2027-03-16T10:00"))
+            #expect(try await world.facts() == [minutes, minutes, .revised(.agenda, occurrence: nil)])
 
             let renamed = try await world.change(id) { ($0.name, $0.location) = ("Council", "Hall") }
             #expect((renamed.sequence, renamed.timeSequence) == (1, 0))
             let moved = try await world.change(id) { $0.start = World.local("2027-03-09T11:00") }
-            #expect((moved.sequence, moved.timeSequence, moved.changes.count) == (2, 2, 0))
+            #expect((moved.sequence, moved.timeSequence, moved.changes.count) == (2, 2, 1))
             #expect(try await world.facts() == [.changed(occurrence: nil), .changed(occurrence: nil)])
         }
     }
@@ -125,6 +126,7 @@ import Testing
     @Test func eachStartHasOneReminder() async throws {
         try await World.run { world in
             func reminder(_ time: String) -> MeetingFact.Change { .reminder(occurrence: World.local(time)) }
+            world.registry[ClusterSettings.self].set(.meetingFeedbackDays, to: 0)
             // The first reminder would be due before the meeting exists.
             let id = try await world.create("2027-03-01T10:00", "FREQ=DAILY")
             try await world.change("2027-03-03T10:00", of: id) { $0.isCancelled = true }

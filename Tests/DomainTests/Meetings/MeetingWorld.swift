@@ -47,7 +47,11 @@ struct MeetingWorld: Sendable {
             collected.withLockedValue { $0.append(fact) }
             return { _ in }
         }
-        workers = JobWorkers(services, JobHandlers([meetings.timerHandler, collector]), .init(sleep: { _ in }))
+        workers = JobWorkers(
+            services,
+            JobHandlers([meetings.timerHandler, meetings.copyHandler, collector]),
+            .init(sleep: { _ in })
+        )
         var users: [UserID] = []
         for name in ["ada", "berta", "carl"] {
             let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")

@@ -94,9 +94,9 @@ struct RequestValidator: Sendable {
         return held
     }
 
-    /// Returns the request's idempotency key. For a route without a body, `{}` is not part of the fingerprint.
+    /// Returns the request's idempotency key. Where the body may be empty, `{}` is not part of the fingerprint.
     func key(_ request: Request, _ context: APIContext, _ json: JSONInput?) throws(Problem) -> RequestKey? {
-        let body = mayBeEmpty ? nil : json
+        let body = mayBeEmpty && json == .object([]) ? nil : json
         let guest = context.caller?.guest?.mark
         switch keyRule {
         case .none, .custom: return nil

@@ -74,7 +74,7 @@ package struct Route: Sendable {
     ///   - hasVersion: Whether the request must send the expected version in `If-Match`.
     ///   - acceptsTimestamp: Whether the route accepts `?at=` to read past state.
     ///   - texts: The schemas of path parameters that are not IDs.
-    ///   - isBodyOptional: Whether an empty body is read as `{}`. Not for routes with an idempotency key.
+    ///   - isBodyOptional: Whether an empty body is read as `{}`.
     ///   - body: Reads the body. See ``Body``.
     ///   - problems: Problems in addition to those that the declaration implies.
     package init<Input: Sendable, Result: Sendable>(

@@ -18,6 +18,8 @@ struct AttendeePages: MeetingPageGroup {
         let email: String?
         let label: MeetingLabel
         let exceptions: String?
+        let remark: String?
+        let entry: String?
         let removal: String?
     }
 
@@ -37,12 +39,15 @@ struct AttendeePages: MeetingPageGroup {
             for: call.user(),
             call.page(limit: 100)
         )
-        let rows = page.items.map { attendee in
+        let rows = zip(page.items, try await meetings.mailStatuses(of: page.items)).map { attendee, mail in
             Row(
                 name: attendee.isErased ? "A former user" : attendee.name,
                 email: attendee.email == attendee.name ? nil : attendee.email,
                 label: MeetingLabel(attendee, in: meeting),
                 exceptions: Self.exceptions(of: attendee, visit),
+                remark: Self.remark(on: attendee, mail),
+                entry: meeting.status == .scheduled && !attendee.isErased
+                    ? "\(visit.base)/attendees/\(attendee.id)/answer" : nil,
                 removal: meeting.status == .archived ? nil : "\(visit.base)/attendees/\(attendee.id)/remove"
             )
         }
@@ -57,12 +62,26 @@ struct AttendeePages: MeetingPageGroup {
         return .page("meeting-attendees", view, title: "Attendees of " + meeting.name)
     }
 
+    private static func remark(on attendee: MeetingAttendee, _ mail: MailStatus?) -> String? {
+        let fate: String? =
+            switch mail?.fate {
+            case .delayed: "The last mail is delayed by a daily limit."
+            case .bounced, .blocked, .failed: "The last mail could not be delivered."
+            case .optedOut: "They have turned off mail about meetings."
+            case .queued, .sent, .withdrawn, nil: nil
+            }
+        let remarks = [attendee.isEntered ? "Entered by an organizer." : nil, fate].compactMap(\.self)
+        return remarks.isEmpty ? nil : remarks.joined(separator: " ")
+    }
+
     /// Describes the next few answers for single dates that differ from the answer for the series.
     private static func exceptions(of attendee: MeetingAttendee, _ visit: MeetingVisit) -> String? {
         let today = TimeText.parts(visit.view.now, in: visit.meeting.timeZone)
         var texts: [String] = []
         for own in attendee.occurrenceAnswers where own.answer != attendee.answer && texts.count < 5 {
-            guard let found = visit.timetable.occurrence(at: own.occurrence), found.endsAt > visit.view.now else {
+            guard let found = visit.timetable.occurrence(at: visit.meeting.slot(onDateOf: own.occurrence)),
+                found.endsAt > visit.view.now
+            else {
                 continue
             }
             let day = TimeText.parts(found.startsAt, in: visit.meeting.timeZone).day(now: today)

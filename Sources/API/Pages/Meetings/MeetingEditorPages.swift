@@ -14,6 +14,12 @@ struct MeetingEditorPages: MeetingPageGroup {
             PageRoute("/meetings/{meeting}/edit", for: .users, show: showDetails, send: changeDetails),
             PageRoute("/meetings/{meeting}/notes", for: .users, show: showNotes, send: changeNotes)
                 .acceptingFiles(platform.attachments),
+            PageRoute(
+                "/meetings/{meeting}/dates/{occurrence}/following",
+                for: .users,
+                show: showFollowing,
+                send: changeFollowing
+            ),
             step(.cancel, "cancel", .cancelMeeting), step(.archive, "archive", .archiveMeeting),
         ]
     }
@@ -28,6 +34,8 @@ struct MeetingEditorPages: MeetingPageGroup {
         let picker: RecurrencePicker
         let reminders: [MeetingForm.Option]
         let hasBegun: Bool
+        /// The first date that the change applies to, if not to all.
+        var following: String?
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
@@ -122,6 +130,44 @@ struct MeetingEditorPages: MeetingPageGroup {
         return try await save(visit, call) { $0 = MeetingForm.merge(entered, into: $0, for: call.visitor) }
     }
 
+    @Sendable private func showFollowing(_ call: PageCall) async throws -> PageReply {
+        let visit = try await organizersVisit(call)
+        guard let first = try visit.timetable.occurrence(at: call.meetingOccurrence()) else { throw Problem.notFound() }
+        var form = call.form
+        if call.request.isRead { MeetingForm.suggest(visit.meeting.details(from: first.occurrence), in: &form) }
+        let view = Editor(
+            head: MeetingHead(visit, at: nil, call),
+            version: visit.version,
+            owners: [],
+            picker: RecurrencePicker(form),
+            reminders: MeetingForm.reminders(in: form),
+            hasBegun: false,
+            following: first.occurrence.date.inWords
+        )
+        return .page("meeting-editor", view, title: "Change the coming dates of " + visit.meeting.name, form: form)
+    }
+
+    @Sendable private func changeFollowing(_ call: PageCall) async throws -> PageReply {
+        let (id, local) = (try await organizersVisit(call).meeting.id, try call.meetingOccurrence())
+        let (version, user) = (try call.meetingVersion(), try call.user())
+        do {
+            if call.form.text("step") == "cancel" {
+                _ = try await meetings.cancel(from: local, of: id, seen: version, by: user)
+                return .redirect("/meetings/\(id)?done=saved")
+            }
+            let entered = try call.read(MeetingForm.read)
+            let later = try await meetings.change(from: local, of: id, seen: version, by: user) {
+                $0 = MeetingForm.merge(entered, into: $0, for: call.visitor)
+            }
+            return .redirect("/meetings/\(later.meeting.id)?done=saved")
+        } catch let error as DomainError where error.kind == .stale {
+            // After a double click, the date has already left this series.
+            let current = try await visit(call)
+            guard current.timetable.occurrence(at: local) == nil else { throw call.meetingChangedMeanwhile }
+            return .redirect("/meetings/\(current.meeting.next ?? id)")
+        }
+    }
+
     private struct Notes: Sendable {
         let head: MeetingHead
         let version: String
@@ -190,11 +236,17 @@ struct MeetingEditorPages: MeetingPageGroup {
             return .page("meeting-end", view, title: "\(CountText.capital(name)) \(visit.meeting.name)")
         } send: { call in
             let id: MeetingID = try call.id("meeting")
+            let reason = try call.read { $0.meetingCancelReason() }
             let key = try call.key(for: endpoint.with(id), nil)
             _ = try await call.runIdempotent {
-                try await meetings.take(step, of: id, by: call.user(), once: key) {
-                    MeetingSchemas.meeting.recorded($0, status: 200)
-                }
+                try await meetings.take(
+                    step,
+                    of: id,
+                    reason: reason,
+                    by: call.user(),
+                    once: key,
+                    answer: MeetingSchemas.changed
+                )
             }
             return .redirect("/meetings/\(id)")
         }

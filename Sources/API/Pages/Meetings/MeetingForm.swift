@@ -91,6 +91,10 @@ extension Form {
         return (location, link)
     }
 
+    mutating func meetingCancelReason() -> String? {
+        optional("reason", "Reason", .text(MeetingLimits.reasonCharacters))
+    }
+
     mutating func meetingNotes(_ name: String, _ label: String) -> String? {
         optional(name, label, PastedTextRule(MeetingLimits.notesCharacters))
     }

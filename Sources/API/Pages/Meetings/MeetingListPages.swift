@@ -36,6 +36,7 @@ struct MeetingListPages: MeetingPageGroup {
         let words: String
         let rows: [Row]
         let nothing: String?
+        let canModerate: Bool
         let more: String?
     }
 
@@ -87,6 +88,7 @@ struct MeetingListPages: MeetingPageGroup {
             words: words,
             rows: rows,
             nothing: rows.isEmpty ? nothing : nil,
+            canModerate: try call.actor().isAdmin,
             more: call.next(page).map { "\($0)&show=\(shelf.rawValue)\(kept)" }
         )
         return .page("meetings", view, title: "Your meetings")

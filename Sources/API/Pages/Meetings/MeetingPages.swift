@@ -14,6 +14,7 @@ struct MeetingPages: MeetingPageGroup {
         let repeats: String?
         /// The page of the occurrence that `facts` describes, in a series.
         let next: String?
+        let parts: [AccountNav.Item]
         let places: String?
         let rsvp: AnswerForm?
         let canRate: Bool
@@ -39,6 +40,7 @@ struct MeetingPages: MeetingPageGroup {
             facts: OccurrenceFacts(current, visit, label: isSeries && meeting.status == .scheduled ? "Next" : "When"),
             repeats: isSeries ? visit.timetable.series.summary : nil,
             next: isSeries ? visit.address(of: current) : nil,
+            parts: try await otherParts(of: visit, call),
             places: left.map { CountText.capital(CountText.of(max(0, $0), "place")) + " left" },
             rsvp: AnswerForm(visit, for: nil),
             canRate: !meetings.occurrencesOpenForFeedback(visit.view).isEmpty,
@@ -50,6 +52,26 @@ struct MeetingPages: MeetingPageGroup {
             canArchive: visit.isOrganizer && (meeting.status == .ended || meeting.status == .cancelled)
         )
         return .page("meeting", view, title: meeting.name)
+    }
+
+    /// Returns links to the earlier and the later part of a series, if the visitor can read them.
+    private func otherParts(of visit: MeetingVisit, _ call: PageCall) async throws -> [AccountNav.Item] {
+        let parts = [
+            (visit.meeting.previous, "Earlier dates and files"), (visit.meeting.next, "This series continues"),
+        ]
+        var items: [AccountNav.Item] = []
+        for case (let id?, let text) in parts {
+            let token = call.part("token").isEmpty ? nil : meetings.token(for: id, visit.view)
+            do {
+                _ = try await meetings.view(as: token.map(MeetingCaller.token) ?? .user(call.user(), of: id))
+            } catch let error as DomainError where error == .notFound {
+                continue
+            }
+            items.append(
+                .init(address: token.map { "/rsvps/" + $0 } ?? "/meetings/\(id)", text: text, isCurrent: false)
+            )
+        }
+        return items
     }
 
     @Sendable private func answer(_ call: PageCall) async throws -> PageReply {
@@ -90,11 +112,13 @@ struct OccurrenceFacts: Sendable {
     let zone: String
     let location: String?
     let link: String?
+    let cancelReason: String?
 
     init(_ occurrence: MeetingOccurrence, _ visit: MeetingVisit, label: String = "When") {
         self.label = label
         (when, zone) = (visit.when(occurrence), visit.zone)
         (location, link) = (occurrence.location, occurrence.link)
+        cancelReason = occurrence.cancelReason
     }
 }
 
@@ -120,9 +144,20 @@ struct AnswerForm: Sendable {
         sequence = "\(meeting.sequence)"
         let count = found.occurrenceAnswers.count { own in
             own.answer != found.answer
-                && visit.timetable.occurrence(at: own.occurrence).map { $0.endsAt > visit.view.now } == true
+                && visit.timetable.occurrence(at: meeting.slot(onDateOf: own.occurrence)).map {
+                    $0.endsAt > visit.view.now
+                } == true
         }
         exceptions = occurrence == nil && count > 0 ? CountText.of(Int64(count), "date") : nil
+    }
+
+    static func reply(_ call: PageCall, for occurrence: LocalDateTime?) throws -> MeetingReply {
+        let pressed = call.form.text("answer")
+        guard let answer = MeetingAnswer.allCases.first(where: { $0.name == pressed && $0 != .invited }) else {
+            throw FormRejection(form: call.form.withNotice("Please press one of the three buttons"))
+        }
+        let sequence = call.form.text("sequence").flatMap { UInt64($0) }
+        return MeetingReply(answer: answer, occurrence: occurrence, sequence: sequence)
     }
 
     /// Records the answer of the button that was pressed.
@@ -131,14 +166,10 @@ struct AnswerForm: Sendable {
         for occurrence: LocalDateTime?,
         to meetings: Meetings
     ) async throws -> MeetingVisit {
-        let pressed = call.form.text("answer")
-        guard let answer = MeetingAnswer.allCases.first(where: { $0.name == pressed && $0 != .invited }) else {
-            throw FormRejection(form: call.form.withNotice("Please press one of the three buttons"))
-        }
-        let sequence = call.form.text("sequence").flatMap { UInt64($0) }
-        let reply = MeetingReply(answer: answer, occurrence: occurrence, sequence: sequence)
+        var reply = try reply(call, for: occurrence)
+        reply.note = try call.read { $0.optional("note", "Note", PastedTextRule(MeetingLimits.commentCharacters)) }
         let view = try await RetryPolicy().run(
-            { try await meetings.answer(reply, as: call.meetingCaller()) },
+            { [reply] in try await meetings.answer(reply, as: call.meetingCaller()) },
             settledBy: \.isAboutState
         )
         return MeetingVisit(view, call)

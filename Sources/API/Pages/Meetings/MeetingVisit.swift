@@ -47,6 +47,8 @@ struct MeetingVisit: Sendable {
 
     var meeting: Meeting { view.meeting }
     var isOrganizer: Bool { view.role == .organizer }
+    /// A change can reopen a meeting that has ended.
+    var isEditable: Bool { meeting.status == .scheduled || meeting.status == .ended }
     var version: String { "\(view.version.rawValue)" }
 
     init(_ view: MeetingView, _ call: PageCall) {
@@ -69,7 +71,7 @@ struct MeetingVisit: Sendable {
 
 /// The heading and navigation of a meeting's pages, for the partial `meeting-head`.
 struct MeetingHead: Sendable {
-    enum Tab { case overview, dates, attendees, notes, feedback, details }
+    enum Tab { case overview, dates, attendees, messages, notes, feedback, details }
 
     let name: String
     let base: String
@@ -90,9 +92,12 @@ struct MeetingHead: Sendable {
         var tabs: [(tab: Tab?, address: String, text: String)] = [(.overview, base, "Overview")]
         if meeting.recurrence != nil { tabs.append((.dates, base + "/dates", "Dates")) }
         if visit.isOrganizer {
-            tabs += [(.attendees, base + "/attendees", "Attendees"), (.feedback, base + "/feedback", "Feedback")]
+            tabs += [
+                (.attendees, base + "/attendees", "Attendees"), (.messages, base + "/messages", "Messages"),
+                (.feedback, base + "/feedback", "Feedback"),
+            ]
             if meeting.status != .archived { tabs.append((.notes, base + "/notes", "Notes and files")) }
-            if meeting.status == .scheduled { tabs.append((.details, base + "/edit", "Edit")) }
+            if visit.isEditable { tabs.append((.details, base + "/edit", "Edit")) }
         }
         if call.part("token").isEmpty { tabs.append((nil, "/meetings", "All meetings")) }
         items =
@@ -117,6 +122,8 @@ struct MeetingLabel: Sendable {
     /// Nil for a scheduled meeting.
     init?(_ meeting: Meeting) {
         switch meeting.status {
+        case .scheduled where meeting.isHidden, .ended where meeting.isHidden:
+            self.init("Hidden by an admin", tone: "bad")
         case .scheduled: return nil
         case .ended: self.init("Ended")
         case .cancelled: self.init("Cancelled", tone: "bad")

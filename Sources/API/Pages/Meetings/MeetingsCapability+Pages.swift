@@ -5,7 +5,8 @@ internal import Domain
 extension MeetingsCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [
         MeetingListPages.self, MeetingPages.self, MeetingEditorPages.self, OccurrencePages.self, AttendeePages.self,
-        FeedbackPages.self, InvitationFilePages.self, CalendarPages.self,
+        FeedbackPages.self, InvitationFilePages.self, CalendarPages.self, AttendeeReplyPages.self,
+        MeetingModerationPages.self,
     ]
     static let accountLinks: [AccountLink] = [.meetings]
 }

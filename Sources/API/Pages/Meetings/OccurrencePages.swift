@@ -77,6 +77,7 @@ struct OccurrencePages: MeetingPageGroup {
         let rsvp: AnswerForm?
         let rate: String?
         let editor: String?
+        let following: String?
         let agenda: String?
         let minutes: String?
     }
@@ -90,6 +91,7 @@ struct OccurrencePages: MeetingPageGroup {
         let (visit, found) = try await find(call)
         let occurrence = found.occurrence
         let canRate = meetings.occurrencesOpenForFeedback(visit.view).contains(occurrence)
+        let isComing = visit.meeting.status == .scheduled && occurrence.startsAt > visit.view.now
         let view = One(
             head: MeetingHead(visit, at: nil, call),
             facts: OccurrenceFacts(occurrence, visit),
@@ -99,6 +101,8 @@ struct OccurrencePages: MeetingPageGroup {
             rate: canRate ? "\(visit.base)/rate?date=\(occurrence.occurrence)" : nil,
             editor: visit.isOrganizer && visit.meeting.status != .archived
                 ? visit.address(of: occurrence) + "/edit" : nil,
+            following: visit.isOrganizer && isComing && visit.meeting.recurrence != nil
+                ? visit.address(of: occurrence) + "/following" : nil,
             agenda: found.agenda,
             minutes: found.minutes
         )
@@ -141,7 +145,7 @@ struct OccurrencePages: MeetingPageGroup {
             zone: visit.zone,
             version: visit.version,
             back: visit.address(of: occurrence),
-            isScheduled: visit.meeting.status == .scheduled,
+            isScheduled: visit.meeting.status == .scheduled || visit.isEditable && occurrence.isCancelled,
             isCancelled: occurrence.isCancelled
         )
         return .page("meeting-date-editor", view, title: "Change one date of " + visit.meeting.name, form: form)
@@ -171,7 +175,10 @@ struct OccurrencePages: MeetingPageGroup {
     }
 
     private static func edit(_ form: inout Form, isScheduled: Bool) -> (inout OccurrenceDetails) -> Void {
-        if let step = form.text("step") { return { $0.isCancelled = step == "cancel" } }
+        if let step = form.text("step") {
+            let reason = form.meetingCancelReason()
+            return { ($0.isCancelled, $0.cancelReason) = (step == "cancel", reason) }
+        }
         // The page omits these fields once the meeting is over.
         let hasTimes = isScheduled || form.text("start") != nil
         let times = hasTimes ? (form.meetingStart(), form.meetingDuration(), form.meetingPlace()) : nil
@@ -191,6 +198,6 @@ extension OccurrenceDetails {
         self.init()
         (start, durationMinutes) = (view.occurrence.start, view.occurrence.durationMinutes)
         (location, link, isCancelled) = (view.occurrence.location, view.occurrence.link, view.occurrence.isCancelled)
-        (agenda, minutes) = (view.agenda, view.minutes)
+        (agenda, minutes, cancelReason) = (view.agenda, view.minutes, view.occurrence.cancelReason)
     }
 }

@@ -28,7 +28,36 @@ struct AttendeeRoutes: RouteGroup {
         meetings = platform.meetings
     }
 
-    var routes: [Route] { ofOrganizers + ofUsers + ofGuests }
+    var routes: [Route] { ofOrganizers + ofReplies + ofUsers + ofGuests }
+
+    private var ofReplies: [Route] {
+        [
+            Route(
+                .put(Self.path + "/attendees/{attendee}/rsvp"),
+                "Enters an attendee's answer, and notifies them. For the meeting's organizers.",
+                for: .users(foreign: 404),
+                body: AttendeeBodies.reply,
+                reply: .value(MeetingSchemas.attendee),
+                problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
+            ) { call in
+                let view = try await meetings.enter(
+                    call.body,
+                    for: call.id("attendee"),
+                    of: call.id("meeting"),
+                    by: call.user()
+                )
+                return try Self.answered(view, call.body.occurrence)
+            },
+            Route(
+                .get(Self.path + "/messages"),
+                "Lists attendees' notes and mailed replies, newest first. For the meeting's organizers.",
+                for: .users(foreign: 404),
+                reply: .page(MeetingSchemas.message)
+            ) { call in
+                try await meetings.messages(of: call.id("meeting"), for: call.user(), call.page)
+            },
+        ]
+    }
 
     private var ofOrganizers: [Route] {
         [
@@ -39,7 +68,10 @@ struct AttendeeRoutes: RouteGroup {
                 reply: .page(MeetingSchemas.attendee)
             ) { call in
                 let (meeting, page) = try await meetings.attendees(of: call.id("meeting"), for: call.user(), call.page)
-                return page.map { MeetingSchemas.Answered(attendee: $0, meeting: meeting) }
+                let items = zip(page.items, try await meetings.mailStatuses(of: page.items)).map {
+                    MeetingSchemas.Answered(attendee: $0, meeting: meeting, mail: $1)
+                }
+                return Page(items: items, places: page.places, next: page.next)
             },
             Route(
                 .inviteAttendees,
@@ -151,9 +183,10 @@ struct AttendeeRoutes: RouteGroup {
                 "Only `accepted` takes a place. An answer for one occurrence overrides that for the whole meeting.",
             for: access,
             texts: access == .nobody ? Self.token : [:],
-            body: AttendeeBodies.reply,
+            bodyBytesLimit: 32 << 10,
+            body: AttendeeBodies.ownReply,
             reply: .value(MeetingSchemas.attendee),
-            problems: Self.closed + [Self.full, Self.meetingChanged]
+            problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
         ) { call in
             try await Self.answered(meetings.answer(call.body, as: caller(call)), call.body.occurrence)
         }

@@ -149,13 +149,19 @@ struct OccurrencePatch: Sendable {
     private let durationMinutes: Change<Int64>
     private let texts: MeetingTextsPatch
     private let isCancelled: Bool?
+    private let cancelReason: Change<String>
 
     @Sendable static func read(_ body: inout Body) -> Self {
         Self(
             start: body.removableChange("start", MeetingTimeRule(), "In the meeting's time zone."),
             durationMinutes: body.removableChange("durationMinutes", .integer(MeetingLimits.durationMinutes)),
             texts: MeetingTextsPatch(&body),
-            isCancelled: body.change("cancelled", .flag, "`false` restores a cancelled occurrence.")
+            isCancelled: body.change("cancelled", .flag, "`false` restores a cancelled occurrence."),
+            cancelReason: body.removableChange(
+                "cancelReason",
+                .text(MeetingLimits.reasonCharacters),
+                "Kept while the occurrence is cancelled."
+            )
         )
     }
 
@@ -167,6 +173,7 @@ struct OccurrencePatch: Sendable {
         texts.agenda.apply(to: &details.agenda)
         texts.minutes.apply(to: &details.minutes)
         details.isCancelled = isCancelled ?? details.isCancelled
+        cancelReason.apply(to: &details.cancelReason)
     }
 }
 
@@ -202,6 +209,16 @@ enum AttendeeBodies {
             "The meeting's `sequence` that the attendee saw."
         )
         return MeetingReply(answer: answer, occurrence: occurrence, sequence: sequence.map { UInt64($0) })
+    }
+
+    @Sendable static func ownReply(_ body: inout Body) -> MeetingReply {
+        var reply = reply(&body)
+        reply.note = body.optional(
+            "note",
+            PastedTextRule(MeetingLimits.commentCharacters),
+            "A message to the organizers."
+        )
+        return reply
     }
 
     struct Feedback: Sendable {

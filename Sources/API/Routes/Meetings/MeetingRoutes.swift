@@ -62,7 +62,7 @@ struct MeetingRoutes: RouteGroup {
         meetings = platform.meetings
     }
 
-    var routes: [Route] { ofAll + ofOne + ofOccurrences }
+    var routes: [Route] { ofAll + ofOne + steps + ofOccurrences + ofFollowing }
 
     private var ofAll: [Route] {
         [
@@ -89,9 +89,7 @@ struct MeetingRoutes: RouteGroup {
                 .createMeeting,
                 "Creates a meeting.",
                 details: """
-                    `recurrence` supports `FREQ` (DAILY, WEEKLY, MONTHLY, YEARLY), `INTERVAL` (1–99), `COUNT` (up to \
-                    1000) or `UNTIL` (UTC), `BYDAY` (weekly: days; monthly: one, such as `2TU` or `-1FR`) and \
-                    `BYMONTHDAY` (monthly: 1–31, or -1).
+                    `recurrence` is a daily, weekly, monthly or yearly RRULE (RFC 5545) with at most one occurrence a day.
                     """,
                 for: .users,
                 key: .optional,
@@ -122,38 +120,129 @@ struct MeetingRoutes: RouteGroup {
                 .patch("/v1/meetings/{meeting}"),
                 "Changes a whole meeting.",
                 details: """
-                    A new time keeps the answers and marks them as `outdated`. A new start, time zone or rule discards \
-                    the changes of single occurrences. Once the meeting has begun, these are fixed except for `COUNT` \
-                    and `UNTIL`. After it has ended or was cancelled, only `agenda`, `minutes` and `attachmentIds` change.
+                    A new time keeps the answers and marks them as `outdated`. Single occurrences keep their changes if \
+                    their dates stay in the series. Once the meeting has begun, start, time zone and rule are fixed \
+                    except for `COUNT` and `UNTIL`. After it has ended or was cancelled, only `agenda`, `minutes` and \
+                    `attachmentIds` change, unless the change adds a coming occurrence or corrects a mistyped date.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: MeetingPatch.read,
                 reply: reply,
-                problems: [.illegalTransition] + Self.problems
+                problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
             ) { call in
                 try await meetings.change(call.id("meeting"), seen: call.version, by: call.user(), call.body.edit())
             },
-            step(.cancel, .cancelMeeting, "Cancels a meeting, and notifies its attendees."),
-            step(.archive, .archiveMeeting, "Archives a meeting that has ended or was cancelled."),
         ]
     }
 
-    private func step(_ step: Meeting.Step, _ endpoint: Endpoint, _ summary: String) -> Route {
+    private var steps: [Route] {
+        let reply = Reply.recorded(MeetingSchemas.meeting, statuses: [200])
+        return [
+            Route(
+                .cancelMeeting,
+                "Cancels a meeting, and notifies its attendees.",
+                details: "Repeating it changes nothing. Admins can cancel any meeting.",
+                for: .users(foreign: 404),
+                key: .optional,
+                isBodyOptional: true,
+                body: Self.reason,
+                reply: reply,
+                problems: [.illegalTransition, Self.archived, .upgradeNotFinished]
+            ) { call in
+                try await meetings.take(
+                    .cancel,
+                    of: call.id("meeting"),
+                    reason: call.body,
+                    by: call.user(),
+                    isAdmin: call.actor().isAdmin,
+                    once: call.key,
+                    answer: MeetingSchemas.changed
+                )
+            },
+            Route(
+                .archiveMeeting,
+                "Archives a meeting that has ended or was cancelled.",
+                details: "Repeating it changes nothing.",
+                for: .users(foreign: 404),
+                key: .optional,
+                reply: reply,
+                problems: [.illegalTransition, Self.archived]
+            ) { call in
+                try await meetings.take(
+                    .archive,
+                    of: call.id("meeting"),
+                    by: call.user(),
+                    once: call.key,
+                    answer: MeetingSchemas.changed
+                )
+            },
+            moderation("hide", "Hides a meeting from its attendees, and stops its mail. Idempotent."),
+            moderation("show", "Shows a hidden meeting to its attendees again. Idempotent."),
+        ]
+    }
+
+    @Sendable private static func reason(_ body: inout Body) -> String? {
+        body.optional("reason", .text(MeetingLimits.reasonCharacters), "Shown to the attendees.")
+    }
+
+    private func moderation(_ step: String, _ summary: String) -> Route {
         Route(
-            endpoint,
+            .post("/v1/meetings/{meeting}/" + step),
             summary,
-            details: "Repeating it changes nothing.",
-            for: .users(foreign: 404),
-            key: .optional,
-            reply: .recorded(MeetingSchemas.meeting, statuses: [200]),
-            problems: [.illegalTransition, Self.archived]
+            for: .admins,
+            reply: .nothing,
+            problems: [.upgradeNotFinished]
         ) { call in
-            try await meetings.take(step, of: call.id("meeting"), by: call.user(), once: call.key) { view in
-                MeetingSchemas.meeting.recorded(view, status: 200)
-            }
+            try await meetings.setHidden(step == "hide", call.id("meeting"), call.actor())
         }
+    }
+
+    private var ofFollowing: [Route] {
+        let path = "/v1/meetings/{meeting}/occurrences/{occurrence}/following"
+        let reply = Reply<MeetingView>.tagged(MeetingSchemas.meeting) { $0.version }
+        return [
+            Route(
+                .patch(path),
+                "Changes a coming occurrence and all that follow it.",
+                details: """
+                    The series ends before this occurrence, and a new meeting with the same attendees continues it. \
+                    Returns the meeting that has these occurrences afterwards.
+                    """,
+                for: .users(foreign: 404),
+                hasVersion: true,
+                texts: Self.occurrence,
+                bodyBytesLimit: Self.bodyBytesLimit,
+                body: MeetingPatch.read,
+                reply: reply,
+                problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
+            ) { call in
+                try await meetings.change(
+                    from: call.occurrence(),
+                    of: call.id("meeting"),
+                    seen: call.version,
+                    by: call.user(),
+                    call.body.edit()
+                )
+            },
+            Route(
+                .delete(path),
+                "Ends a series before a coming occurrence, or cancels it if that is its first.",
+                for: .users(foreign: 404),
+                hasVersion: true,
+                texts: Self.occurrence,
+                reply: reply,
+                problems: [.illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges]
+            ) { call in
+                try await meetings.cancel(
+                    from: call.occurrence(),
+                    of: call.id("meeting"),
+                    seen: call.version,
+                    by: call.user()
+                )
+            },
+        ]
     }
 
     private var ofOccurrences: [Route] {
@@ -190,7 +279,9 @@ struct MeetingRoutes: RouteGroup {
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: OccurrencePatch.read,
                 reply: reply,
-                problems: [.illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges]
+                problems: [
+                    .illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges, .upgradeNotFinished,
+                ]
             ) { call in
                 try await meetings.change(
                     call.occurrence(),

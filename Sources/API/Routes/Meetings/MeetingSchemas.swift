@@ -43,6 +43,10 @@ package enum MeetingSchemas {
         .integer("sequence", "Grows with each change of name, time, place or link, and with each cancellation.") {
             Int64($0.meeting.sequence)
         },
+        .text("cancelReason", .orAbsent) { $0.meeting.cancelReason },
+        .id("previousId", .orAbsent, "The meeting that this one continues.") { $0.meeting.previous },
+        .id("nextId", .orAbsent, "The meeting that continues this one.") { $0.meeting.next },
+        .flag("hidden", "Whether an admin has hidden it from its attendees.") { $0.meeting.isHidden },
         .time("createdAt") { $0.meeting.createdAt }, .time("updatedAt") { $0.meeting.updatedAt },
     ]
 
@@ -56,6 +60,7 @@ package enum MeetingSchemas {
             .integer("durationMinutes") { Int64($0.occurrence.durationMinutes) },
             .time("startsAt") { $0.occurrence.startsAt }, .time("endsAt") { $0.occurrence.endsAt },
             .flag("cancelled") { $0.occurrence.isCancelled },
+            .text("cancelReason", .orAbsent) { $0.occurrence.cancelReason },
             .text("location", .orNull) { $0.occurrence.location }, .text("link", .orNull) { $0.occurrence.link },
             .text("agenda", .orNull, "Its own, and otherwise the meeting's.") { $0.agenda },
             .text("minutes", .orNull) { $0.minutes },
@@ -69,6 +74,7 @@ package enum MeetingSchemas {
         let attendee: MeetingAttendee
         let meeting: Meeting
         var occurrence: LocalDateTime?
+        var mail: MailStatus?
 
         var answer: String { attendee.answer(for: occurrence).name }
         var isOutdated: Bool { attendee.isOutdated(for: occurrence, in: meeting) }
@@ -76,7 +82,7 @@ package enum MeetingSchemas {
         var exceptions: [Answered]? {
             if attendee.occurrenceAnswers.isEmpty { return nil }
             return attendee.occurrenceAnswers.map {
-                Answered(attendee: attendee, meeting: meeting, occurrence: $0.occurrence)
+                Answered(attendee: attendee, meeting: meeting, occurrence: meeting.slot(onDateOf: $0.occurrence))
             }
         }
     }
@@ -92,9 +98,14 @@ package enum MeetingSchemas {
     )
 
     private static let attendeeMembers: [ResponseSchema<Answered>.Member] = [
-        .id("id") { $0.attendee.id }, .text("name", "Empty if the user was erased.") { $0.attendee.name },
+        .id("id") { $0.attendee.id },
+        .text("name", "A username until the user has accepted. Empty if they were erased.") { $0.attendee.name },
         .choice("answer", answers) { $0.answer },
         .flag("outdated", "Whether the meeting got a new time after this answer.") { $0.isOutdated },
+        .flag("enteredByOrganizer") { $0.attendee.isEntered(for: $0.occurrence) },
+        .text("mail", .orAbsent, "In the list: what became of the latest invitation, change or cancellation.") {
+            $0.mail?.fate.name
+        },
         .id("userId", .orAbsent) { $0.attendee.user }, .text("email", .orAbsent, "Of a guest.") { $0.attendee.email },
         .text("occurrence", .orAbsent, "The occurrence that `answer` is for, if the request named one.") {
             $0.occurrence?.description
@@ -125,9 +136,20 @@ package enum MeetingSchemas {
         attendees.recorded(found.map { Answered(attendee: $0, meeting: meeting) }, status: 200)
     }
 
+    package static func changed(_ view: MeetingView) -> RecordedResponse { meeting.recorded(view, status: 200) }
+
     package static func created(_ view: MeetingView) -> RecordedResponse {
         meeting.recorded(view, location: "/v1/meetings/\(view.meeting.id)")
     }
+
+    static let message = ResponseSchema<(message: AttendeeMessage, author: MeetingAttendee)>(
+        "MeetingMessage",
+        [
+            .id("attendeeId") { $0.author.id }, .text("name") { $0.author.name }, .text("text") { $0.message.text },
+            .text("from", .orAbsent, "The sender of a mail. It is not verified.") { $0.message.sender },
+            .time("createdAt") { $0.message.createdAt },
+        ]
+    )
 
     // MARK: Feedback
 

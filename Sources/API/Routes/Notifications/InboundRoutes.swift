@@ -108,11 +108,7 @@ struct InboundRoutes: RouteGroup {
             throw Problem.overloaded("Too many mails are waiting to be read.")
         }
         guard !mail.isReport else { return Outcome() }
-        // Gmail sends the same reply as a part and as a file, so the first is enough.
-        if let calendar = mail.calendars.first, try await replies.take(recipients: mail.recipients, calendar: calendar)
-        {
-            return Outcome()
-        }
+        if try await replies.take(mail) { return Outcome() }
         guard let message = InboundMessage(mail) else { return Outcome() }
         return Outcome(caseID: try await support.take(message))
     }

@@ -17,6 +17,8 @@ struct CalendarReply: Hashable {
     var occurrence: Occurrence?
     /// The attendees who have answered. There should be one, but some programs repeat everybody they know.
     var answers: [Answer] = []
+    /// The note that the attendee typed with their answer.
+    var comment: String?
 
     struct Answer: Hashable {
         /// In lowercase, without `mailto:`.
@@ -55,6 +57,7 @@ struct CalendarReply: Hashable {
     private mutating func read(_ line: ContentLine) -> Bool {
         switch line.name {
         case "UID": uid = line.value
+        case "COMMENT": comment = Self.unescaped(line.value) ?? comment
         case "DTSTAMP": stamp = Instant(basicFormat: line.value)
         case "SEQUENCE":
             sequence = UInt64(line.value)
@@ -67,10 +70,23 @@ struct CalendarReply: Hashable {
             guard let answer = MeetingAnswer.allCases.first(where: { $0.participationStatus == status }),
                 answer != .invited
             else { break }
+            // Google Calendar has the note here.
+            comment = comment ?? line.parameters["X-RESPONSE-COMMENT"].flatMap(Self.unescaped)
             answers.append(Answer(address: String(line.value.lowercased().trimmingPrefix("mailto:")), answer: answer))
         default: break
         }
         return true
+    }
+
+    /// Decodes a `TEXT` value. Returns nil for a blank one.
+    private static func unescaped(_ value: String) -> String? {
+        var (text, rest) = ("", value[...])
+        while let next = rest.popFirst() {
+            let escaped = next == "\\" ? rest.popFirst() : nil
+            text.append(escaped == "n" || escaped == "N" ? "\n" : escaped ?? next)
+        }
+        while text.last?.isWhitespace == true { text.removeLast() }
+        return text.isEmpty ? nil : text
     }
 
     private static func occurrence(_ line: ContentLine) -> Occurrence? {

@@ -10,51 +10,67 @@ internal import KVStore
 ///
 /// Each arrow is one commit that also ends the job before it, so every recipient is notified exactly once.
 extension MeetingFact {
-    static func handler(_ organizers: any Organizers, _ limits: GuestMailLimits) -> JobHandler {
+    static func handler(_ meetings: Meetings) -> JobHandler {
         JobHandler.commit(MeetingFact.self) { fact, run in
             let meeting = try await run.snapshot.meeting(fact.meeting).record
-            let factTime = run.writtenAt.instant
-            func message(_ kind: MeetingMessage.Kind, _ occurrence: LocalDateTime? = nil) -> MeetingMessage {
-                MeetingMessage(kind, about: meeting, occurrence: occurrence, at: factTime)
+            func message(
+                _ kind: MeetingMessage.Kind,
+                _ occurrence: LocalDateTime? = nil,
+                _ topic: MeetingTopic? = nil
+            ) -> MeetingMessage {
+                var message = MeetingMessage(kind, about: meeting, occurrence: occurrence, at: run.writtenAt.instant)
+                message.topic = topic
+                if meetings.services.database.level >= .meetingRevisions { message.author = fact.actor }
+                return message
             }
             let toAll: MeetingMessage
             switch fact.change {
-            case .invited(let ids): return try await fact.notify(ids, message(.invited), limits, run)
-            case .removed(let id): return try await fact.notify([id], message(.removed), limits, run)
+            case .invited(let ids): return try await fact.notify(ids, message(.invited), run)
+            case .removed(let id): return try await fact.notify([id], message(.removed), run)
+            case .entered(let id, let occurrence):
+                return try await fact.notify([id], message(.changed, occurrence, .answer), run)
             case .answered(let id, let answer, let occurrence):
-                // A creator who is no longer an organizer must not learn who attends.
-                guard meeting.creator != fact.actor,
-                    try await organizers.mayOrganize(meeting.creator, for: meeting.organization, in: run.snapshot)
-                else { return { _ in } }
                 var answered = message(.answered, occurrence)
                 answered.answer = answer
-                let job = MeetingNoticeJob(answered, toCreator: meeting.creator, about: id, number: fact.number)
-                return { txn in try txn.schedule(job, at: job.home, due: run.now) }
+                return try await fact.notifyOrganizer(of: meeting, answered, about: id, meetings.organizers, run)
+            case .wrote(let id):
+                return try await fact.notifyOrganizer(of: meeting, message(.wrote), about: id, meetings.organizers, run)
             case .changed(let occurrence): toAll = message(.changed, occurrence)
+            case .revised(let topic, let occurrence): toAll = message(.changed, occurrence, topic)
             case .cancelled(let occurrence): toAll = message(.cancelled, occurrence)
             case .reminder(let occurrence): toAll = message(.reminder, occurrence)
+            case .feedbackDue(let occurrence): toAll = message(.feedback, occurrence)
             }
-            return try await MeetingFanOut(toAll, number: fact.number, except: fact.actor).plan(meeting, limits, run)
+            return try await MeetingFanOut(toAll, number: fact.number, except: fact.actor).plan(meeting, run)
         }
     }
 
-    private func notify(
-        _ ids: [AttendeeID],
-        _ message: MeetingMessage,
-        _ limits: GuestMailLimits,
-        _ run: JobRun
-    ) async throws -> JobChanges {
+    private func notify(_ ids: [AttendeeID], _ message: MeetingMessage, _ run: JobRun) async throws -> JobChanges {
         let attendees: [Stored<MeetingAttendee>] = try await run.snapshot.records(
             at: ids.map { MeetingKeys.attendee($0, of: meeting) }
         )
-        return MeetingNoticeJob.schedule(
-            message,
-            to: attendees.map(\.record),
-            except: actor,
-            number: number,
-            limits,
-            run
-        )
+        return MeetingNoticeJob.schedule(message, to: attendees.map(\.record), except: actor, number: number, run)
+    }
+
+    /// A creator who is no longer an organizer must not learn who attends. A written message then goes to an owner.
+    private func notifyOrganizer(
+        of meeting: Meeting,
+        _ message: MeetingMessage,
+        about attendee: AttendeeID,
+        _ organizers: any Organizers,
+        _ run: JobRun
+    ) async throws -> JobChanges {
+        var candidates = [meeting.creator]
+        if message.kind == .wrote {
+            let members = try await run.snapshot.members(of: meeting.organization)
+            candidates += members.filter { $0.role == .owner && $0.addedBy == nil }.map(\.user)
+        }
+        for user in candidates where user != actor {
+            guard try await organizers.mayOrganize(user, for: meeting.organization, in: run.snapshot) else { continue }
+            let job = MeetingNoticeJob(message, toOrganizer: user, about: attendee, number: number)
+            return { txn in try txn.schedule(job, at: job.home, due: run.now) }
+        }
+        return { _ in }
     }
 }
 
@@ -96,9 +112,9 @@ struct MeetingFanOut: Job {
         writer.number(5, page)
     }
 
-    static func handler(_ limits: GuestMailLimits) -> JobHandler {
+    static var handler: JobHandler {
         JobHandler.commit(MeetingFanOut.self) { job, run in
-            try await job.plan(run.snapshot.meeting(job.message.meeting).record, limits, run)
+            try await job.plan(run.snapshot.meeting(job.message.meeting).record, run)
         }
     }
 
@@ -108,17 +124,25 @@ struct MeetingFanOut: Job {
         return rest
     }
 
-    fileprivate func plan(_ meeting: Meeting, _ limits: GuestMailLimits, _ run: JobRun) async throws -> JobChanges {
+    fileprivate func plan(_ meeting: Meeting, _ run: JobRun) async throws -> JobChanges {
         let found: Page<Stored<MeetingAttendee>> = try await run.snapshot.records(
             under: MeetingKeys.attendees(of: meeting.id),
             PageRequest(limit: Self.pageSize, after: after)
         )
-        let attendees = found.items.map(\.record).filter { attendee in
+        var attendees = found.items.map(\.record).filter { attendee in
             // Somebody who was invited after the change has its result in their invitation.
             guard !attendee.isRemoved, attendee.invitedAt <= message.createdAt else { return false }
+            if message.kind == .feedback { return attendee.answer(for: message.occurrence) == .accepted }
             return message.kind != .reminder || attendee.answer(for: message.occurrence) != .rejected
         }
-        let notify = MeetingNoticeJob.schedule(message, to: attendees, except: actor, number: number, limits, run)
+        if message.kind == .feedback, !attendees.isEmpty {
+            let occurrence = message.occurrence ?? meeting.start
+            let given = try await run.snapshot.entries(
+                at: attendees.map { MeetingKeys.feedbackLink(on: occurrence, of: $0.id, in: meeting.id) }
+            )
+            attendees = zip(attendees, given).filter { $1 == nil }.map(\.0)
+        }
+        let notify = MeetingNoticeJob.schedule(message, to: attendees, except: actor, number: number, run)
         guard let next = found.next else { return notify }
         let rest = continuing(after: next)
         return { txn in

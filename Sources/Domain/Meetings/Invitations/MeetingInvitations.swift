@@ -7,8 +7,7 @@ internal import KVStore
 enum MeetingInvitations {
     static func register(in registry: inout ServiceRegistry) {
         let meetings = registry[Meetings.self]
-        let limits = GuestMailLimits(settings: meetings.settings)
-        let handlers = [MeetingFact.handler(meetings.organizers, limits), MeetingFanOut.handler(limits)]
+        let handlers = [MeetingFact.handler(meetings), MeetingFanOut.handler]
         registry.add(MeetingCalendars(meetings, registry), jobHandlers: handlers)
         registry.add(MeetingReplies(meetings))
     }
@@ -23,7 +22,7 @@ enum MeetingInvitations {
         .export("calendarFeed", at: CalendarFeed.key(of:)) { (feed: CalendarFeed) in
             ["createdAt": .init(feed.createdAt)]
         },
-        .step("name-in-meeting-answers", eraseNameInAnswers),
+        .step("name-in-meeting-answers", eraseNameInAnswers), .step("meeting-guests", eraseGuest),
         .delete(under: CalendarFeed.key(of:)),
     ]
 
@@ -42,23 +41,49 @@ enum MeetingInvitations {
         let nextInvitation = page.next.map(cursorAt)
         guard let item = page.entries.first else { return nextInvitation }
         let entry = try Stored<MeetingIndexEntry>(item.entry, at: item.key).record
+        let after = item.key == start && !inner.isEmpty ? Array(inner) : nil
+        return try await eraseName(of: entry, after: after, &context).map { cursorAt(item.key) + $0 } ?? nextInvitation
+    }
+
+    /// Erases the first guest with one of the user's confirmed addresses, who thereby leaves the index.
+    ///
+    /// The cursor is the guest's key, followed by a cursor in the creator's inbox until that inbox is done.
+    @Sendable private static func eraseGuest(_ context: inout ErasureContext) async throws -> [UInt8]? {
+        let prefixes = context.confirmedAddresses.map(MeetingKeys.invitations(to:))
+        let guests = try await context.snapshot.page(MeetingAttendee.byAddress, under: prefixes, PageRequest(limit: 1))
+        guard let guest = guests.items.first?.record else { return nil }
+        let key = MeetingKeys.attendee(guest.id, of: guest.meeting).bytes
+        if context.cursor == key {
+            // Its waiting mails are in this home.
+            context.homes.insert(Home(of: guest.id))
+            try await context.registry[Meetings.self].eraseAttendee(MeetingIndexEntry(guest))
+            return [0]
+        }
+        let after = context.cursor.flatMap { $0.starts(with: key) ? Array($0.dropFirst(key.count)) : nil }
+        return try await eraseName(of: MeetingIndexEntry(guest), after: after, &context).map { key + $0 } ?? key
+    }
+
+    /// Visits one page of the inbox of a meeting's creator.
+    private static func eraseName(
+        of entry: MeetingIndexEntry,
+        after: [UInt8]?,
+        _ context: inout ErasureContext
+    ) async throws -> [UInt8]? {
         let creator = try await context.snapshot.meeting(entry.meeting).record.creator
         let own = NoticeArgument(MeetingMessage.Argument.attendee, .text(entry.attendee?.description ?? ""))
-        let after = item.key == start && !inner.isEmpty ? Array(inner) : nil
-        let next = try await context.visitNotifications(of: creator, after: after) { stored, context in
+        return try await context.visitNotifications(of: creator, after: after) { stored, context in
             guard stored.record.notice == Notices.meetingAnswered.rawValue, stored.record.facts.contains(own),
                 let erased = stored.record.erasing(where: { $0.name == MeetingMessage.Argument.attendeeName })
             else { return }
             context.replace(erased.key, version: stored.version, with: erased)
         }
-        return next.map { cursorAt(item.key) + $0 } ?? nextInvitation
     }
 }
 
 extension MeetingsCapability: NotificationProvider {
     package static let templates = [
         Notices.meetingInvited, Notices.meetingChanged, Notices.meetingCancelled, Notices.meetingReminder,
-        Notices.meetingAnswered, Notices.meetingFull,
+        Notices.meetingAnswered, Notices.meetingFull, Notices.meetingFeedback, Notices.meetingMessage,
     ]
 
     package static func notificationHandlers(_ notifier: Notifier) -> [JobHandler] {

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCalendar
 internal import DomainCore
 internal import DomainNotifications
@@ -11,6 +12,7 @@ struct MeetingMail {
     private let mail: MailContext
     private let meeting: Meeting
     private let attendee: MeetingAttendee
+    private let isWithheld: Bool
     private let timetable: MeetingTimetable
     /// The occurrence that the mail is about, or else the next one.
     private let shown: MeetingOccurrence
@@ -24,11 +26,17 @@ struct MeetingMail {
         var content = MailContent()
         content.arguments["link"] = page
         if mail.notice.rawValue == Notices.meetingAnswered.rawValue { return content }
-        guard let own = try await MeetingMail(mail, about: id), own.isRelevant else { return nil }
+        guard let own = try await MeetingMail(mail, about: id) else { return nil }
+        if own.uses(Notices.meetingMessage) { return try await own.relayedMessage(page: page) }
+        guard own.isRelevant, try await !mail.snapshot.isBlocked(attendee: own.attendee) else { return nil }
+        content.replyTo =
+            try await mail.snapshot.profile(of: own.meeting.organization)?.contactEmail
+            ?? mail.tokens.address(CalendarEntry.replyPurpose, [id.rawValue, own.attendee.id.rawValue])
         let entry = try await CalendarEntry(own.meeting, sender: mail.settings.sender.address, in: mail.snapshot)
         // Users get the same link as guests, so that they can answer without signing in.
         let token = mail.tokens.sign("rsvp", [id.rawValue, own.attendee.id.rawValue])
-        content.arguments["link"] = token.map { "\(mail.settings.siteURL)/rsvps/\($0)" } ?? page
+        let link = token.map { "\(mail.settings.siteURL)/rsvps/\($0)" } ?? page
+        content.arguments["link"] = link + own.subpage
         content.arguments["details"] = own.details(entry)
         if own.hasCalendarPart {
             let file = CalendarFile(
@@ -41,22 +49,60 @@ struct MeetingMail {
 
     private init?(_ mail: MailContext, about id: MeetingID) async throws {
         guard let attendeeID = mail.text(MeetingMessage.Argument.attendee).flatMap({ AttendeeID($0) }),
-            let meeting = try await mail.snapshot.record(Meeting.self, at: MeetingKeys.meeting(id))?.record,
+            var meeting = try await mail.snapshot.record(Meeting.self, at: MeetingKeys.meeting(id))?.record,
             let attendee = try await mail.snapshot.record(
                 MeetingAttendee.self,
                 at: MeetingKeys.attendee(attendeeID, of: id)
             )
         else { return nil }
+        isWithheld = try await mail.snapshot.isWithheld(meeting)
+        // A cancellation must not spread the texts once more.
+        if isWithheld || attendee.record.isRemoved {
+            (meeting.location, meeting.link, meeting.agenda, meeting.cancelReason) = (nil, nil, nil, nil)
+            meeting.changes = []
+        }
         let timetable = MeetingTimetable(meeting)
         let occurrence = mail.text(MeetingMessage.Argument.occurrence).flatMap { LocalDateTime($0) }
         (self.mail, self.meeting, self.attendee, self.timetable) = (mail, meeting, attendee.record, timetable)
         shown = occurrence.flatMap(timetable.occurrence(at:)) ?? timetable.current(at: mail.snapshot.timestamp.instant)
     }
 
-    private var isReminder: Bool { mail.notice.rawValue == Notices.meetingReminder.rawValue }
-    private var isCancellation: Bool { mail.notice.rawValue == Notices.meetingCancelled.rawValue }
+    private func uses(_ notice: Notice) -> Bool { mail.notice.rawValue == notice.rawValue }
 
-    private var hasCalendarPart: Bool { !isReminder && mail.notice.rawValue != Notices.meetingFull.rawValue }
+    private var isReminder: Bool { uses(Notices.meetingReminder) }
+    private var isCancellation: Bool { uses(Notices.meetingCancelled) }
+    private var topic: MeetingTopic? {
+        MeetingTopic.allCases.first { $0.name == mail.text(MeetingMessage.Argument.scope) }
+    }
+
+    private var hasCalendarPart: Bool {
+        if let topic { return topic.isInCalendars && meeting.status == .scheduled }
+        return [Notices.meetingInvited, Notices.meetingChanged, Notices.meetingCancelled].contains(where: uses)
+    }
+
+    /// The page that has what the mail is about, below the meeting's.
+    private var subpage: String {
+        if uses(Notices.meetingFeedback) { return "/rate?date=\(shown.occurrence)" }
+        return topic != nil && mail.text(MeetingMessage.Argument.occurrence) != nil ? "/dates/\(shown.occurrence)" : ""
+    }
+
+    /// Returns the mail that gives an organizer an attendee's message, unless that was erased.
+    private func relayedMessage(page: String) async throws -> MailContent? {
+        guard let number = mail.text(MeetingMessage.Argument.message).flatMap({ UInt64($0) }) else { return nil }
+        let key = MeetingKeys.messages(of: attendee.id, in: meeting.id).appending(number)
+        guard let message = try await mail.snapshot.record(AttendeeMessage.self, at: key)?.record else { return nil }
+        let name = try await mail.snapshot.disclosed([attendee])[0].name
+        let lines = [DirectionalText.isolated(name) + ":"] + Self.quoted(message.text)
+        var content = MailContent()
+        content.arguments = ["link": page + "/messages", "details": lines.joined(separator: "\n")]
+        content.replyTo = message.sender ?? attendee.email
+        return content
+    }
+
+    /// Quoting keeps a user's text apart from ours, and its URLs from becoming links.
+    private static func quoted(_ text: String) -> [String] {
+        text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { "> " + $0 }
+    }
 
     private var createdAt: Instant? {
         let fact = mail.facts.first { $0.name == MeetingMessage.Argument.createdAt }
@@ -64,7 +110,8 @@ struct MeetingMail {
     }
 
     private var isRelevant: Bool {
-        if attendee.isErased { return false }
+        if attendee.isErased || attendee.mergedInto != nil { return false }
+        if isWithheld, !isCancellation || !meeting.wasCancelled && !attendee.isRemoved { return false }
         // The attendee was invited again.
         if mail.text(MeetingMessage.Argument.scope) == "attendee" { return attendee.isRemoved }
         return !isReminder
@@ -75,6 +122,9 @@ struct MeetingMail {
         let labels = Labels(mail.language)
         var lines = ["\(labels.organizer) \(DirectionalText.isolated(entry.organizer.name))"]
         if meeting.wasCancelled || attendee.isRemoved || shown.isCancelled {
+            if let reason = shown.cancelReason ?? meeting.cancelReason {
+                lines += [labels.reason] + Self.quoted(reason)
+            }
             return (lines + (isCancellation ? [] : [labels.withdrawn])).joined(separator: "\n")
         }
         let zone = timetable.zone
@@ -86,10 +136,7 @@ struct MeetingMail {
         if let location = shown.location { lines.append("\(labels.location) \(DirectionalText.isolated(location))") }
         if let link = shown.link { lines += [labels.link, link] }
         if let agenda = entry.agendas[shown.occurrence] ?? meeting.agenda, !agenda.isEmpty {
-            // Quoting keeps the organizer's text apart from ours, and its URLs from becoming links.
-            let text = CalendarEntry.clipped(agenda, to: Self.maxAgendaCharacters)
-            let quoted = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { "> " + $0 }
-            lines += ["", labels.agenda] + quoted
+            lines += ["", labels.agenda] + Self.quoted(CalendarEntry.clipped(agenda, to: Self.maxAgendaCharacters))
         }
         return lines.joined(separator: "\n")
     }
@@ -103,6 +150,7 @@ private struct Labels {
     let link: String
     let agenda: String
     let withdrawn: String
+    let reason: String
     /// Replaces the rule in words, which exists only in English.
     var series: String?
 
@@ -111,20 +159,24 @@ private struct Labels {
         case .english:
             (organizer, start, end) = ("Organizer:", "Start:", "End:")
             (location, link, agenda) = ("Location:", "Join online:", "Agenda:")
+            reason = "Reason:"
             withdrawn = "This has been cancelled in the meantime."
         case .german:
             (organizer, start, end) = ("Veranstalter:", "Beginn:", "Ende:")
             (location, link, agenda) = ("Ort:", "Online teilnehmen:", "Tagesordnung:")
+            reason = "Grund:"
             withdrawn = "Das wurde inzwischen abgesagt."
             series = "Dieses Treffen wiederholt sich. Alle Termine finden Sie unter dem Link unten."
         case .spanish:
             (organizer, start, end) = ("Organiza:", "Inicio:", "Fin:")
             (location, link, agenda) = ("Lugar:", "Participar en línea:", "Orden del día:")
+            reason = "Motivo:"
             withdrawn = "Entretanto se ha cancelado."
             series = "Esta reunión se repite. Todas las fechas están en el enlace de abajo."
         case .french:
             (organizer, start, end) = ("Organisateur :", "Début :", "Fin :")
             (location, link, agenda) = ("Lieu :", "Participer en ligne :", "Ordre du jour :")
+            reason = "Motif :"
             withdrawn = "Cela a été annulé entre-temps."
             series = "Cette réunion se répète. Toutes les dates figurent sous le lien ci-dessous."
         }

@@ -16,6 +16,8 @@ struct MeetingMessage: Record, Hashable {
         case answered = 6
         /// A calendar's acceptance came too late.
         case full = 7
+        case feedback = 8
+        case wrote = 9
 
         var notice: Notice {
             switch self {
@@ -25,6 +27,8 @@ struct MeetingMessage: Record, Hashable {
             case .reminder: Notices.meetingReminder
             case .answered: Notices.meetingAnswered
             case .full: Notices.meetingFull
+            case .feedback: Notices.meetingFeedback
+            case .wrote: Notices.meetingMessage
             }
         }
     }
@@ -34,6 +38,7 @@ struct MeetingMessage: Record, Hashable {
         static let attendee = "attendeeId"
         static let attendeeName = "attendee"
         static let occurrence = "occurrence"
+        static let message = "messageId"
         static let scope = "scope"
         static let createdAt = "createdAt"
     }
@@ -49,6 +54,9 @@ struct MeetingMessage: Record, Hashable {
     let start: String
     let createdAt: Instant
     var answer: MeetingAnswer?
+    var topic: MeetingTopic?
+    /// The user whose quota the mails count against. By default, the one who invited the recipient.
+    var author: UserID?
     var unknownFields = UnknownFields()
 
     init(_ kind: Kind, about meeting: Meeting, occurrence: LocalDateTime?, at now: Instant) {
@@ -70,6 +78,8 @@ struct MeetingMessage: Record, Hashable {
         start = try reader.text(5)
         createdAt = try reader.instant(6)
         answer = try reader.number(ifPresent: 7).flatMap(MeetingAnswer.init)
+        topic = try reader.number(ifPresent: 8).flatMap(MeetingTopic.init)
+        author = try reader.id(ifPresent: 9)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -80,7 +90,11 @@ struct MeetingMessage: Record, Hashable {
         writer.text(5, start)
         writer.instant(6, createdAt)
         writer.choice(7, answer)
+        writer.choice(8, topic)
+        writer.id(9, author)
     }
+
+    var endsInvitation: Bool { kind == .removed || kind == .cancelled && occurrence == nil }
 
     var subject: NoticeSubject { NoticeSubject(Self.subjectType, meeting.rawValue) }
 
@@ -90,7 +104,8 @@ struct MeetingMessage: Record, Hashable {
     func facts(attendee: AttendeeID) -> [NoticeArgument] {
         let scope = kind == .removed ? "attendee" : occurrence == nil ? "meeting" : "occurrence"
         var texts = [
-            ("meeting", name), ("start", start), (Argument.scope, scope), (Argument.attendee, attendee.description),
+            ("meeting", name), ("start", start), (Argument.scope, topic?.name ?? scope),
+            (Argument.attendee, attendee.description),
         ]
         if let occurrence {
             texts += [(Argument.occurrence, occurrence.description), ("day", " (\(occurrence.date))")]

@@ -10,7 +10,7 @@ struct MeetingNoticeJob: Job {
     let message: MeetingMessage
     /// The recipient, or nil for a guest.
     let user: UserID?
-    /// The recipient, or in ``MeetingMessage/Kind/answered`` the attendee who answered.
+    /// The recipient, or in a notice to an organizer the attendee whom it is about.
     let attendee: AttendeeID
     /// The fact's number.
     let number: UInt64
@@ -25,8 +25,8 @@ struct MeetingNoticeJob: Job {
         (self.message, user, self.attendee, self.number) = (message, attendee.user, attendee.id, number)
     }
 
-    init(_ message: MeetingMessage, toCreator creator: UserID, about attendee: AttendeeID, number: UInt64) {
-        (self.message, user, self.attendee, self.number) = (message, creator, attendee, number)
+    init(_ message: MeetingMessage, toOrganizer organizer: UserID, about attendee: AttendeeID, number: UInt64) {
+        (self.message, user, self.attendee, self.number) = (message, organizer, attendee, number)
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -49,18 +49,11 @@ struct MeetingNoticeJob: Job {
         to attendees: [MeetingAttendee],
         except actor: UserID?,
         number: UInt64,
-        _ limits: GuestMailLimits,
         _ run: JobRun
     ) -> JobChanges {
         let recipients = attendees.filter { !$0.isErased && (actor == nil || $0.user != actor) }
         return { txn in
             for attendee in recipients {
-                // Counted here, a page at a time: the guests' own jobs run in parallel and would conflict.
-                if attendee.user == nil, !attendee.isConfirmed {
-                    guard try await limits.allowance(ofInviter: attendee.invitedBy).take(at: run.now, txn) else {
-                        continue
-                    }
-                }
                 let job = MeetingNoticeJob(message, to: attendee, number: number)
                 try txn.schedule(job, at: job.home, due: run.now)
             }
@@ -72,9 +65,21 @@ struct MeetingNoticeJob: Job {
             let attendees: [Stored<MeetingAttendee>] = try await group.snapshot.records(
                 at: jobs.map { MeetingKeys.attendee($0.attendee, of: $0.message.meeting) }
             )
-            let pairs = Array(zip(jobs, attendees.map(\.record)))
-            let users = try await notifyUsers(pairs, notifier, group)
-            let guests = try await notifyGuests(pairs, notifier, group)
+            let snapshot = group.snapshot.remembering()
+            var meetings: [MeetingID: (organization: OrganizationID, isWithheld: Bool)] = [:]
+            for id in Set(jobs.map(\.message.meeting)).sorted() {
+                let meeting = try await snapshot.meeting(id).record
+                meetings[id] = (meeting.organization, try await snapshot.isWithheld(meeting))
+            }
+            let notices = zip(jobs, attendees).compactMap { job, attendee -> PendingNotice? in
+                guard let meeting = meetings[job.message.meeting], !meeting.isWithheld || job.message.endsInvitation
+                else { return nil }
+                return PendingNotice(job: job, attendee: attendee.record, organization: meeting.organization)
+            }
+            let users = try await notifyUsers(notices, notifier, group)
+            var mails: [AddressMail] = []
+            for notice in notices { if let mail = try await notice.mailToGuest(snapshot) { mails.append(mail) } }
+            let guests = try await notifier.notify(mails, group)
             return { txn in
                 try await users(txn)
                 try await guests(txn)
@@ -83,22 +88,18 @@ struct MeetingNoticeJob: Job {
     }
 
     private static func notifyUsers(
-        _ pairs: [(MeetingNoticeJob, MeetingAttendee)],
+        _ notices: [PendingNotice],
         _ notifier: Notifier,
         _ group: JobGroup
     ) async throws -> JobChanges {
-        let users = Set(pairs.compactMap(\.0.user)).sorted()
+        let users = Set(notices.compactMap(\.job.user)).sorted()
         if users.isEmpty { return { _ in } }
-        let quoted = Set(pairs.filter { $0.0.message.kind == .answered }.compactMap(\.1.user)).sorted()
+        let quoted = Set(notices.filter { $0.job.message.kind == .answered }.compactMap(\.attendee.user)).sorted()
         let erased = try await group.snapshot.erased(among: users + quoted)
-        let messages = pairs.compactMap { job, attendee -> Notifier.Message? in
-            guard let user = job.user, !erased.contains(user) else { return nil }
-            var facts = job.message.facts(attendee: job.attendee)
-            if job.message.kind == .answered {
-                let name = attendee.user.map(erased.contains) == true ? Notification.erasedName : attendee.name
-                facts.append(NoticeArgument(MeetingMessage.Argument.attendeeName, .text(name)))
-            }
-            return .init(user: user, notice: job.message.kind.notice, subject: job.message.subject, facts: facts)
+        var messages: [Notifier.Message] = []
+        for notice in notices {
+            guard let user = notice.job.user, !erased.contains(user) else { continue }
+            messages.append(try await notice.message(to: user, erased: erased, group.snapshot))
         }
         let keys = Notifier.keys(of: users)
         let found = try await group.snapshot.entries(at: keys)
@@ -110,34 +111,64 @@ struct MeetingNoticeJob: Job {
             try await notify(txn)
         }
     }
+}
 
-    /// Mails guests, each in the language of the user who invited them.
-    private static func notifyGuests(
-        _ pairs: [(MeetingNoticeJob, MeetingAttendee)],
-        _ notifier: Notifier,
-        _ group: JobGroup
-    ) async throws -> JobChanges {
-        let remembering = group.snapshot.remembering()
-        var prepared: [(allowance: Allowance?, send: JobChanges)] = []
-        for (job, guest) in pairs where job.user == nil {
-            guard let address = guest.email else { continue }
-            let mail = AddressMail(
-                to: address,
-                notice: job.message.kind.notice,
-                subject: job.message.subject,
-                facts: job.message.facts(attendee: job.attendee),
-                language: try await remembering.noticePreferences(of: guest.invitedBy)?.language ?? .english,
-                isLimited: !guest.isConfirmed,
-                isOptional: true
-            )
-            let allowance = guest.isConfirmed ? GuestMailLimits.allowance(ofConfirmed: address) : nil
-            prepared.append((allowance, try await notifier.notify([mail], group)))
+private struct PendingNotice {
+    let job: MeetingNoticeJob
+    let attendee: MeetingAttendee
+    let organization: OrganizationID
+
+    func message(to user: UserID, erased: Set<UserID>, _ snapshot: Snapshot) async throws -> Notifier.Message {
+        var facts = job.message.facts(attendee: job.attendee)
+        if job.message.kind == .answered {
+            let isErased = attendee.isErased || attendee.user.map(erased.contains) == true
+            let name = isErased ? Notification.erasedName : try await snapshot.disclosed([attendee])[0].name
+            facts.append(NoticeArgument(MeetingMessage.Argument.attendeeName, .text(name)))
         }
-        let mails = prepared
-        return { txn in
-            for mail in mails {
-                if try await mail.allowance?.take(at: group.now, txn) ?? true { try await mail.send(txn) }
-            }
+        if job.message.kind == .wrote {
+            facts.append(NoticeArgument(MeetingMessage.Argument.message, .text("\(job.number)")))
+        }
+        return .init(
+            user: user,
+            notice: job.message.kind.notice,
+            subject: job.message.subject,
+            facts: facts,
+            cause: cause,
+            tracking: tracking
+        )
+    }
+
+    /// Guests get mail in the language of the user who invited them.
+    func mailToGuest(_ snapshot: Snapshot) async throws -> AddressMail? {
+        guard job.user == nil, let address = attendee.email else { return nil }
+        return AddressMail(
+            to: address,
+            notice: job.message.kind.notice,
+            subject: job.message.subject,
+            facts: job.message.facts(attendee: job.attendee),
+            language: try await snapshot.noticePreferences(of: attendee.invitedBy)?.language ?? .english,
+            isLimited: !attendee.isConfirmed,
+            isOptional: true,
+            cause: cause,
+            tracking: tracking
+        )
+    }
+
+    private var cause: MailCause {
+        let author = job.message.author ?? attendee.invitedBy
+        return switch job.message.kind {
+        case .invited, .changed, .reminder, .feedback: .account(author, for: organization)
+        case .cancelled, .removed: .cancellation(by: author, for: organization)
+        case .answered, .wrote, .full: .recipient
         }
     }
+
+    /// A request for feedback is not tracked: its absence would tell organizers who has given some.
+    private var tracking: MailTracking? {
+        [.invited, .changed, .cancelled, .removed].contains(job.message.kind) ? attendee.mailTracking : nil
+    }
+}
+
+extension MeetingAttendee {
+    var mailTracking: MailTracking { MailTracking(meeting, part: id.rawValue) }
 }

@@ -4,7 +4,7 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Takes the replies that attendees' calendars mail to the `ORGANIZER` address of their invitation.
+/// Takes the replies that attendees and their calendars mail to the `ORGANIZER` address of their invitation.
 ///
 /// That address is signed and names the attendee, so it is their credential, like the link in their mail. The sender
 /// does not matter: it is easy to forge, and often an alias of the invited address.
@@ -18,12 +18,10 @@ package struct MeetingReplies: Sendable {
     ///
     /// An answer that the meeting refuses has no effect. If no place is left, the attendee is told.
     ///
-    /// - Returns: Whether a recipient is an `ORGANIZER` address. The mail then needs no other handling.
+    /// - Returns: Whether it is an answer to an `ORGANIZER` address. The mail then needs no other handling.
     /// - Throws: ``TransactionError``, after which the mail must be offered again.
     package func take(recipients: [String], calendar: String) async throws -> Bool {
-        let signed = recipients.lazy.compactMap { meetings.tokens.numbers(CalendarEntry.replyPurpose, inAddress: $0) }
-        guard let numbers = signed.first, numbers.count == 2 else { return false }
-        let (meeting, attendee) = (MeetingID(numbers[0]), AttendeeID(numbers[1]))
+        guard let (meeting, attendee) = invitation(in: recipients) else { return false }
         let replies = CalendarReply.parse(calendar).filter { $0.uid == CalendarEntry.uid(of: meeting) }
         for reply in replies {
             do {
@@ -33,7 +31,49 @@ package struct MeetingReplies: Sendable {
                 continue
             }
         }
-        return true
+        for comment in replies.compactMap(\.comment) { _ = try await take(recipients: recipients, text: comment) }
+        return !replies.isEmpty
+    }
+
+    package func isReply(to recipients: [String]) -> Bool { invitation(in: recipients) != nil }
+
+    /// Passes a written reply on to the organizers. Idempotent.
+    ///
+    /// - Parameter files: The names of its attachments, which are not kept.
+    /// - Returns: False if no meeting takes it, so that it must be handled like any other mail.
+    package func take(
+        recipients: [String],
+        text: String,
+        files: [String] = [],
+        from sender: String? = nil
+    ) async throws -> Bool {
+        guard let (id, attendee) = invitation(in: recipients) else { return false }
+        let number = try await meetings.services.ids.mint(1)[0]
+        let lost = files.isEmpty ? "" : "[Files not delivered: \(files.prefix(20).joined(separator: ", "))]\n\n"
+        do {
+            _ = try await database.transact { txn in
+                let view = try await meetings.view(as: .attendee(attendee, of: id), in: txn, at: txn.now())
+                guard let author = view.attendee else { throw DomainError.notFound }
+                var message = AttendeeMessage(number, lost + Self.withoutTokens(text), from: author, at: view.now)
+                message.sender = sender.flatMap { Profile.violatedRule(ofNewAddress: $0) == nil ? $0 : nil }
+                try await meetings.add(message, to: view.meeting, in: txn)
+            }
+            return true
+        } catch is DomainError {
+            return false
+        }
+    }
+
+    /// A reply quotes the links and the address with which an organizer could act as the attendee.
+    private static func withoutTokens(_ text: String) -> String {
+        let quoted = CalendarEntry.clipped(text, to: AttendeeMessage.maxCharacters)
+        return quoted.replacing(#/(?:/rsvps/|/unsubscribe/|token=)[A-Za-z0-9_-]+|[A-Za-z2-7]{42,}/#, with: "…")
+    }
+
+    private func invitation(in recipients: [String]) -> (MeetingID, AttendeeID)? {
+        let signed = recipients.lazy.compactMap { meetings.tokens.numbers(CalendarEntry.replyPurpose, inAddress: $0) }
+        guard let numbers = signed.first, numbers.count == 2 else { return nil }
+        return (MeetingID(numbers[0]), AttendeeID(numbers[1]))
     }
 
     private func take(_ reply: CalendarReply, from id: AttendeeID, of meetingID: MeetingID) async throws {

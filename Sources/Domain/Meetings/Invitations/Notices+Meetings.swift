@@ -73,6 +73,42 @@ extension Notices {
                 .spanish: "Esta sesión empieza el",
                 .french: "Cette séance commence le",
             ],
+            "agenda": [
+                .english: "The agenda was updated for",
+                .german: "Neu ist die Tagesordnung für den",
+                .spanish: "Se ha actualizado el orden del día del",
+                .french: "L'ordre du jour a été mis à jour pour le",
+            ],
+            "minutes": [
+                .english: "The minutes were updated for",
+                .german: "Neu ist das Protokoll für den",
+                .spanish: "Se ha actualizado el acta del",
+                .french: "Le compte rendu a été mis à jour pour le",
+            ],
+            "files": [
+                .english: "The files were updated for",
+                .german: "Geändert wurden die Dateien für den",
+                .spanish: "Se han actualizado los archivos del",
+                .french: "Les fichiers ont été mis à jour pour le",
+            ],
+            "capacity": [
+                .english: "The number of places was updated for",
+                .german: "Neu ist die Zahl der Plätze für den",
+                .spanish: "Se ha actualizado el número de plazas del",
+                .french: "Le nombre de places a été mis à jour pour le",
+            ],
+            "details": [
+                .english: "Details were updated for",
+                .german: "Es gibt neue Angaben für den",
+                .spanish: "Se han actualizado los detalles del",
+                .french: "Des détails ont été mis à jour pour le",
+            ],
+            "answer": [
+                .english: "An organizer has entered your answer for",
+                .german: "Ein Veranstalter hat Ihre Antwort eingetragen für den",
+                .spanish: "La organización ha anotado su respuesta para el",
+                .french: "Un organisateur a saisi votre réponse pour le",
+            ],
         ]
     )
 
@@ -231,6 +267,62 @@ extension Notices {
                 "Plus de place : {meeting}",
                 "Votre agenda a accepté {meeting} le {start}, mais il ne reste plus de place.",
                 mail: "Si une place se libère, vous pouvez accepter ici :\n{link}"
+            ),
+        ]
+    )
+
+    static let meetingFeedback = Notice(
+        142,
+        "meeting-feedback",
+        .meetings,
+        [
+            .english: words(
+                "How was {meeting}{day}?",
+                "Please rate {meeting} of {start}. The organizers do not see your name.",
+                mail: "Give your feedback here:\n{link}"
+            ),
+            .german: words(
+                "Wie war {meeting}{day}?",
+                "Bitte bewerten Sie {meeting} vom {start}. Die Veranstalter sehen Ihren Namen nicht.",
+                mail: "Hier geht es zur Bewertung:\n{link}"
+            ),
+            .spanish: words(
+                "¿Qué le pareció {meeting}{day}?",
+                "Valore {meeting} del {start}. La organización no verá su nombre.",
+                mail: "Dé aquí su opinión:\n{link}"
+            ),
+            .french: words(
+                "Votre avis sur {meeting}{day}",
+                "Merci d'évaluer {meeting} du {start}. Les organisateurs ne voient pas votre nom.",
+                mail: "Donnez votre avis ici :\n{link}"
+            ),
+        ]
+    )
+
+    static let meetingMessage = Notice(
+        143,
+        "meeting-message",
+        .meetings,
+        [
+            .english: words(
+                "Message: {meeting}",
+                "An attendee has written about {meeting}.",
+                mail: "{details}\n\nSee all messages here:\n{link}"
+            ),
+            .german: words(
+                "Nachricht: {meeting}",
+                "Eine eingeladene Person hat zu {meeting} geschrieben.",
+                mail: "{details}\n\nAlle Nachrichten finden Sie hier:\n{link}"
+            ),
+            .spanish: words(
+                "Mensaje: {meeting}",
+                "Una persona invitada ha escrito sobre {meeting}.",
+                mail: "{details}\n\nVea aquí todos los mensajes:\n{link}"
+            ),
+            .french: words(
+                "Message : {meeting}",
+                "Une personne invitée a écrit au sujet de {meeting}.",
+                mail: "{details}\n\nTous les messages sont ici :\n{link}"
             ),
         ]
     )

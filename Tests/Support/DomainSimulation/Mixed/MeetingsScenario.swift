@@ -192,7 +192,10 @@ final class MeetingsScenario: Scenario {
         guard reminders == 1 || (reminders == 0 && !journal.isReminderDue) else {
             return "one start of meeting \(journal.reminding) has \(reminders) reminders"
         }
-        let changes = count("meeting-changed", of: meeting.id)
+        // A new capacity is announced too, but keeps the sequence.
+        let changes = notices.count {
+            $0.kind == "meeting-changed" && $0.subject.id == meeting.id.rawValue && !$0.text.contains("places")
+        }
         guard changes == meeting.sequence else {
             return
                 "meeting \(meeting.id) was moved \(meeting.sequence) times, and an attendee was notified \(changes) times"

@@ -1,0 +1,65 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// A user and the guest with their confirmed address are one attendee.
+///
+/// The match is made when the user reads, so an invitation to an address does not tell whether it has an account.
+/// Records are linked or merged only when that person accepts.
+extension RecordView {
+    func confirmedAddress(of id: UserID) async throws(TransactionError) -> FoldedAddress? {
+        try await user(id).flatMap { $0.isEmailConfirmed ? $0.address : nil }
+    }
+
+    /// Returns a user's invitation, by username or by address, unless it was withdrawn.
+    func invitation(of user: UserID, to id: MeetingID) async throws(TransactionError) -> MeetingAttendee? {
+        if let own = try await attendee(indexedAt: MeetingKeys.invitation(to: id, of: user)), !own.isRemoved {
+            return own
+        }
+        return try await twin(user: user, email: nil, in: id)
+    }
+
+    /// Returns the guest with a user's confirmed address, or the user with a guest's, if they are invited.
+    func twin(user: UserID?, email: String?, in id: MeetingID) async throws(TransactionError) -> MeetingAttendee? {
+        var key: DomainKey?
+        if let user {
+            key = try await confirmedAddress(of: user).map { MeetingKeys.guest($0.text, of: id) }
+        } else if let email {
+            key = try await userID(confirmed: FoldedAddress(email)).map { MeetingKeys.invitation(to: id, of: $0) }
+        }
+        guard let key, let found = try await attendee(indexedAt: key), !found.isRemoved else { return nil }
+        return found
+    }
+}
+
+extension Transaction {
+    /// Removes an attendee's second record, and gives them its place if it has one. Returns the stored record.
+    func mergeTwin(into old: MeetingAttendee) async throws -> MeetingAttendee {
+        guard level >= .meetingRevisions, let twin = try await twin(user: old.user, email: old.email, in: old.meeting)
+        else { return old }
+        var (kept, removed) = (old, twin)
+        (removed.isRemoved, removed.mergedInto) = (true, old.id)
+        if twin.answer == .accepted {
+            (kept.answer, kept.answeredSequence, kept.isEntered) = (.accepted, twin.answeredSequence, twin.isEntered)
+            removed.answer = old.answer
+            try await save(kept, replacing: old)
+        }
+        try await save(removed, replacing: twin)
+        try add(-1, to: MeetingKeys.count(removed.answer, of: old.meeting).bytes)
+        return kept
+    }
+
+    /// Gives a guest's invitation to a user, who keeps it when their address changes. Returns the stored record.
+    func claim(_ guest: MeetingAttendee, for user: UserID, in meeting: Meeting) async throws -> MeetingAttendee {
+        let key = MeetingKeys.invitation(to: meeting.id, of: user)
+        guard level >= .meetingRevisions, guest.user == nil, let oldKey = guest.indexKey,
+            try await get(key.bytes) == nil
+        else { return guest }
+        var claimed = guest
+        claimed.user = user
+        try await save(claimed, replacing: guest)
+        delete(oldKey)
+        put(MeetingIndexEntry(meeting, attendee: guest.id), at: key)
+        return claimed
+    }
+}

@@ -1,0 +1,135 @@
+internal import DomainAttachments
+package import DomainCalendar
+package import DomainCore
+package import KVStore
+
+/// Changes to an occurrence and all that follow it. The series ends before that occurrence, and a new meeting with the
+/// same attendees continues it, because one `UID` can have only one rule.
+extension Meetings {
+    /// Returns the meeting that has these occurrences afterwards: a new one, unless they are all or nothing changes.
+    ///
+    /// - Parameter edit: Gets the result of ``Meeting/details(from:)``.
+    /// - Throws: As ``change(_:seen:by:_:)``, and `upgrade-not-finished`.
+    package func change(
+        from local: LocalDateTime,
+        of id: MeetingID,
+        seen version: Timestamp,
+        by user: UserID,
+        _ edit: (inout MeetingDetails) -> Void
+    ) async throws -> MeetingView {
+        let numbers = try await services.ids.mint(2)
+        var later: Meeting?
+        var view = try await update(id, seen: version, by: user) { meeting, now, txn in
+            later = nil
+            try meeting.requireComing(from: local, at: now)
+            var details = meeting.details(from: local)
+            edit(&details)
+            if local == meeting.start { return try await apply(details, to: &meeting, by: user, at: now, in: txn) }
+            if details == meeting.details(from: local) { return nil }
+            try txn.level.requireMeetingRevisions()
+            details = try details.validated(at: txn.level)
+            var new = try meeting.continuation(MeetingID(numbers[0]), from: local, with: details, at: now)
+            try await carry(meeting.changes.filter { $0.occurrence >= local }, of: meeting, to: &new, at: now, in: txn)
+            try await txn.bindAttachments(new.attachments, to: AttachmentOwner(.meeting, new.id), by: user)
+            let copy = AttendeeCopyJob(from: id, to: new.id, since: local, by: user)
+            new.awaitsAttendees = try await copyPage(copy, to: new, number: numbers[1], in: txn)
+            try await txn.insert(new)
+            try await updateTimer(of: new, replacing: nil, at: now, in: txn)
+            later = new
+
+            meeting.changes.removeAll { $0.occurrence >= local }
+            (meeting.recurrence, meeting.next) = (meeting.rule(endingBefore: local), new.id)
+            meeting.sequence += 1
+            return .changed(occurrence: nil)
+        }
+        // One commit wrote both meetings, so they have the same version.
+        if let later { (view.meeting, view.attendee) = (later, nil) }
+        return view
+    }
+
+    /// Ends a series before an occurrence, or cancels it if that is its first.
+    ///
+    /// - Throws: As ``change(_:seen:by:_:)``.
+    package func cancel(
+        from local: LocalDateTime,
+        of id: MeetingID,
+        seen version: Timestamp,
+        by user: UserID
+    ) async throws -> MeetingView {
+        try await update(id, seen: version, by: user) { meeting, now, txn in
+            try meeting.requireComing(from: local, at: now)
+            if local == meeting.start {
+                try meeting.take(.cancel, at: now)
+                return .cancelled(occurrence: nil)
+            }
+            var details = meeting.details
+            details.recurrence = meeting.rule(endingBefore: local)
+            return try await apply(details, to: &meeting, by: user, at: now, in: txn)
+        }
+    }
+}
+
+extension Meeting {
+    /// Returns the details of the part that begins with an occurrence. Minutes and files stay with the earlier part.
+    package func details(from local: LocalDateTime) -> MeetingDetails {
+        var rest = details
+        if local == start { return rest }
+        (rest.start, rest.minutes, rest.attachments) = (local, nil, [])
+        if case .count(let count) = recurrence?.end { rest.recurrence?.end = .count(count - self.count(before: local)) }
+        return rest
+    }
+
+    fileprivate func rule(endingBefore local: LocalDateTime) -> RecurrenceRule? {
+        var rule = recurrence
+        if case .count = rule?.end {
+            rule?.end = .count(count(before: local))
+        } else {
+            rule?.end = .until(MeetingTimetable(self).zone.startOfDay(local.date).advanced(by: .seconds(-1)))
+        }
+        return rule
+    }
+
+    private func count(before local: LocalDateTime) -> Int {
+        MeetingTimetable(self).series.occurrences().prefix { $0.local < local }.count
+    }
+
+    // Inlined into an async function, several typed error paths crash the optimizer of Swift 6.3.1.
+    @inline(never)
+    fileprivate func requireComing(from local: LocalDateTime, at now: Instant) throws {
+        let timetable = MeetingTimetable(self)
+        guard timetable.occurrence(at: local) != nil else { throw DomainError.notFound }
+        try requireScheduled()
+        let starts = [local] + changes.filter { $0.occurrence >= local && !$0.isCancelled }.compactMap(\.start)
+        guard starts.allSatisfy({ timetable.zone.instant(of: $0) > now }) else {
+            throw DomainError(.conflict, DomainError.meetingBegun.code, "This date has begun. Choose a coming one.")
+        }
+    }
+
+    fileprivate func continuation(
+        _ id: MeetingID,
+        from local: LocalDateTime,
+        with details: MeetingDetails,
+        at now: Instant
+    ) throws(DomainError) -> Meeting {
+        guard !awaitsAttendees else { throw .meetingStep("Attendees are still being invited. Try again shortly.") }
+        guard details.capacity == nil else {
+            throw .invalid("/capacity", "not-with-recurrence", "must be absent when a series is changed")
+        }
+        var new = Meeting(
+            id: id,
+            organization: organization,
+            event: event,
+            creator: creator,
+            name: details.name,
+            start: details.start,
+            timeZone: details.timeZone,
+            createdAt: now
+        )
+        (new.details, new.previous, new.next, new.isHidden) = (details, self.id, next, isHidden)
+        // The copied answers refer to this meeting's sequences.
+        let keepsTimes =
+            details.hasSameSlots(as: self.details(from: local)) && details.durationMinutes == durationMinutes
+        (new.sequence, new.timeSequence) = (sequence + 1, keepsTimes ? timeSequence : sequence + 1)
+        return new
+    }
+}

@@ -1,0 +1,52 @@
+package import DomainAccounts
+internal import DomainCore
+internal import DomainNotifications
+internal import KVStore
+
+extension Meetings {
+    /// Returns the meeting that an admin was told about, by its id or by an invitation's token.
+    ///
+    /// - Throws: `forbidden`, `not-found`.
+    package func reported(_ reference: String, _ actor: Actor) async throws -> Meeting {
+        guard actor.isAdmin else { throw DomainError.forbidden }
+        guard let id = tokens.verify("rsvp", reference)?.first.map({ MeetingID($0) }) ?? MeetingID(reference) else {
+            throw DomainError.notFound
+        }
+        return try await services.database.snapshot().meeting(id).record
+    }
+
+    /// Hides a meeting from its attendees, or shows it again. Idempotent.
+    ///
+    /// - Throws: `forbidden`, `not-found`, `upgrade-not-finished`.
+    package func setHidden(_ isHidden: Bool, _ id: MeetingID, _ actor: Actor) async throws {
+        guard actor.isAdmin else { throw DomainError.forbidden }
+        try services.database.level.requireMeetingRevisions()
+        _ = try await services.database.transact { txn in
+            let old = try await txn.meeting(id).record
+            var meeting = old
+            meeting.isHidden = isHidden
+            if meeting != old { try await txn.save(meeting, replacing: old) }
+        }
+    }
+}
+
+extension RecordView {
+    /// Returns whether attendees can neither read a meeting nor get mail about it, apart from its cancellation.
+    func isWithheld(_ meeting: Meeting) async throws(TransactionError) -> Bool {
+        if meeting.isHidden { return true }
+        return try await isSuspended(meeting.organization)
+    }
+
+    /// Also for a guest whose address a blocked user has confirmed.
+    func isBlocked(attendee: MeetingAttendee) async throws(TransactionError) -> Bool {
+        var user = attendee.user
+        if user == nil, let email = attendee.email { user = try await userID(confirmed: FoldedAddress(email)) }
+        guard let user else { return false }
+        return try await isBlocked(user)
+    }
+
+    func moderatorsView(of id: MeetingID, at now: Instant) async throws -> MeetingView {
+        let stored = try await meeting(id)
+        return MeetingView(meeting: stored.record, version: stored.version, role: .staff, attendee: nil, now: now)
+    }
+}

@@ -1,0 +1,13 @@
+package import DomainAccounts
+package import DomainCore
+
+extension MeetingsCapability: RightsProvider {
+    package static let grants = [
+        Grant("meeting-notices", endsWith: [.block, .hiding], jobs: [MeetingNoticeJob.kind]),
+        Grant("meeting-links", endsWith: [.block, .hiding]), Grant("calendar-feeds", endsWith: [.block, .hiding]),
+        Grant("meeting-answer-notices", endsWith: [.removal], jobs: [MeetingFact.kind]),
+    ]
+
+    /// These reach people only through a ``MeetingNoticeJob``.
+    package static let unconditionalJobs = [MeetingTimer.kind, MeetingFanOut.kind, AttendeeCopyJob.kind]
+}

@@ -1,0 +1,160 @@
+import Domain
+import HTTPTypes
+import KVStore
+import Testing
+
+@testable import APIKit
+@testable import APIRoutes
+
+/// What attendees and organizers learn from each other. The model's clock starts on Sunday, 15 June 2025.
+@Suite struct MeetingCorrespondenceTests {
+    private static let guest = InvitationSite.guest
+
+    @Test func aWrittenReplyReachesTheOrganizerOnce() async throws {
+        try await InvitationSite.test { world in
+            let invitation = try await world.newest("invited")
+            let address = try #require(invitation.text.firstMatch(of: #/Reply-To: <([^>]+)>/#)).1
+            let token = invitation.token(after: "/rsvps/")
+            let mail = "From: gus@home.example\r\nTo: \(address)\r\n\r\nIs there parking?\r\n> /rsvps/\(token)\r\n"
+            for body in [mail, mail, "Auto-Submitted: auto-replied\r\n" + mail + "Away"] {
+                let time = WallClock.now() / 1_000 + 290
+                let signature = BodySignature.value(for: Array(body.utf8), secret: TestServer.inboundSecret, at: time)
+                let headers: HTTPFields = [
+                    .authorization: "", .contentType: "message/rfc822", .galaSignature: signature,
+                ]
+                #expect(
+                    try await world.client.send(.post, "/v1/inbound", headers, body: body).text
+                        == #"{"result":"ignored"}"#
+                )
+            }
+            #expect(try await world.items("messages").map { $0["from"].string } == ["gus@home.example"])
+            let relayed = try await world.newest("message", to: "olga@example.org").text
+            #expect(relayed.contains("> Is there parking?") && relayed.contains("Reply-To: <gus@home.example>"))
+            let page = try await world.browser().open(world.page + "/messages").text
+            #expect(page.contains("Is there parking?") && !(page + relayed).contains(token))
+            #expect(try await world.client.send(.get, world.path + "/messages", as: world.ada).status == 404)
+        }
+    }
+
+    @Test func repliesGoToTheContactAddressIfThereIsOne() async throws {
+        try await InvitationSite.test { world in
+            let club = try await world.client.post("/v1/organizations", strings: ["name": "Club"], as: world.olga)
+            let id = try #require(club.json["id"].string)
+            _ = try await world.client.send(
+                .put,
+                "/v1/organizations/\(id)/profile",
+                as: world.olga,
+                body: CharityWorld.profile
+            )
+            try await world.another(#", "organizationId": "\#(id)""#).invite(#"{"email": "jo@example.org"}"#)
+            #expect(
+                try await world.newest("invited", to: "jo@example.org").text.contains("Reply-To: <help@river.example>")
+            )
+        }
+    }
+
+    @Test func notesWithAnswersReachTheOrganizer() async throws {
+        try await InvitationSite.test { world in
+            try await world.reply("DECLINED", to: world.newest("invited"), more: #"COMMENT;LANGUAGE=en:Sorry\, away\n"#)
+            let ada = try await world.browser(of: world.ada)
+            _ = try await ada.send(ada.open(world.page).form(), ["answer": "maybe", "note": "If I can"])
+            #expect(try await world.items("messages").map { $0["text"].string } == ["If I can", "Sorry, away"])
+            #expect(try await world.notices("message", of: world.olga).count == 2)
+        }
+    }
+
+    @Test func everyVisibleChangeIsAnnounced() async throws {
+        try await InvitationSite.test { world in
+            let upload: HTTPFields = [.authorization: world.olga.authorization, .contentType: "text/plain"]
+            let file = try await world.client.send(.post, "/v1/attachments?name=plan.txt", upload, body: "The plan")
+            let changes = [
+                (#""minutes": "Agreed""#, "minutes were"), (#""capacity": 5"#, "places was"),
+                (#""attachmentIds": ["\#(file.json["id"].string ?? "")"]"#, "files were"),
+                (#""agenda": "Budget""#, "agenda was"),
+            ]
+            for (member, words) in changes {
+                for _ in 1...2 { try await world.change("{\(member)}") }
+                #expect(try await world.newest("changed").text.contains(words + " updated"))
+            }
+            #expect(try await world.newest("changed").calendar.line("DESCRIPTION") == "DESCRIPTION:Budget")
+            #expect(try await world.notices("changed", of: world.ada).count == changes.count)
+        }
+    }
+
+    @Test func thoseWhoAcceptedAreAskedForFeedback() async throws {
+        try await InvitationSite.test { first in
+            let world = try await first.another(start: "2025-06-15T00:00", #", "durationMinutes": 1440"#)
+            try await world.invite(#"{"username": "ada"}, {"email": "jo@example.org"}, {"email": "kim@example.org"}"#)
+            try await world.reply("ACCEPTED", to: world.newest("invited", to: "jo@example.org"))
+            try await world.answer("accepted", as: world.ada)
+            _ = try await world.client.send(.put, world.path + "/feedback", as: world.ada, body: #"{"rating": 5}"#)
+            for _ in 1...2 { try await world.site.advance(seconds: 86_400) }
+            for (name, count) in [("jo", 1), ("kim", 0), ("ada", 0)] {
+                #expect(try await world.site.mails(to: name + "@example.org", "meeting-feedback").count == count)
+            }
+            let link = try #require(
+                try await world.newest("feedback", to: "jo@example.org").text.firstMatch(of: #//rsvps/\S+/#)
+            )
+            #expect(try await Browser(world.client.client).open(String(link.0)).text.contains("How was it?"))
+        }
+    }
+
+    @Test func aCancellationGivesItsReason() async throws {
+        try await InvitationSite.test(#", "recurrence": "FREQ=WEEKLY""#) { world in
+            let olga = try await world.browser()
+            let editor = try await olga.open(world.page + "/dates/2090-01-09T10:00/edit").form()
+            #expect(try await olga.send(editor, ["step": "cancel", "reason": "Snow"]).text.contains("Cancelled Snow"))
+            #expect(try await world.newest("cancelled").text.contains("> Snow"))
+            let keyed: HTTPFields = [.authorization: world.olga.authorization, .idempotencyKey: "k"]
+            func cancel(_ reason: String) async throws -> APIResponse {
+                try await world.client.send(.post, world.path + "/cancel", keyed, body: #"{"reason": "\#(reason)"}"#)
+            }
+            #expect(try await cancel("No hall").json["cancelReason"].string == "No hall")
+            #expect(try await cancel("Another").code == "idempotency-key-reused")
+            #expect(try await world.newest("cancelled").text.contains("> No hall"))
+        }
+    }
+
+    @Test func anOrganizerEntersAnAnswer() async throws {
+        try await InvitationSite.test(#", "capacity": 1"#) { world in
+            let (olga, ids) = (
+                try await world.browser(), try await world.items("attendees").compactMap { $0["id"].string }
+            )
+            let form = try await olga.open(world.page + "/attendees/\(ids[2])/answer").form()
+            #expect(try await olga.send(form, ["answer": "accepted"]).text.contains("Entered by an organizer"))
+            #expect(try await world.newest("changed").text.contains("entered your answer"))
+            let (path, accept) = (world.path + "/attendees/\(ids[0])/rsvp", #"{"answer": "accepted"}"#)
+            #expect(try await world.client.send(.put, path, as: world.olga, body: accept).code == "full")
+            #expect(try await world.client.send(.put, path, as: world.ada, body: accept).status == 403)
+        }
+    }
+
+    @Test func calendarsFollowAChangeOfThisAndFollowingDates() async throws {
+        try await InvitationSite.test(#", "recurrence": "FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=6""#) { world in
+            let (olga, invitation) = (try await world.browser(), try await world.newest("invited"))
+            let form = try await olga.open(world.page + "/dates/2090-01-16T10:00/following").form()
+            for _ in 1...2 {
+                #expect(try await olga.send(form, ["start": "2090-01-16T10:30"]).text.contains("Earlier dates"))
+            }
+            #expect(try await world.newest("changed").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=1"))
+            #expect(try await world.newest("invited").calendar.all.contains("RRULE:FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=5"))
+            let earlier = try await Browser(world.client.client).open("/rsvps/" + invitation.token(after: "/rsvps/"))
+            #expect(try await earlier.html.contains(world.link().dropFirst("/v1".count)))
+
+            var id = try await world.client.send(.get, world.path, as: world.olga).json["nextId"].string ?? ""
+            var tag = try await world.client.send(.get, "/v1/meetings/" + id, as: world.olga).headers[.eTag]
+            func following(_ day: String) -> String { "/v1/meetings/\(id)/occurrences/2090-\(day)T10:30/following" }
+            let third = try await world.client.send(
+                .patch,
+                following("02-06"),
+                as: world.olga,
+                ifMatch: tag,
+                body: #"{"location": "Hall"}"#
+            )
+            #expect(third.json["previousId"].string == id)
+            (id, tag) = (third.json["id"].string ?? "", third.headers[.eTag])
+            let ended = try await world.client.send(.delete, following("03-06"), as: world.olga, ifMatch: tag)
+            #expect(ended.json["recurrence"].string == "FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=2")
+        }
+    }
+}

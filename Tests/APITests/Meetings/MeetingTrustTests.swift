@@ -1,0 +1,167 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import APIRoutes
+
+/// Consent, identity, ended rights, quotas and erasure in meetings. Every user's real name is "Buy now".
+@Suite struct MeetingTrustTests {
+    private static let guest = InvitationSite.guest
+    private static let accept = #"{"answer": "accepted"}"#
+
+    private static func indexAddresses(_ world: InvitationSite) async throws {
+        let database = world.site.server.platform.services.database
+        try await Backfills(database, capabilities: [MeetingsCapability.self]).complete()
+    }
+
+    @Test func aNameIsShownOnlyAfterItsUserAccepts() async throws {
+        try await InvitationSite.test { world in
+            let invited = try await world.items("attendees")[0]
+            #expect(invited["name"].string == "ada")
+            try await world.answer("rejected", as: world.ada)
+            #expect(try await world.notices("answered", of: world.olga) == ["ada has declined: Board"])
+            let path = world.path + "/attendees/\(invited["id"].string ?? "")/rsvp"
+            #expect(
+                try await world.client.send(.put, path, as: world.olga, body: Self.accept).json["name"].string == "ada"
+            )
+            try await world.answer("accepted", as: world.ada)
+            #expect(try await world.items("attendees")[0]["name"].string == "Buy now")
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func aUserAndTheirConfirmedAddressTakeOnePlace(acceptsFirst: Bool) async throws {
+        try await InvitationSite.test { first in
+            try await Self.indexAddresses(first)
+            try await first.confirmAddress(of: first.ada)
+            let world = try await first.another(#", "capacity": 1"#)
+            try await world.invite(#"{"email": "Ada@example.org"}"#)
+            #expect(try await world.client.send(.get, world.path, as: world.ada).status == 200)
+            #expect(try await world.client.send(.get, "/v1/meetings", as: world.ada).json["items"].array?.count == 2)
+            #expect(try await world.items("attendees")[0]["userId"].string == nil)
+            let link = try await world.link(of: "Ada@example.org")
+            if acceptsFirst { _ = try await world.client.send(.put, link, body: Self.accept) }
+            try await world.invite(#"{"username": "ada"}"#)
+            #expect(try await world.answer("accepted", as: world.ada).status == 200)
+            #expect(try await world.client.send(.put, link, body: Self.accept).status == 200)
+            try await world.invite(#"{"username": "ada"}, {"email": "ada@example.org"}"#)
+            #expect(try await world.items("attendees").map { $0["answer"].string } == ["accepted"])
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func invitationsToAConfirmedAddressAreExportedAndErased(isClaimed: Bool) async throws {
+        try await InvitationSite.test { world in
+            try await world.reply("ACCEPTED", to: world.newest("invited"), more: "COMMENT:With my dog")
+            try await Self.indexAddresses(world)
+            let gus = try await world.client.signedUp("gus", email: Self.guest)
+            #expect(try await world.client.send(.get, world.path, as: gus).status == 404)
+            try await world.confirmAddress(of: gus)
+            if isClaimed { #expect(try await world.answer("accepted", as: gus).json["userId"].string == gus.id) }
+            #expect(try await world.client.send(.get, "/v1/users/me/export", as: gus).text.contains("With my dog"))
+            _ = try await world.client.send(.delete, "/v1/users/me", as: gus, body: #"{"password": "password of gus"}"#)
+            #expect(try await world.notices("answered", of: world.olga) == ["[deleted] has accepted: Board"])
+            for text in [Self.guest, "With my dog"] {
+                let rows = world.site.server.backend.contents.filter { row in
+                    guard case .bytes(let bytes) = row.entry.content else { return false }
+                    return (row.key + bytes).firstRange(of: Array(text.utf8)) != nil
+                }
+                #expect(rows.map(\.key) == [], "\(text)")
+            }
+        }
+    }
+
+    /// Grant `meeting-notices` ends with: block, hiding.
+    /// Grant `meeting-links` ends with: block, hiding.
+    /// Grant `calendar-feeds` ends with: block, hiding.
+    @Test(arguments: ["block", "hide"])
+    func aWithheldMeetingSendsOnlyItsCancellation(step: String) async throws {
+        try await InvitationSite.test { first in
+            let world = try await first.another(start: "2025-06-20T10:00", #", "agenda": "Cheap pills""#)
+            try await world.invite(#"{"username": "ada"}, {"email": "jo@example.org"}"#)
+            let link = try await world.link(of: "jo@example.org")
+            let url = try await world.client.send(.post, "/v1/users/me/calendar", as: world.ada).json["url"].string
+            let subject = step == "block" ? "/v1/users/" + world.olga.id : world.path
+            #expect(try await world.client.send(.post, subject + "/" + step).status == 204)
+            for path in [link, link + "/calendar.ics", world.path] {
+                #expect(try await world.client.send(.get, path, as: world.ada).status == 404)
+            }
+            let feed = try await world.client.send(.get, CalendarFeedTests.path(of: url))
+            #expect(feed.status == 200 && !feed.text.contains("Outing"))
+            try await world.site.advance(seconds: 4 * 86_400)
+            let admin: HTTPFields = [.authorization: "Bearer " + (try await world.site.server.adminToken())]
+            #expect(
+                try await world.client.send(.post, world.path + "/cancel", admin).json["status"].string == "cancelled"
+            )
+            let mails = try await world.site.mails(to: "jo@example.org")
+            #expect(mails.map(\.kind) == ["meeting-invited", "meeting-cancelled"])
+            #expect(mails.map { $0.calendar.all.contains("DESCRIPTION:Cheap pills") } == [true, false])
+        }
+    }
+
+    @Test func aBlockedUserCannotAnswerByLinkOrMail() async throws {
+        try await InvitationSite.test { world in
+            let address = InvitationSite.adasAddress
+            let (link, mail) = (try await world.link(of: address), try await world.newest("invited", to: address))
+            #expect(try await world.client.send(.post, "/v1/users/\(world.ada.id)/block").status == 204)
+            #expect(try await world.client.send(.put, link, body: Self.accept).status == 404)
+            try await world.reply("ACCEPTED", to: mail)
+            #expect(try await world.items("attendees")[0]["answer"].string == "invited")
+        }
+    }
+
+    @Test func anAdminModeratesAMeetingFromItsLink() async throws {
+        try await InvitationSite.test { world in
+            _ = try await world.client.send(.put, "/v1/users/\(world.ada.id)/roles", body: #"{"roles": ["admin"]}"#)
+            let (admin, link) = (try await world.browser(of: world.ada), try await world.link())
+            for (step, status, words) in [
+                ("hide", 404, "Hidden by an admin"), ("show", 200, "Hide it"), ("cancel", 200, "Cancelled"),
+            ] {
+                let form = try await admin.open("/console/meetings?q=" + link).form("/console" + world.page)
+                #expect(try await admin.send(form, ["step": step]).text.contains(words))
+                #expect(try await world.client.send(.get, link).status == status)
+            }
+            #expect(try await admin.open("/console/meetings?q=nothing").text.contains("No meeting matches"))
+        }
+    }
+
+    /// Grant `meeting-answer-notices` ends with: removal.
+    @Test func messagesForARemovedCreatorGoToAnOwner() async throws {
+        try await InvitationSite.test { world in
+            let club = try await world.client.post("/v1/organizations", strings: ["name": "Club"], as: world.ada)
+            let id = try #require(club.json["id"].string)
+            let member = "/v1/organizations/\(id)/members/\(world.olga.id)"
+            _ = try await world.client.send(.put, member, as: world.ada, body: #"{"role": "manager"}"#)
+            try await world.another(#", "organizationId": "\#(id)""#).invite(#"{"email": "jo@example.org"}"#)
+            let invitation = try await world.newest("invited", to: "jo@example.org")
+            #expect(try await world.client.send(.delete, member, as: world.ada).status == 204)
+            try await world.reply("ACCEPTED", to: invitation, more: "COMMENT:Gladly")
+            for kind in ["answered", "message"] { #expect(try await world.notices(kind, of: world.olga) == []) }
+            #expect(try await world.notices("message", of: world.ada) == ["Message: Outing"])
+            #expect(try await !world.client.send(.get, "/v1/users/me/export", as: world.olga).text.contains("Outing"))
+        }
+    }
+
+    @Test func filesOfAllMeetingsShareTheirUploadersQuota() async throws {
+        try await InvitationSite.test { world in
+            world.site.server.platform.registry[ClusterSettings.self].set(.confirmedStorageQuota, to: 1)
+            func upload() async throws -> APIResponse {
+                let headers: HTTPFields = [.authorization: world.olga.authorization, .contentType: "text/plain"]
+                return try await world.client.send(
+                    .post,
+                    "/v1/attachments?name=a.txt",
+                    headers,
+                    body: String(repeating: "a", count: 600_000)
+                )
+            }
+            let id = try #require(try await upload().json["id"].string)
+            try await world.change(#"{"attachmentIds": ["\#(id)"]}"#)
+            #expect(try await upload().code == "storage-quota-exceeded")
+            try await world.change(#"{"attachmentIds": []}"#)
+            try await world.site.advance(seconds: 1)
+            #expect(try await upload().status == 201)
+        }
+    }
+}

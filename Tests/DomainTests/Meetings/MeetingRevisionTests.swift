@@ -1,0 +1,181 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainMeetings
+
+/// Moving, splitting and correcting meetings.
+@Suite struct MeetingRevisionTests {
+    private typealias World = MeetingWorld
+
+    private static func split(
+        _ id: MeetingID,
+        at time: String,
+        _ world: World,
+        _ edit: (inout MeetingDetails) -> Void
+    ) async throws -> MeetingView {
+        try await world.meetings.change(
+            from: World.local(time),
+            of: id,
+            seen: world.view(id).version,
+            by: world.ada,
+            edit
+        )
+    }
+
+    private static func agenda(on time: String, of id: MeetingID, _ world: World) async throws -> String? {
+        try await world.meetings.occurrence(World.local(time), as: .user(world.ada, of: id)).occurrence.agenda
+    }
+
+    @Test func datesKeepTheirChangesWhenASeriesMoves() async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-03-02T18:00", "FREQ=WEEKLY;COUNT=3")
+            try await world.invite(["berta"], to: id)
+            try await world.change("2027-03-09T18:00", of: id) { $0.isCancelled = true }
+            try await world.change("2027-03-16T18:00", of: id) { $0.agenda = "Budget" }
+            try await world.answer(.rejected, id, as: world.berta, on: "2027-03-16T18:00")
+            try await world.change(id) { $0.start = World.local("2027-03-02T18:30") }
+            #expect(try await world.starts(of: id) == ["03-02T17:30", "03-09T17:30x", "03-16T17:30"])
+            #expect(try await Self.agenda(on: "2027-03-16T18:30", of: id, world) == "Budget")
+            #expect(try await world.attendees(of: id)[0].answer(for: World.local("2027-03-16T18:30")) == .rejected)
+            #expect(try await world.change(id) { $0.start = World.local("2027-03-03T18:30") }.changes == [])
+        }
+    }
+
+    @Test(arguments: ["COUNT=4", "UNTIL=20270324"])
+    func aRunningSeriesMovesFromOneDateOn(end: String) async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-03-02T18:00", "FREQ=WEEKLY;" + end)
+            let ids = try await world.invite(["berta", "gus@example.org", "carl"], to: id)
+            try await world.meetings.remove(ids[2], from: id, by: world.ada)
+            try await world.answer(.accepted, id, as: world.berta)
+            try await world.change("2027-03-16T18:00", of: id) { $0.isCancelled = true }
+            try await world.change("2027-03-23T18:00", of: id) { $0.agenda = "Budget" }
+            try await world.advance(to: "2027-03-03T00:00")
+            _ = try await world.facts()
+            let past = try await world.refusal {
+                try await Self.split(id, at: "2027-03-02T18:00", world) { $0.name = "Late" }
+            }
+            #expect(past == "already-begun")
+            #expect(try await Self.split(id, at: "2027-03-09T18:00", world) { _ in }.meeting.id == id)
+
+            let view = try await Self.split(id, at: "2027-03-09T18:00", world) {
+                $0.start = World.local("2027-03-09T18:30")
+            }
+            let later = view.meeting
+            #expect(try await world.view(later.id).version == view.version)
+            #expect(try await world.starts(of: id) == ["03-02T17:00"])
+            #expect(try await world.starts(of: later.id) == ["03-09T17:30", "03-16T17:30x", "03-23T17:30"])
+            #expect(try await Self.agenda(on: "2027-03-23T18:30", of: later.id, world) == "Budget")
+            let attendees = try await world.attendees(of: later.id)
+            #expect(attendees.map(\.answer) == [.accepted, .invited] && attendees[0].isOutdated(in: later))
+            #expect(try await world.facts() == [.invited([ids[0], ids[1]]), .changed(occurrence: nil)])
+            #expect(try await world.view(id).meeting.next == later.id && later.previous == id)
+        }
+    }
+
+    @Test func aJobBringsTheAttendeesOfALargeSeries() async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-03-02T18:00", "FREQ=WEEKLY")
+            let ids = try await world.invite((1...90).map { "g\($0)@example.org" } + ["berta"], to: id)
+            try await world.answer(.accepted, id, as: world.berta)
+            let later = try await Self.split(id, at: "2027-03-09T18:00", world) { $0.location = "Hall" }.meeting
+            func splitAgain() async throws -> String? {
+                try await world.refusal {
+                    try await Self.split(later.id, at: "2027-03-16T18:00", world) { $0.location = "Annex" }
+                }
+            }
+            #expect(try await splitAgain() == "illegal-transition")
+            _ = try await world.facts()
+            let attendees = try await world.attendees(of: later.id)
+            #expect(attendees.map(\.id) == ids && !attendees.contains { $0.isOutdated(in: later) })
+            #expect(try await splitAgain() == nil)
+        }
+    }
+
+    @Test func restoringTheLastDateReopensASeries() async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-03-02T18:00", "FREQ=MONTHLY;COUNT=2")
+            try await world.advance(to: "2027-03-03T00:00")
+            try await world.change("2027-04-02T18:00", of: id) { $0.isCancelled = true }
+            try await world.advance(to: "2027-03-03T00:01")
+            #expect(try await world.view(id).meeting.status == .ended)
+            #expect(try await world.change("2027-04-02T18:00", of: id) { $0.isCancelled = false }.status == .scheduled)
+            for time in ["2027-04-03T00:00", "2027-04-04T00:00"] { try await world.advance(to: time) }
+            #expect(try await world.view(id).meeting.status == .ended)
+        }
+    }
+
+    @Test(arguments: [nil, "FREQ=WEEKLY"])
+    func aMistypedYearCanBeCorrected(rule: String?) async throws {
+        try await World.run { world in
+            let id = try await world.create("2026-03-12T10:00", rule)
+            for (year, now) in [(2027, "2027-03-01T00:05"), (2025, "2027-03-08T00:00"), (2027, "2027-03-08T00:05")] {
+                try await world.advance(to: now)
+                #expect(
+                    try await world.change(id) { $0.start = World.local("\(year)-03-12T10:00") }.status == .scheduled
+                )
+            }
+            try await world.advance(to: "2027-03-13T00:00")
+            let held = try await world.refusal {
+                try await world.change(id) { $0.start = World.local("2028-03-12T10:00") }
+            }
+            #expect(held == (rule == nil ? "illegal-transition" : "already-begun"))
+        }
+    }
+
+    @Test func eachOccurrenceThatWasHeldAsksForFeedbackOnce() async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-02-28T10:00", "FREQ=DAILY") { $0.reminderMinutes = nil }
+            try await world.change("2027-03-02T10:00", of: id) { $0.isCancelled = true }
+            _ = try await world.facts()
+            for time in ["01T09:59", "01T10:00", "01T11:00", "02T11:00", "03T11:00"] {
+                try await world.advance(to: "2027-03-" + time)
+            }
+            #expect(
+                try await world.facts()
+                    == ["01", "03"].map { .feedbackDue(occurrence: World.local("2027-03-\($0)T10:00")) }
+            )
+        }
+    }
+
+    /// Rewriting the stored zone has the effect of new rules: the same local time is an hour earlier or later.
+    @Test func newZoneRulesNeitherSkipNorRepeatAReminder() async throws {
+        try await World.run { world in
+            let id = try await world.create("2027-03-09T10:00") { $0.reminderMinutes = 15 }
+            func useRules(of zone: String) async throws {
+                var meeting = try await world.view(id).meeting
+                meeting.timeZone = zone
+                world.model.damage(MeetingKeys.meeting(id).bytes, .bytes(meeting.encoded))
+            }
+            try await useRules(of: "Europe/Athens")
+            for time in ["06:45", "07:45"] { try await world.advance(to: "2027-03-09T" + time) }
+            #expect(try await world.facts() == [.reminder(occurrence: World.local("2027-03-09T10:00"))])
+            try await useRules(of: "Europe/Berlin")
+            try await world.change(id) { $0.reminderMinutes = 20 }
+            try await world.advance(to: "2027-03-09T08:50")
+            #expect(try await world.facts() == [])
+        }
+    }
+
+    @Test func newFormatsWaitForTheUpgrade() async throws {
+        try await World.run { world in
+            world.model.level = .realMoney
+            let id = try await world.create("2027-03-02T18:00", "FREQ=WEEKLY;WKST=SU") { $0.reminderMinutes = nil }
+            let refusals = [
+                try await world.refusal { try await world.create("2027-03-02T18:00", "FREQ=MONTHLY;BYDAY=1TU,3TU") },
+                try await world.refusal { try await Self.split(id, at: "2027-03-09T18:00", world) { $0.name = "New" } },
+                try await world.refusal {
+                    try await world.change("2027-03-09T18:00", of: id) {
+                        ($0.isCancelled, $0.cancelReason) = (true, "Snow")
+                    }
+                },
+            ]
+            #expect(refusals.allSatisfy { $0 == "upgrade-not-finished" })
+            try await world.change(id) { $0.agenda = "Budget" }
+            try await world.advance(to: "2027-03-03T00:00")
+            #expect(try await world.facts() == [.changed(occurrence: nil)])
+        }
+    }
+}
