@@ -31,7 +31,7 @@ extension Table {
 
 extension AccountsCapability {
     package static let tables: [any DeclaredTables] = [
-        User.table, Membership.table, UserBlock.table, HiddenOrganization.table,
+        User.table, Membership.table, UserBlock.table, PrivateProfiles.table, HiddenOrganization.table,
         StorageCharge.files, StorageCharge.sums,
         TableDeclaration(
             .credentials,

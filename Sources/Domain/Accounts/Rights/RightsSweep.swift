@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+package import KVStore
 
 /// Whose rights an admin has ended or restored.
 package enum RightsHolder: Hashable, Sendable {
@@ -95,7 +95,7 @@ struct RightsChanged: Job {
 
 extension Transaction {
     /// Starts the sweeps after the commit. Below their feature level, only the checks at each use apply.
-    func sweepRights(of holder: RightsHolder, at now: Instant) async throws(TransactionError) {
+    package func sweepRights(of holder: RightsHolder, at now: Instant) async throws(TransactionError) {
         guard level >= .endedRights else { return }
         let job = RightsChanged(holder, revision: try await startTimestamp().rawValue)
         try schedule(job, at: job.home, due: now)
