@@ -70,6 +70,8 @@ class Cluster(donations.GivingGala):
         addresses = {str(other): f"127.0.0.1:{self.first_port + 10 + other}" for other in peers.NODES}
         configuration["cluster"]["peers"] = addresses
         configuration["node"]["listen"] = addresses[str(node)]
+        # A million rows exceed the quota of a new account.
+        configuration["quotas"] = {"unconfirmedStorageMiB": 100_000}
         return configuration
 
     def event(self, number: int, token: str) -> str:

@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCalendar
+package import DomainCalendar
 package import DomainCore
 package import KVStore
 
@@ -10,10 +10,10 @@ package struct QueryScope: Hashable, Sendable {
     package var from: Instant?
     /// The value of `:to`, or nil for the end of time.
     package var to: Instant?
-    /// The IANA name of the zone of local times.
-    package var timeZone: String
+    /// The IANA name of the zone of local times, or nil for the organization's.
+    package var timeZone: String?
 
-    package init(organization: OrganizationID, from: Instant? = nil, to: Instant? = nil, timeZone: String = "UTC") {
+    package init(organization: OrganizationID, from: Instant? = nil, to: Instant? = nil, timeZone: String? = "UTC") {
         self.organization = organization
         self.from = from
         self.to = to
@@ -27,10 +27,11 @@ package struct QueryResult: Sendable {
     package let at: Timestamp
     package let columns: [QueryColumn]
     package let rows: [[QueryValue]]
+    package let warnings: [QueryWarning]
     package let formatter: QueryFormatter
 
     package func encoded(as format: QueryEncoder.Format) -> [UInt8] {
-        let encoder = QueryEncoder(format, columns: columns, at: at, formatter: formatter)
+        let encoder = QueryEncoder(format, columns: columns, warnings: warnings, at: at, formatter: formatter)
         return encoder.header() + encoder.encode(rows, after: 0) + encoder.footer()
     }
 }
@@ -49,7 +50,8 @@ package struct Queries: Sendable {
         self.organizers = organizers
     }
 
-    /// Starts or resumes a run. The caller must have checked who may read the organization's data.
+    /// Starts or resumes a run. The caller must have checked who may read the organization's data, and the scope
+    /// must name a time zone.
     ///
     /// - Throws: `invalid` for an unknown time zone, or a period that ends before it begins.
     package func start(
@@ -59,7 +61,7 @@ package struct Queries: Sendable {
         limits: QueryLimits,
         after cursor: QueryCursor? = nil
     ) throws(DomainError) -> QueryRun {
-        guard let zone = NamedTimeZone(scope.timeZone) else {
+        guard let zone = scope.timeZone.flatMap({ NamedTimeZone($0) }) else {
             throw .invalid("/timeZone", "unknown-time-zone", "must be a name of the IANA time zone database")
         }
         if let from = scope.from, let to = scope.to, to < from {
@@ -88,12 +90,28 @@ package struct Queries: Sendable {
         guard try await organizers.mayOrganize(user, for: scope.organization, in: snapshot) else {
             throw DomainError.forbidden
         }
+        var scope = scope
+        if scope.timeZone == nil { scope.timeZone = try await snapshot.reportingZone(of: scope.organization).name }
         var run = try start(plan, scope, in: snapshot, limits: .interactive)
         var rows: [[QueryValue]] = []
         while let batch = try await run.next() {
             rows += batch.rows
             guard batch.isLast || services.now < deadline else { throw QueryLimitError.tooSlow }
         }
-        return QueryResult(at: snapshot.timestamp, columns: plan.columns, rows: rows, formatter: run.formatter)
+        return QueryResult(
+            at: snapshot.timestamp,
+            columns: plan.columns,
+            rows: rows,
+            warnings: plan.warnings(from: scope.from, to: scope.to),
+            formatter: run.formatter
+        )
+    }
+}
+
+extension RecordView {
+    /// Returns the default time zone of an organization's queries and reports: that of its profile, or else UTC.
+    package func reportingZone(of organization: OrganizationID) async throws(TransactionError) -> NamedTimeZone {
+        let profile = try await record(OrganizationProfile.self, at: OrganizationProfile.key(organization))
+        return NamedTimeZone(storedOrUTC: profile?.record.timeZone)
     }
 }

@@ -38,7 +38,7 @@ package enum QueryLimitError: String, Error, Hashable, Sendable, CaseIterable {
         case .tooManyRows: "The result has too many rows. Choose a shorter period, or add “where” or “limit”."
         case .tooManyGroups: "There are too many rows to sort, or too many groups. Narrow the query with “where”."
         case .tooSlow: "The query took too long."
-        case .sumTooLarge: "A sum does not fit into 64 bits. Group by more columns."
+        case .sumTooLarge: "A sum or product does not fit into 64 bits. Group by more columns, or use smaller factors."
         }
     }
 }

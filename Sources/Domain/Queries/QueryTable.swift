@@ -38,7 +38,8 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
             return [(.id, "The ticket's id"), (.at, "When it was sold")] + event + [
                 currency, (.amount, "The price paid"), returned, (.type, "The name of the ticket type"),
                 (.status, "valid, used, refunded, cancelled or suspended"),
-                (.holder, "The holder's name; null if deleted"), (.usedAt, "When it was checked in"),
+                (.holder, "The holder's name; null until they accept a ticket that was given to them, and if deleted"),
+                (.usedAt, "When it was checked in"),
                 (.gate, "Where it was checked in"),
             ]
         case .refunds:
@@ -55,6 +56,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
             return [(.id, "The attendee's id"), (.at, "When they answered, or else were invited")] + event + [
                 (.meetingId, "The meeting's id"), (.meeting, "The meeting's name"),
                 (.answer, "invited, accepted, rejected or maybe"),
+                (.attendee, "The attendee's name; null for a user who has not accepted, and if deleted"),
             ]
         case .orders:
             return [(.id, "The order's id"), (.at, "When it was accepted")] + event + [
@@ -81,7 +83,7 @@ enum QueryField: String, Hashable, Sendable {
     case donor, message, source
     case type, status, holder, usedAt, gate
     case reason, account, kind
-    case meetingId, meeting, answer
+    case meetingId, meeting, answer, attendee
     case service, zone, outcome, minutes, requester, associate, closedAt, invoice
     case discount, tax, tip, commission, earnings
 

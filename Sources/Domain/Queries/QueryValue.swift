@@ -7,6 +7,8 @@ package enum QueryType: String, Hashable, Sendable, CaseIterable {
     case money
     case time
     case boolean
+
+    var isNumeric: Bool { self == .integer || self == .money }
 }
 
 /// A column of a table or of a result.
@@ -64,7 +66,7 @@ extension QueryValue {
         }
     }
 
-    private var number: Int64 {
+    var number: Int64 {
         switch self {
         case .integer(let number): number
         case .money(let money): money.amount

@@ -1,6 +1,6 @@
 package import DomainCalendar
 package import DomainCore
-internal import DomainQueries
+package import DomainQueries
 package import KVStore
 
 /// One run of a query, and the state of its file.
@@ -129,8 +129,15 @@ package struct Report: Record, Hashable {
     /// The time at which a finished report expires.
     package var expiresAt: Instant? { status == .ready || status == .failed ? timer : nil }
 
-    /// The period in local time, such as `2027-03-01 to 2027-03-31`.
+    package var warnings: [QueryWarning] {
+        // A schedule for all time sets `to`, but its owner has chosen no period.
+        let isAllTime = schedule != nil && from == nil
+        return (try? QueryPlan(content.query))?.warnings(from: from, to: isAllTime ? nil : to) ?? []
+    }
+
+    /// The period in local time, such as `2027-03-01 to 2027-03-31`. It omits a bound that the query ignores.
     package var periodText: String {
+        let (from, to) = (try? QueryPlan(content.query))?.usedBounds(from: from, to: to) ?? (from, to)
         let zone = NamedTimeZone(storedOrUTC: timeZone)
         let (start, end) = (from.map(zone.localTime(at:)), to.map(zone.localTime(at:)))
         // People name a period of whole days by its last day, although `to` is exclusive.
@@ -189,6 +196,7 @@ package enum ReportFailure: String, Error, CaseIterable {
     case tooSlow = "too-slow"
     case sumTooLarge = "sum-too-large"
     case tooLarge = "too-large"
+    case storageQuotaExceeded = "storage-quota-exceeded"
     case tooManyColumns = "too-many-columns"
     /// Several nodes in a row stopped while working on it, so it may be the cause.
     case interrupted

@@ -1,5 +1,7 @@
 internal import DomainAccounts
+internal import DomainCalendar
 internal import DomainCore
+internal import DomainQueries
 internal import KVStore
 
 /// The permission checks and lookups that reports, definitions and schedules share.
@@ -25,6 +27,17 @@ struct ReportAccess: Sendable {
             try await organizers.mayOrganize(user, for: organization(found.record), in: view)
         else { throw DomainError.notFound }
         return found
+    }
+
+    /// Returns the zone with a name, or the organization's if there is no name.
+    func zone(
+        named name: String?,
+        of organization: OrganizationID,
+        in view: some RecordView
+    ) async throws -> NamedTimeZone {
+        guard let name else { return try await view.reportingZone(of: organization) }
+        guard let zone = NamedTimeZone(name) else { throw DomainError.unknownReportZone }
+        return zone
     }
 
     /// Returns an id for a new record of an organization.

@@ -5,6 +5,8 @@ package enum ReportLimits {
     /// The time that nodes may work on one report. Waiting and outages do not count.
     package static let workingTime = Duration.seconds(30 * 60)
     package static let fileBytes = 1 << 30
+    /// The largest file that is attached to a mail.
+    package static let mailedBytes = 5_000_000
     /// More columns are not legible on a page.
     package static let pdfColumns = 16
     /// The number of an organization's waiting reports from which requests are refused.

@@ -83,15 +83,29 @@ package struct ReportContent: Record, Hashable {
         writer.number(4, version)
     }
 
-    /// - Throws: `QueryError`, or `invalid` if the result does not fit the format.
-    func validate(for format: ReportFormat) throws {
-        guard format.fits(try QueryPlan(query)) else {
+    /// - Throws: `QueryError`, `upgrade-not-finished`, or `invalid` if the result does not fit the format.
+    func validate(for format: ReportFormat, at level: FeatureLevel) throws {
+        guard format.fits(try QueryPlan.storable(query, at: level)) else {
             throw DomainError.invalid(
                 "/format",
                 ReportFailure.tooManyColumns.rawValue,
                 "must be csv or json for more than \(ReportLimits.pdfColumns) columns"
             )
         }
+    }
+}
+
+extension FeatureLevel {
+    /// Extended queries, periods and recurrence rules in reports, definitions and schedules.
+    static let extendedReports: FeatureLevel = 4
+}
+
+extension QueryPlan {
+    /// Checks a query that is about to be stored, after which any node may have to run it.
+    static func storable(_ text: String, at level: FeatureLevel) throws -> QueryPlan {
+        let plan = try QueryPlan(text)
+        if plan.isExtended, level < .extendedReports { throw DomainError.upgradeNotFinished }
+        return plan
     }
 }
 

@@ -6,6 +6,7 @@ internal import KVStore
 package struct ReportPreview: Sendable {
     package let columns: [QueryColumn]
     package let rows: [[String]]
+    package let warnings: [QueryWarning]
     /// Whether the result may have more rows.
     package let isPartial: Bool
 }
@@ -41,6 +42,11 @@ extension Reports {
             guard batch.isLast || rows.count > limit || services.now < deadline else { throw QueryLimitError.tooSlow }
         }
         let texts = rows.prefix(limit).map { $0.map(run.formatter.text) }
-        return ReportPreview(columns: plan.columns, rows: texts, isPartial: rows.count > limit)
+        return ReportPreview(
+            columns: plan.columns,
+            rows: texts,
+            warnings: plan.warnings(from: scope.from, to: scope.to),
+            isPartial: rows.count > limit
+        )
     }
 }

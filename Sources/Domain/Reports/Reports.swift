@@ -15,6 +15,7 @@ package struct Reports: Sendable {
     let notifier: Notifier
     let printer: any ReportPrinter
     let ledger: LedgerIdentity
+    let quotas: Quotas
     let suspended = SuspendedReports()
 
     var services: Services { access.services }
@@ -25,6 +26,7 @@ package struct Reports: Sendable {
         queries = registry[Queries.self]
         notifier = Notifier(settings: registry[NotificationSettings.self])
         printer = registry[(any ReportPrinter).self]
+        quotas = registry[Quotas.self]
         ledger = registry[Payments.self].ledger
     }
 
@@ -36,7 +38,8 @@ package struct Reports: Sendable {
         package var format: ReportFormat
         package var from: Instant?
         package var to: Instant?
-        package var timeZone = "UTC"
+        /// Nil for the organization's.
+        package var timeZone: String?
 
         package init(_ source: ReportSource, _ format: ReportFormat, organization: OrganizationID? = nil) {
             self.source = source
@@ -48,14 +51,13 @@ package struct Reports: Sendable {
     /// Queues a report.
     ///
     /// - Throws: `QueryError`; ``DomainError`` `invalid`, `forbidden` or `upgrade-not-finished`; or
-    ///   ``TransactionError``. The refusal `too-many-reports` is recorded under the key.
+    ///   ``TransactionError``. The refusals `too-many-reports` and `storage-quota-exceeded` are recorded under the key.
     package func request(
         _ draft: Draft,
         by user: UserID,
         once key: RequestKey?,
         answer: (Report) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard let zone = NamedTimeZone(draft.timeZone) else { throw DomainError.unknownReportZone }
         if let from = draft.from, let to = draft.to, to < from {
             throw DomainError.invalid("/to", "out-of-range", "must not be before from")
         }
@@ -63,8 +65,10 @@ package struct Reports: Sendable {
         let id: ReportID = try await access.mint(for: organization)
         return try await Requests(services).run(key, RequestSubject(.report, id)) { txn in
             try await access.requireOrganizer(user, of: organization, in: txn)
+            let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             let content = try await draft.source.resolve(for: organization, in: txn)
-            try content.validate(for: draft.format)
+            try content.validate(for: draft.format, at: txn.level)
+            try await quotas.requireStorage(1, for: user, in: txn)
             let report = Report(
                 id,
                 content,
@@ -193,7 +197,7 @@ package struct Reports: Sendable {
         var report = report
         if report.status.isUnfinished { try await dequeue(report, in: txn) }
         try await txn.remove(report)
-        try report.deleteFile(at: services.now, in: txn)
+        try await report.deleteFile(at: services.now, in: txn)
     }
 }
 

@@ -145,7 +145,7 @@ struct StatementScene {
         return try Self.text(ofPDF: Data(response.bytes))
     }
 
-    private static func text(ofPDF pdf: Data) throws -> String {
+    static func text(ofPDF pdf: Data) throws -> String {
         let file = FileManager.default.temporaryDirectory.appending(path: "statement-\(UUID()).pdf")
         try pdf.write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }

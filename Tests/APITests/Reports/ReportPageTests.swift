@@ -57,7 +57,7 @@ import Testing
             )
             #expect(wrong.status == 422 && wrong.text.contains("Line 2, column 3:"))
             #expect(wrong.html.contains("<mark>mesage</mark>") && wrong.text.contains("Name : Please fill this in."))
-            let query = "select message from gifts"
+            let query = "select message from gifts where at >= :from and at < :to"
             let preview = try await browser.send(form, ["query": query, "step": "preview"])
             #expect(preview.html.contains("&lt;b&gt;Grüße") && !preview.html.contains("<b>Grüße"))
 

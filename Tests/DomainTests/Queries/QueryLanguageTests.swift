@@ -21,23 +21,23 @@ import Testing
         syntax | select ^from gifts | a column
         syntax | select id ^amount from gifts | “from”
         syntax | select id, ^from gifts | a column
-        syntax | select count(^id) from gifts | count(*)
+        syntax | select sum(^*) from gifts | a column
         syntax | select ^median(amount) from gifts | avg
         syntax | select id as ^'x' from gifts | a name
-        syntax | select id from gifts^; drop table gifts | ;
+        syntax | select id from gifts; ^drop table gifts | the end
         syntax | select id from gifts where amount > ^12.50 | minor units
         syntax | select id from gifts where amount > ^99999999999999999999 | too large
         syntax | select id from gifts where at > ^2027-03-28 | single quotes
         syntax | select id from gifts where currency = ^"EUR" | single quotes
         syntax | select id from gifts where currency = ^EUR | single quotes
-        syntax | select id from gifts where amount ^<> 1 | !=
+        syntax | select id from gifts where amount between 1 ^or 2 | “and”
         syntax | select id from gifts where donor = ^null | is null
-        syntax | select id from gifts where donor ^like 'a' | contains
-        syntax | select id from gifts where day(at) ^in ('x') | !=
+        syntax | select id from gifts where donor not ^null | is not null
+        syntax | select id from gifts where day(at) ^'x' | !=
         syntax | select id from gifts where at > ^:now | :from
         syntax | select id from gifts where (amount = 1 ^limit 1 | “)”
         syntax | select id from gifts where message = '🎉ü' ^€ | U+20AC
-        syntax | select id from gifts order by id ^asc | default
+        syntax | select id from gifts order by ^2 | from 1 to 1
         syntax | select id from gifts limit ^-1 | number of rows
         syntax | select id from gifts limit 1 ^order by id | the end
         syntax | select id ^id from gifts where € | “from”
@@ -45,7 +45,7 @@ import Testing
         unknown-column | select ^email from gifts where other = 1 | donor, message
         unknown-column | select id from refunds where ^donor is null | reason
         unknown-column | select id from gifts order by ^size | amount
-        unknown-column | select month(at) as month from gifts group by ^month | write month(at)
+        unknown-column | select ^a + 1 as a from gifts group by a | amount
         unknown-column | select sum(amount) from gifts group by ^curency | currency
         wrong-type | select sum(^donor) from gifts | needs money
         wrong-type | select day(^amount) from gifts | needs a time
@@ -57,6 +57,14 @@ import Testing
         wrong-type | select id from gifts where ^amount contains '1' | needs text
         wrong-type | select id from gifts where ^count(*) > 1 | many rows
         wrong-type | select count(*) from gifts group by ^max(at) | many rows
+        wrong-type | select ^amount * returned from gifts | money with money
+        wrong-type | select ^at + 1 from gifts | a time
+        wrong-type | select id from gifts where amount > ^at | a time
+        wrong-type | select max(^count(*)) from gifts | many rows
+        not-grouped | select distinct event from gifts order by ^at | distinct
+        not-grouped | select event from gifts group by event having ^amount > 1 | group by
+        mixed-currencies | select 100 * ^sum(returned) / sum(amount) from gifts | mix
+        mixed-currencies | select event from gifts group by event having ^sum(amount) > 1 | mix
         not-grouped | select ^event, count(*) from gifts | group by
         not-grouped | select event, ^day(at) from gifts group by event, month(at) | group by
         not-grouped | select count(*) from gifts group by event order by ^at | group by
@@ -97,8 +105,19 @@ import Testing
         "select sum(amount) from gifts where not (currency != 'EUR' or amount > 1)",
         "select min(at), max(donor), count(*) from gifts",
         "select day(at) as Größe from gifts group by at order by größe desc, COUNT( * )",
+        "select id as distinct, at as asc, donor as having, event as nulls from gifts order by asc desc, having, nulls",
+        "select id from gifts where amount in (-9223372036854775808, -1) and message = '--'",
     ])
-    func ordinaryQueriesAreAccepted(text: String) { #expect(error(in: text) == nil) }
+    func ordinaryQueriesAreAccepted(text: String) throws { #expect(try !QueryPlan(text).isExtended) }
+
+    @Test(arguments: [
+        "distinct id from gifts", "id from gifts;", "id from gifts -- all", "amount-1 from gifts", "(id) from gifts",
+        "1 from gifts", "count(id) from gifts", "quarter(at) from gifts", "attendee from answers",
+        "id as a from gifts group by a", "id from gifts order by 1", "id from gifts order by id asc",
+        "id from gifts where amount <> 1", "id from gifts where amount > returned", "id from gifts where :to > at",
+        "id from gifts where amount not in (1)", "id from gifts where day(at) is null",
+    ])
+    func whatOlderNodesRefuseIsExtended(text: String) throws { #expect(try QueryPlan("select " + text).isExtended) }
 
     @Test func itemsAreNamedByTheirText() throws {
         let plan = try QueryPlan(
@@ -120,6 +139,9 @@ import Testing
         #expect(error(in: long(4_001))?.column == 4_001)
         #expect(error(in: start + String(repeating: "(", count: 3_900))?.column == start.count + 101)
         #expect(error(in: "select id" + String(repeating: ",id", count: 100) + " from gifts")?.column == 308)
+        func sum(_ count: Int) -> String { "select 1" + String(repeating: "+1", count: count) + " from gifts" }
+        #expect(error(in: sum(100)) == nil && error(in: sum(101))?.column == 209)
+        #expect(error(in: "select " + String(repeating: "max(", count: 900))?.code == .syntax)
     }
 
     /// Mutates valid and invalid queries. None may trap, and each error must point into its text.

@@ -73,6 +73,7 @@ import Testing
                 "select id from gifts where amount > 100 limit 6",
                 "select id, donor from gifts order by donor desc limit 9",
                 "select day(at), count(*) from movements group by day(at)",
+                "select distinct donor, source from gifts limit 5 offset 1",
             ]
         for text in texts {
             let batches = try await world.batches(text, in: snapshot, limits: .small(entries: 2))
@@ -134,6 +135,8 @@ import Testing
         #expect(try await outcome("select id from gifts order by id limit 1", rows: 4, groups: 4) == "too-many-groups")
         #expect(try await outcome("select id from gifts group by id", rows: 5, groups: 4) == "too-many-groups")
         #expect(try await outcome("select count(*) from gifts", rows: 1, groups: 1) == "1")
+        #expect(try await outcome("select count(distinct id) from gifts", rows: 1, groups: 4) == "too-many-groups")
+        #expect(try await outcome("select amount * \(Int64.max) from gifts", rows: 5, groups: 1) == "sum-too-large")
     }
 
     @Test func aSlowQueryFails() async throws {

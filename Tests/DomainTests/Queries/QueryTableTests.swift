@@ -170,6 +170,23 @@ import Testing
         )
     }
 
+    @Test func usersWhoWereOnlyNamedHaveNoName() async throws {
+        let world = try await QueryWorld()
+        let event = try await world.event("Gala")
+        let seat = try await world.ticketType("Seat", price: 100, of: event)
+        try await world.buy([(seat, 1)], at: event)
+        try await world.send(as: world.owner) { key, respond in
+            let draft = ReservationDraft(event: event, items: [.init(type: seat, quantity: 1)])
+            return try await world.node.tickets.reservations.giveAway(draft, to: world.donors[3], once: key) { _ in
+                respond(1)
+            }
+        }
+        try await world.meet("Board", at: nil, [.accepted, .rejected])
+        #expect(try await world.lines("select holder from tickets") == ["Jörg Groß", ""])
+        #expect(try await world.lines("select id from tickets where holder like 'Z%'") == [])
+        #expect(try await world.lines("select attendee from answers order by 1") == ["Jörg Groß", "", "", ""])
+    }
+
     @Test func answersListTheCurrentAttendees() async throws {
         let world = try await QueryWorld()
         let event = try await world.event("Gala")

@@ -11,6 +11,7 @@ struct QueryWorld: Sendable {
     let model: ModelBackend
     let node: PaymentNode
     let sandbox: SandboxWorld
+    let outside = SimulatedOutbound(seed: 1)
     let owner: UserID
     /// The owner of another organization.
     let stranger: UserID
@@ -24,7 +25,7 @@ struct QueryWorld: Sendable {
     init() async throws {
         let (model, sandbox) = (ModelBackend(startMilliseconds: 1_806_148_800_000), SandboxWorld())
         let gateway = SandboxClient(sandbox, now: { Int64(model.estimatedNow.milliseconds) })
-        let node = PaymentNode(model, CountingIDs(), gateway: gateway, outside: SimulatedOutbound(seed: 1)) { _ in }
+        let node = PaymentNode(model, CountingIDs(), gateway: gateway, outside: outside) { _ in }
         var users: [UserID] = []
         for (index, name) in ["Olga", "Sam", "Jörg Groß", "=Ada", "ada", "Zoë"].enumerated() {
             let request = Accounts.SignUp(

@@ -147,6 +147,27 @@ import Testing
         #expect(try await world.breaches() == [])
     }
 
+    @Test func filesCountAgainstTheStorageQuota() async throws {
+        let world = try await QueryWorld()
+        func used() async throws -> Int { try await world.node.database.snapshot().storedBytes(of: world.owner) }
+        try await world.giveToEvents(3)
+        let first = try await world.request()
+        try await world.pass(steps: 5)
+        let size = try await world.file(first).count
+        #expect(try await used() == size)
+
+        let second = try await world.request()
+        try await world.pass()
+        #expect(try await used() > size)
+        world.settings.set(.unconfirmedStorageQuota, to: 0)
+        try await world.pass(steps: 5)
+        #expect(try await world.report(second).reason == "storage-quota-exceeded")
+        #expect(try await used() == size)
+        try await world.reports.delete(first, by: world.owner)
+        #expect(try await used() == 0)
+        #expect(try await world.breaches() == [])
+    }
+
     @Test func aReportThatWorksTooLongFailsWithoutAFile() async throws {
         let world = try await QueryWorld()
         try await world.giveToEvents(3)

@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import DomainCore
 @testable import DomainReports
 
 /// The clock starts on 2027-03-27 at 12:00 UTC. Berlin skips the hour from 02:00 that night.
@@ -16,6 +17,7 @@ import Testing
         var members: [UserID] { [world.donors[1], world.donors[2]] }
         var organizations: Organizations { Organizations(world.node.registry.services) }
         var founder: Actor { Actor(user: world.owner, roles: .donor) }
+        var admin: Actor { Actor(user: world.stranger, roles: .admin) }
 
         init() async throws {
             let world = try await QueryWorld()
@@ -34,15 +36,17 @@ import Testing
 
         func create(
             _ start: String = "2027-03-27T02:30",
-            _ format: ReportFormat = .csv
+            _ format: ReportFormat = .csv,
+            recurrence: String = "FREQ=DAILY",
+            period: ReportPeriod = .day
         ) async throws -> ReportScheduleID {
             var draft = ReportSchedules.Draft(
                 .builtIn(.donations),
                 format,
                 start: try #require(LocalDateTime(start)),
                 timeZone: "Europe/Berlin",
-                recurrence: "FREQ=DAILY",
-                period: .day
+                recurrence: recurrence,
+                period: period
             )
             (draft.organization, draft.recipients) = (organization, members)
             return ReportScheduleID(
@@ -60,6 +64,10 @@ import Testing
         func reports(_ id: ReportScheduleID) async throws -> [Report] {
             try await world.reports.list(of: nil, schedule: id, for: world.owner, PageRequest()).items.map(\.record)
                 .reversed()
+        }
+
+        func block(_ user: UserID) async throws {
+            _ = try await Accounts(world.node.registry.services, secrets: world.outside).block(user, admin)
         }
 
         func passDays(_ days: Int) async throws { try await world.pass(.seconds(86_400), steps: days) }
@@ -97,6 +105,53 @@ import Testing
         #expect(try await world.breaches() == [])
     }
 
+    @Test func endOfDayReportsCoverTheEndingDay() async throws {
+        let scene = try await Scene()
+        let closing = try await scene.create("2027-03-27T22:26", period: .endOfDay)
+        let today = try await scene.create("2027-03-27T22:26", period: .today)
+        try await scene.passDays(2)
+        let times = ["26T21", "27T21", "28T20"].map { Instant(rfc3339: "2027-03-\($0):26:00Z") }
+        let reports = try await scene.reports(closing)
+        #expect(reports.map(\.from) == Array(times.dropLast()) && reports.map(\.to) == Array(times.dropFirst()))
+        #expect(try await scene.reports(today).last?.periodText == "2027-03-28 00:00 to 2027-03-28 22:26")
+    }
+
+    @Test(arguments: [("31", [31, 30, 31, 31, 29, 31]), ("30", [30, 30, 30, 30, 29, 30])])
+    func aMonthlyScheduleUsesTheLastDayOfShorterMonths(day: String, days: [Int]) async throws {
+        let scene = try await Scene()
+        let id = try await scene.create("2027-10-\(day)T08:00", recurrence: "FREQ=MONTHLY", period: .month)
+        try await scene.world.pass(.seconds(375 * 86_400))
+        #expect(try await scene.reports(id).compactMap { $0.slot?.date.day } == days)
+        #expect(try await scene.schedule(id).recurrence == "FREQ=MONTHLY")
+    }
+
+    @Test(arguments: [-1, 1]) func newZoneRulesNeitherSkipNorRepeatASlot(hours: Int) async throws {
+        let scene = try await Scene()
+        let id = try await scene.create("2027-03-26T16:00")
+        let old = try await scene.schedule(id)
+        var planned = old
+        planned.nextAt = old.nextAt?.advanced(by: .seconds(3_600 * hours))
+        _ = try await scene.world.node.database.transact { try await $0.save(planned, replacing: old) }
+        try await scene.world.pass(.seconds(3_600), steps: 6)
+        try await scene.passDays(1)
+        #expect(try await scene.reports(id).map { $0.slot?.description } == ["2027-03-27T16:00", "2027-03-28T16:00"])
+    }
+
+    @Test func whatOlderNodesCannotRunWaitsForTheUpgrade() async throws {
+        let scene = try await Scene()
+        scene.world.model.level = .realMoney
+        let id = try await scene.create()
+        var changes = [ReportSchedules.Change](repeating: .init(), count: 3)
+        changes[0].period = .quarter
+        changes[1].source = .query("select distinct donor from gifts")
+        changes[2].recurrence = "FREQ=MONTHLY;BYMONTHDAY=1,27"
+        for change in changes {
+            await #expect(throws: DomainError.upgradeNotFinished) {
+                try await scene.world.schedules.change(id, change, seen: nil, by: scene.manager)
+            }
+        }
+    }
+
     @Test func theLast31MissedSlotsAreCaughtUp() async throws {
         let scene = try await Scene()
         let id = try await scene.create()
@@ -119,6 +174,41 @@ import Testing
         #expect(try await scene.reports(id).map { $0.slot?.description } == ["2027-03-28T09:00", "2027-03-29T09:00"])
     }
 
+    /// Grant `report-schedules` ends with: block, hiding.
+    @Test(arguments: [ReportSchedule.PauseReason.ownerLeft, .hidden])
+    func moderationPausesASchedule(reason: ReportSchedule.PauseReason) async throws {
+        let scene = try await Scene()
+        let id = try await scene.create()
+        if reason == .hidden {
+            _ = try await scene.world.node.database.transact {
+                try await $0.setHidden(true, scene.organization, by: scene.admin.user, at: $0.now())
+            }
+        } else {
+            try await scene.block(scene.manager)
+        }
+        try await scene.passDays(1)
+        #expect(try await scene.schedule(id).pauseReason == reason)
+        #expect(try await scene.reports(id).isEmpty)
+    }
+
+    /// Grant `report-files` ends with: block, removal.
+    @Test(arguments: [true, false]) func aWaitingMailDoesNotReachAFormerRecipient(isBlocked: Bool) async throws {
+        let scene = try await Scene()
+        let (world, id, former) = (scene.world, try await scene.create(), scene.members[0])
+        try await scene.passDays(1)
+        let report = try #require(try await scene.reports(id).first).id
+        if isBlocked {
+            try await scene.block(former)
+        } else {
+            try await scene.organizations.remove(former, from: scene.organization, scene.founder)
+        }
+        try await world.node.workers.drain()
+        let mails = world.outside.mails.filter { MailPart($0.message[...]).value("Gala-Notice") == "report-ready" }
+        #expect(mails.map(\.recipient) == ["user4@example.org"])
+        await #expect(throws: DomainError.notFound) { try await world.reports.file(of: report, for: former) }
+    }
+
+    /// Grant `report-schedules` ends with: removal.
     @Test func eachRunChecksTheOwnerAndTheRecipients() async throws {
         let scene = try await Scene()
         let (world, id, leaver) = (scene.world, try await scene.create(), scene.members[0])
@@ -169,11 +259,13 @@ import Testing
     @Test(arguments: [
         (ReportPeriod.week, "2027-03-21T23:00:00Z", "2027-03-28T22:00:00Z"),
         (.month, "2027-02-28T23:00:00Z", "2027-03-31T22:00:00Z"),
+        (.quarter, "2026-12-31T23:00:00Z", "2027-03-31T22:00:00Z"),
+        (.today, "2027-03-30T22:00:00Z", "2027-03-31T22:00:00Z"),
         (.year, "2025-12-31T23:00:00Z", "2026-12-31T23:00:00Z"), (.all, "", "2027-03-31T22:00:00Z"),
     ])
     func aPeriodIsTheLastWholeOneBeforeTheSlot(period: ReportPeriod, from: String, to: String) throws {
-        let slot = try #require(Instant(rfc3339: "2027-04-01T00:00:00+02:00"))
-        let bounds = period.bounds(before: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"))
+        let slot = try #require(LocalDateTime("2027-04-01T00:00"))
+        let bounds = period.bounds(at: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"))
         #expect(bounds.from == Instant(rfc3339: from) && bounds.to == Instant(rfc3339: to))
     }
 }

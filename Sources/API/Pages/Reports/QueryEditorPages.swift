@@ -84,6 +84,7 @@ struct QueryEditorPages: PageGroup {
         let isSaved: Bool
         let wasJustSaved: Bool
         let excerpt: QueryExcerpt?
+        let warnings: [String]
         let preview: QueryPreviewView?
         let tables = QueryTableView.all
     }
@@ -101,16 +102,19 @@ struct QueryEditorPages: PageGroup {
         if let text = form.text("query") { form.put(text, for: "query") }
         form.suggest(subject.saved?.record.query ?? copied?.query ?? Self.example, for: "query")
         form.suggest(subject.saved?.record.name, for: "name")
+        form.suggestReportZone(try await lookup.zone(of: subject.organization))
         // After a conflict, saving again overwrites the other change.
         if let saved = subject.saved, form.text("version") == nil || form.notice == Self.changedMeanwhile {
             form.put("\(saved.version.rawValue)", for: "version")
         }
+        let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []
         let view = Editor(
             nav: nav,
             headline: subject.saved?.record.name ?? "A new query",
             isSaved: subject.saved != nil,
             wasJustSaved: call.request.isRead && call.query["saved"] != nil,
             excerpt: form.text("query").flatMap(QueryExcerpt.init(ofMistakeIn:)),
+            warnings: warnings.map(\.detail),
             preview: preview.map(QueryPreviewView.init)
         )
         return .page("report-editor", view, title: view.headline, form: form)
@@ -127,11 +131,12 @@ struct QueryEditorPages: PageGroup {
             return .redirect(ReportNav.Tab.queries.path(subject.organization))
         }
         let isSaving = step == "save" || step == "schedule"
+        let zone = try await lookup.zone(of: subject.organization)
         let (query, name, options) = try call.read { form in
             (
                 Self.readQuery(&form),
                 isSaving ? form.required("name", "Name", .text(ReportDefinition.nameCharacters)) : "",
-                ReportForm.read(&form, now: platform.services.now)
+                ReportForm.read(&form, defaultZone: zone, now: platform.services.now)
             )
         }
         if isSaving { return try await save(query, as: name, subject, thenSchedule: step == "schedule", call) }

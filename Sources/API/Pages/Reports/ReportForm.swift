@@ -11,27 +11,29 @@ struct ReportForm: Sendable {
     let format: ReportFormat
 
     private enum Preset: String, NamedCase {
-        case all, today, yesterday, thisWeek, lastWeek, thisMonth, lastMonth, thisYear, lastYear
+        case all, today, yesterday, thisWeek, lastWeek, thisMonth, lastMonth, thisQuarter, lastQuarter
+        case thisYear, lastYear
 
         var name: String { rawValue }
 
         /// Returns the first day, and the day after the last.
         func days(at today: CalendarDate) -> (from: CalendarDate, to: CalendarDate)? {
-            let (unit, isPrevious): (CalendarUnit, Bool)
+            let (unit, isPrevious): (QueryPeriod, Bool)
             switch self {
             case .all: return nil
             case .today, .yesterday: (unit, isPrevious) = (.day, self == .yesterday)
             case .thisWeek, .lastWeek: (unit, isPrevious) = (.week, self == .lastWeek)
             case .thisMonth, .lastMonth: (unit, isPrevious) = (.month, self == .lastMonth)
+            case .thisQuarter, .lastQuarter: (unit, isPrevious) = (.quarter, self == .lastQuarter)
             case .thisYear, .lastYear: (unit, isPrevious) = (.year, self == .lastYear)
             }
-            let first = today.start(of: unit).adding(isPrevious ? -1 : 0, unit)
-            return (first, first.adding(1, unit))
+            let first = unit.start(containing: today, advancedBy: isPrevious ? -1 : 0)
+            return (first, unit.start(containing: first, advancedBy: 1))
         }
     }
 
-    static func read(_ form: inout Form, now: Instant) -> Self {
-        let zone = form.reportZone()
+    static func read(_ form: inout Form, defaultZone: NamedTimeZone, now: Instant) -> Self {
+        let zone = form.reportZone(or: defaultZone)
         let preset = form.optional("period", "Period", .choice(Preset.self)) ?? .all
         let (first, last) = (day(&form, "from", "First day"), day(&form, "to", "Last day"))
         if let first, let last, last < first { form.refuse("to", "Last day", "It is before the first day.") }
@@ -69,9 +71,14 @@ struct ReportForm: Sendable {
 }
 
 extension Form {
-    /// Reads the field `timeZone`, which defaults to UTC.
-    mutating func reportZone() -> NamedTimeZone {
-        guard let text = text("timeZone") else { return .utc }
+    /// Fills in the organization's zone. If it has none, a script fills in the browser's.
+    mutating func suggestReportZone(_ zone: NamedTimeZone) {
+        if zone != .utc { suggest(zone.name, for: "timeZone") }
+    }
+
+    /// Reads the field `timeZone`.
+    mutating func reportZone(or defaultZone: NamedTimeZone) -> NamedTimeZone {
+        guard let text = text("timeZone") else { return defaultZone }
         if let zone = NamedTimeZone(text) { return zone }
         refuse("timeZone", "Time zone", "Please give a name such as Europe/Berlin.")
         return .utc

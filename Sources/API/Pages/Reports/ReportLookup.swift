@@ -1,6 +1,7 @@
 internal import APIKit
 internal import APIRoutes
 internal import Domain
+internal import KVStore
 
 /// The lookups that the pages of reports, queries and schedules share.
 struct ReportLookup: Sendable {
@@ -11,6 +12,23 @@ struct ReportLookup: Sendable {
         guard let platform = services.platform, let users = services.users else { return nil }
         self.platform = platform
         organizations = users.organizations
+    }
+
+    func zone(of organization: OrganizationID) async throws -> NamedTimeZone {
+        try await platform.services.database.snapshot().reportingZone(of: organization)
+    }
+
+    /// Returns the possible recipients of a schedule, by name.
+    func members(of organization: OrganizationID, _ call: PageCall) async throws -> [DisclosedUser] {
+        do {
+            let members = ListCursor { try await organizations.members(of: organization, $0, call.actor()) }
+            let named = try await members.collect().map(\.record.namedUser)
+            return try await platform.services.database.snapshot().disclose(named)
+                .sorted { ($0.label, $0.id) < ($1.label, $1.id) }
+        } catch let error as DomainError where error == .notFound {
+            // An operator's account is not stored, so their personal organization has no member to notify.
+            return []
+        }
     }
 
     /// - Throws: 403 unless the visitor is a member of the organization.

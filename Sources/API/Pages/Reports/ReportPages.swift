@@ -46,14 +46,17 @@ struct ReportPages: PageGroup {
             reports: page.items.map { ReportRow($0.record, now: platform.services.now) },
             more: call.next(page)
         )
-        return .page("reports", view, title: "Reports")
+        var form = call.form
+        form.suggestReportZone(try await lookup.zone(of: organization))
+        return .page("reports", view, title: "Reports", form: form)
     }
 
     @Sendable private func request(_ call: PageCall) async throws -> PageReply {
+        let zone = try await lookup.zone(of: call.id("organization"))
         let (source, form) = try call.read { form in
             (
                 form.required("report", "Report", ReportReferenceRule()),
-                ReportForm.read(&form, now: platform.services.now)
+                ReportForm.read(&form, defaultZone: zone, now: platform.services.now)
             )
         }
         return try await form.request(source, of: call.id("organization"), call, platform)
@@ -69,6 +72,7 @@ struct ReportPages: PageGroup {
         let isQueued: Bool
         let download: String?
         let failure: String?
+        let warnings: [String]
         let isExpired: Bool
         let rows: String?
         let timeZone: String
@@ -89,6 +93,7 @@ struct ReportPages: PageGroup {
             isQueued: report.status == .queued,
             download: isReady ? Self.size(report.progress.bytes) : nil,
             failure: report.reason.map { Self.advice(ReportFailure(rawValue: $0), report.format) },
+            warnings: report.warnings.map(\.detail),
             isExpired: report.status == .expired,
             rows: isReady ? MoneyText.grouped(UInt64(report.progress.rows)) : nil,
             timeZone: NamedTimeZone(storedOrUTC: report.timeZone).label,
@@ -129,6 +134,7 @@ struct ReportPages: PageGroup {
             "It took more than 30 minutes. Choose fewer columns, or try again when the servers are less busy."
         case .sumTooLarge: QueryLimitError.sumTooLarge.detail
         case .tooLarge: "The file would be too large. Choose fewer columns, or a shorter period."
+        case .storageQuotaExceeded: "The account that requested it has no storage left. Delete older reports or files."
         case .tooManyColumns: "A PDF file holds \(ReportLimits.pdfColumns) columns. Choose CSV, or fewer columns."
         case .noFonts: "The server has no fonts for PDF files. Choose CSV, or ask its operator to install some."
         case .interrupted: "Several servers stopped while they were working on it. Please request it again."

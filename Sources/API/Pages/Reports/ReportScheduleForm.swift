@@ -11,14 +11,18 @@ enum ReportScheduleForm {
     static func field(_ user: UserID) -> String { recipientPrefix + user.description }
 
     /// - Parameter current: The source to keep if none is chosen.
-    static func read(_ form: inout Form, keeping current: ReportSource?) -> ReportSchedules.Draft {
+    static func read(
+        _ form: inout Form,
+        keeping current: ReportSource?,
+        defaultZone: NamedTimeZone
+    ) -> ReportSchedules.Draft {
         let kept = form.text("report") == nil ? current : nil
         let source = kept ?? form.required("report", "Report", ReportReferenceRule())
         let period = form.required("period", "Each report covers", .choice(ReportPeriod.self))
         let format = form.required("format", "Format", .choice(ReportFormat.self))
         let start = form.text("start").flatMap { LocalDateTime($0) }
         if start == nil { form.refuse("start", startLabel, "Please write it as 2027-06-12 08:00.") }
-        let zone = form.reportZone()
+        let zone = form.reportZone(or: defaultZone)
         var draft = ReportSchedules.Draft(
             source,
             format,

@@ -7,16 +7,15 @@ internal import KVStore
 /// Lists, creates, changes, pauses and deletes schedules.
 struct ReportSchedulePages: PageGroup {
     private static let reportsPerPage = 10
+    private static let periods: [ReportPeriod] = [.endOfDay, .today, .day, .week, .month, .quarter, .year, .all]
 
     private let lookup: ReportLookup
-    private let names: OrganizerLookup
     private var platform: Platform { lookup.platform }
     private var schedules: ReportSchedules { platform.reportSchedules }
 
     init?(_ services: PageServices) {
-        guard let lookup = ReportLookup(services), let names = OrganizerLookup(services) else { return nil }
+        guard let lookup = ReportLookup(services) else { return nil }
         self.lookup = lookup
-        self.names = names
     }
 
     var routes: [PageRoute] {
@@ -85,6 +84,8 @@ struct ReportSchedulePages: PageGroup {
         let isPaused: Bool
         /// Why it has paused itself.
         let warning: String?
+        /// The warnings that its reports will have.
+        let warnings: [String]
         let covers: String
         let recipients: String
         let reports: [ReportRow]
@@ -101,11 +102,13 @@ struct ReportSchedulePages: PageGroup {
             for: user,
             call.page(limit: Self.reportsPerPage)
         )
-        let recipients = try await names.names(schedule.recipients).values.sorted()
+        let recipients = try await lookup.members(of: schedule.organization, call)
+            .filter { schedule.recipients.contains($0.id) }.map(\.label)
         let warning: String? =
             switch schedule.pauseReason {
             case .ownerLeft: "Its owner no longer manages the organization. If you resume it, you become its owner."
             case .failing: "\(ReportLimits.failures) reports in a row have failed. Open the latest to see why."
+            case .hidden: "The organization was hidden by an admin. Resume the schedule once it is shown again."
             case .requested, nil: nil
             }
         let view = One(
@@ -113,12 +116,22 @@ struct ReportSchedulePages: PageGroup {
             row: Row(schedule, saved, now: now),
             isPaused: schedule.pauseReason != nil,
             warning: warning,
-            covers: schedule.period == .all ? "All time until then" : "The last whole \(schedule.period.name)",
+            warnings: schedule.warnings(among: saved).map(\.detail),
+            covers: Self.coverage(of: schedule.period),
             recipients: recipients.isEmpty ? "Nobody" : recipients.joined(separator: ", "),
             reports: reports.items.map { ReportRow($0.record, now: now) },
             more: call.next(reports)
         )
         return .page("report-schedule", view, title: "Schedule of " + view.row.title)
+    }
+
+    private static func coverage(of period: ReportPeriod) -> String {
+        switch period {
+        case .all: "All time until then"
+        case .today: "The same day until then"
+        case .endOfDay: "The 24 hours until then"
+        case .day, .week, .month, .quarter, .year: "The last whole \(period.name)"
+        }
     }
 
     @Sendable private func act(_ call: PageCall) async throws -> PageReply {
@@ -155,6 +168,7 @@ struct ReportSchedulePages: PageGroup {
         let nav: ReportNav
         let headline: String
         let choices: [ReportChoice]
+        let periods: [ReportChoice]
         let picker: RecurrencePicker
         let members: [Member]
         /// The version being edited; nil for a new schedule.
@@ -165,7 +179,9 @@ struct ReportSchedulePages: PageGroup {
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
         var form = call.form
         if call.request.isRead {
-            let today = NamedTimeZone.utc.date(at: platform.services.now)
+            let zone = try await lookup.zone(of: call.id("organization"))
+            form.suggestReportZone(zone)
+            let today = zone.date(at: platform.services.now)
             form.suggest(call.query["report"], for: "report")
             form.suggest(LocalDateTime(today.start(of: .month).adding(1, .month), hour: 8).description, for: "start")
             form.suggest("monthly", for: "repeat")
@@ -195,23 +211,17 @@ struct ReportSchedulePages: PageGroup {
         if stored?.record.source.query != nil {
             choices.insert(ReportChoice(value: "", title: "Its own query", isChosen: false), at: 0)
         }
-        var users: [UserID] = []
-        do {
-            let members = ListCursor { try await lookup.organizations.members(of: organization, $0, call.actor()) }
-            users = try await members.collect().map(\.record.user)
-        } catch let error as DomainError where error == .notFound {
-            // An operator's account is not stored, so their personal organization has no member to notify.
-        }
-        let found = try await platform.services.database.snapshot().users(users)
-        let named = zip(found, users).map { (name: $0?.profile.name ?? "Operator", user: $1) }
-        let members = named.sorted(by: <).map { name, user in
-            let field = ReportScheduleForm.field(user)
-            return Member(field: field, name: name, isTicked: form.isTicked(field))
+        let members = try await lookup.members(of: organization, call).map { user in
+            let field = ReportScheduleForm.field(user.id)
+            return Member(field: field, name: user.label, isTicked: form.isTicked(field))
         }
         let view = Editor(
             nav: try await lookup.nav(organization, at: .schedules, call),
             headline: stored == nil ? "A new schedule" : "Edit this schedule",
             choices: choices,
+            periods: Self.periods.map {
+                ReportChoice(value: $0.name, title: Self.coverage(of: $0), isChosen: $0.name == form.text("period"))
+            },
             picker: RecurrencePicker(form),
             members: members,
             version: stored.map { "\($0.version.rawValue)" },
@@ -221,7 +231,8 @@ struct ReportSchedulePages: PageGroup {
     }
 
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
-        var draft = try call.read { ReportScheduleForm.read(&$0, keeping: nil) }
+        let zone = try await lookup.zone(of: call.id("organization"))
+        var draft = try call.read { ReportScheduleForm.read(&$0, keeping: nil, defaultZone: zone) }
         draft.organization = try call.id("organization")
         return try await ReportScheduleForm.explainingErrors(call) {
             try await call.create(.createReportSchedule, "We are saving your schedule", thenOpen: "/report-schedules/")
@@ -233,7 +244,8 @@ struct ReportSchedulePages: PageGroup {
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let schedule = try await schedules.schedule(call.id("schedule"), for: call.user()).record
-        let draft = try call.read { ReportScheduleForm.read(&$0, keeping: schedule.source) }
+        let zone = try await lookup.zone(of: schedule.organization)
+        let draft = try call.read { ReportScheduleForm.read(&$0, keeping: schedule.source, defaultZone: zone) }
         guard let seen = call.form.text("version").flatMap({ UInt64($0) }) else { throw Problem.preconditionRequired }
         var change = ReportSchedules.Change()
         (change.source, change.format, change.period) = (draft.source, draft.format, draft.period)

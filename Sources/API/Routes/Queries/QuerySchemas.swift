@@ -22,13 +22,13 @@ package enum QuerySchemas {
                 timeZone: body.optional(
                     "timeZone",
                     .bytes(1...64, example: "Europe/Berlin"),
-                    "The IANA time zone of the query's local times. Default: UTC."
+                    "The IANA time zone of the query's local times. Default: the organization's, or else UTC."
                 )
             )
         }
 
         func scope(for user: UserID) -> QueryScope {
-            QueryScope(organization: organization ?? .personal(user), from: from, to: to, timeZone: timeZone ?? "UTC")
+            QueryScope(organization: organization ?? .personal(user), from: from, to: to, timeZone: timeZone)
         }
     }
 
@@ -41,6 +41,11 @@ package enum QuerySchemas {
             ),
             .init(name: "columns", schema: .list(of: column), isRequired: true),
             .init(
+                name: "warnings",
+                schema: Schema.list(of: warning.schema).described("Absent if there are none."),
+                isRequired: false
+            ),
+            .init(
                 name: "rows",
                 schema: Schema.list(of: .list(of: .any))
                     .described("A value or null for each column. Money is in minor units, and times are in UTC."),
@@ -50,6 +55,14 @@ package enum QuerySchemas {
     ) { result, buffer in
         buffer.writeBytes(result.encoded(as: .json))
     }
+
+    static let warning = ResponseSchema<QueryWarning>(
+        "QueryWarning",
+        [
+            .choice("code", QueryWarning.Code.allCases.map(\.rawValue)) { $0.code.rawValue },
+            .text("detail", "Why the result may not be what the query's author means.") { $0.detail },
+        ]
+    )
 
     private static let column = Schema.object([
         .init(name: "name", schema: .string(), isRequired: true),

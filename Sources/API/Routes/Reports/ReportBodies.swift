@@ -12,7 +12,11 @@ enum ReportBodies {
         0...ReportLimits.recipients,
         unit: "users"
     )
-    private static let aboutPeriod = "`:from` and `:to` are the last whole period before each occurrence."
+    private static let aboutPeriod = """
+        Sets `:from` and `:to` to the last whole period before each occurrence. `today` (since midnight), `end-of-day` \
+        (since the same time on the day before) and `all` end at the occurrence.
+        """
+    private static let aboutZone = "The IANA zone of local times. Default: the organization's, or else UTC."
     private static let aboutRecipients = "Members of the organization. They are notified, and may read the reports."
 
     @Sendable static func report(_ body: inout Body) -> Reports.Draft {
@@ -25,7 +29,7 @@ enum ReportBodies {
         )
         draft.from = body.optional("from", .time, "The value of `:from`. Default: the beginning of time.")
         draft.to = body.optional("to", .time, "The value of `:to`. Default: the end of time.")
-        draft.timeZone = body.optional("timeZone", zone, or: "UTC", "The IANA zone of local times. Default: UTC.")
+        draft.timeZone = body.optional("timeZone", zone, aboutZone)
         requireSource(source, &body)
         return draft
     }
@@ -37,7 +41,7 @@ enum ReportBodies {
             source ?? .builtIn(.donations),
             body.required("format", .choice(ReportFormat.self)),
             start: body.required("start", MeetingTimeRule(), "The first occurrence. It may be in the past."),
-            timeZone: body.required("timeZone", zone, "An IANA name."),
+            timeZone: body.optional("timeZone", zone, aboutZone),
             recurrence: body.optional("recurrence", RecurrenceTextRule(), "As for meetings. Default: once."),
             period: body.required("period", .choice(ReportPeriod.self), aboutPeriod)
         )

@@ -104,7 +104,7 @@ struct ReportDefinitionRoutes: RouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: Update.read,
                 reply: .stored(ReportSchemas.savedDefinition.stored),
-                problems: [.invalidQuery]
+                problems: [.invalidQuery, .upgradeNotFinished]
             ) { call in
                 try await definitions.change(
                     call.id("definition"),

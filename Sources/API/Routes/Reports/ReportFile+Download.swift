@@ -15,8 +15,8 @@ extension ReportFile {
     package func download(within budget: MemoryBudget) throws(Problem) -> Response {
         let reservation = try budget.reserve(responseBytes: min(report.progress.bytes, Self.partBytes))
         let headers: HTTPFields = [
-            .contentType: mediaType, .cacheControl: "no-store", .xContentTypeOptions: "nosniff",
-            .contentDisposition: "attachment; filename=\"\(name)\"",
+            .contentType: report.mediaType, .cacheControl: "no-store", .xContentTypeOptions: "nosniff",
+            .contentDisposition: "attachment; filename=\"\(report.fileName)\"",
         ]
         let body = ResponseBody(contentLength: report.progress.bytes) { writer in
             for number in 0..<report.progress.parts {
@@ -42,20 +42,5 @@ extension ReportFile {
             }
         }
         return try await part(number)
-    }
-
-    private var mediaType: String {
-        switch report.format {
-        case .csv: "text/csv; charset=utf-8"
-        case .json: "application/json"
-        case .pdf: "application/pdf"
-        }
-    }
-
-    /// Only ASCII letters, digits and hyphens of the title, so that the name is safe in a header and on any system.
-    private var name: String {
-        let words = report.content.title.lowercased().utf8.split { !(97...122).contains($0) && !(48...57).contains($0) }
-        let title = String(decoding: Array(words.joined(separator: "-".utf8)).prefix(60), as: UTF8.self)
-        return "\(title.isEmpty ? "report" : title)-\(report.id).\(report.format.name)"
     }
 }

@@ -40,7 +40,7 @@ struct ReportRoutes: RouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.report,
                 reply: .recorded(ReportSchemas.report, statuses: [202]),
-                problems: [.invalidQuery, .upgradeNotFinished, Self.tooMany]
+                problems: [.invalidQuery, .upgradeNotFinished, .storageQuotaExceeded, Self.tooMany]
             ) { call in
                 try await reports.request(call.body, by: call.user(), once: call.key, answer: ReportSchemas.accepted)
             },

@@ -67,7 +67,7 @@ struct ReportScheduleRoutes: RouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.scheduleChange,
                 reply: .stored(ReportSchemas.schedule.stored),
-                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence]
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, .upgradeNotFinished]
             ) { call in
                 try await schedules.change(call.id("schedule"), call.body, seen: call.version, by: call.user())
             },

@@ -23,6 +23,7 @@ package enum ReportSchemas {
             .integer("version", .orNull, "The version of the definition.") { $0.content.version.map { Int64($0) } },
             .id("scheduleId", .orNull) { $0.schedule },
             .text("slot", .orNull, "The local time of the schedule's occurrence.") { $0.slot?.description },
+            .member("warnings", .list(of: QuerySchemas.warning), "The file has them too.") { $0.warnings },
             .time("createdAt") { $0.createdAt }, .time("expiresAt", .orNull) { $0.expiresAt },
         ]
     )
@@ -48,6 +49,7 @@ package enum ReportSchemas {
             .text("id", "The value for `report`: an ID, or the name of a default report.") { $0.id },
             .id("organizationId", .orNull, "Null for a default report.") { $0.saved?.organization },
             .text("name") { $0.name }, .text("query") { $0.query },
+            .member("warnings", .list(of: QuerySchemas.warning)) { (try? QueryPlan($0.query))?.warnings ?? [] },
             .integer("version", .orNull, "Starts at 1.") { $0.saved.map { Int64($0.version) } },
             .time("createdAt", .orNull) { $0.saved?.createdAt }, .time("updatedAt", .orNull) { $0.saved?.updatedAt },
         ]

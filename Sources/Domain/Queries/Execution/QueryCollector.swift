@@ -5,11 +5,10 @@ internal import DomainCore
 /// Groups are in the order of their first rows, and rows that tie in a sort keep their order. The result therefore
 /// depends only on the snapshot, which lets a resumed run skip the rows that were already returned.
 struct QueryCollector: Sendable {
-    /// A row of the result before its items are evaluated.
-    struct Row: Sendable {
-        /// A source row. For a group it is the first, which agrees with all others on what is grouped.
-        let source: [QueryValue]
-        var aggregates: [QueryValue] = []
+    /// A value that an aggregate with `distinct` has received.
+    private struct Input: Hashable {
+        let accumulator: Int
+        let value: QueryValue
     }
 
     private let plan: QueryPlan
@@ -19,6 +18,7 @@ struct QueryCollector: Sendable {
     /// For each group, one for each of the plan's aggregates.
     private var accumulators: [Accumulator] = []
     private var indexByKey: [[QueryValue]: Int] = [:]
+    private var distinctInputs: Set<Input> = []
 
     init(_ plan: QueryPlan, _ evaluator: QueryEvaluator, capacity: Int) {
         self.plan = plan
@@ -33,12 +33,20 @@ struct QueryCollector: Sendable {
     mutating func add(_ row: [QueryValue]) throws(QueryLimitError) {
         guard plan.isGrouped else { return try append(row) }
         let first = try group(of: row) * plan.aggregates.count
-        for index in first..<first + plan.aggregates.count { accumulators[index].add(row) }
+        for (index, aggregate) in zip(first..., plan.aggregates) {
+            let value = try evaluator.value(of: aggregate.argument, in: QueryRow(source: row))
+            if value.isNull { continue }
+            if aggregate.isDistinct {
+                guard distinctInputs.insert(Input(accumulator: index, value: value)).inserted else { continue }
+                guard distinctInputs.count <= capacity else { throw .tooManyGroups }
+            }
+            accumulators[index].add(value)
+        }
     }
 
     private mutating func group(of row: [QueryValue]) throws(QueryLimitError) -> Int {
         if plan.groups.isEmpty { return 0 }
-        let key = plan.groups.map { evaluator.value(of: $0, in: row) }
+        let key = try evaluator.values(of: plan.groups, in: QueryRow(source: row))
         if let index = indexByKey[key] { return index }
         try append(row)
         accumulators += plan.aggregates.map(Accumulator.init)
@@ -51,65 +59,70 @@ struct QueryCollector: Sendable {
         sources.append(row)
     }
 
-    /// Returns the rows in order, shortened to the query's limit.
-    func finish() throws(QueryLimitError) -> [Row] {
-        var rows = sources.map { Row(source: $0) }
-        for (index, accumulator) in accumulators.enumerated() {
-            rows[index / plan.aggregates.count].aggregates.append(try accumulator.result())
-        }
-        let columns = plan.order.map { key in
-            (
-                values: rows.map { evaluator.value(of: key.expression, in: $0.source, aggregates: $0.aggregates) },
-                isDescending: key.isDescending
-            )
+    /// Returns the rows in order, within the query's offset and limit.
+    func finish() throws(QueryLimitError) -> [QueryRow] {
+        let rows = try keptRows()
+        let columns = try plan.order.map { key throws(QueryLimitError) in
+            try rows.map { row throws(QueryLimitError) in try evaluator.value(of: key.expression, in: row) }
         }
         let order = rows.indices.sorted { a, b in
-            for column in columns {
-                let order = column.values[a].compare(to: column.values[b])
-                if order != 0 { return (order < 0) != column.isDescending }
+            for (key, values) in zip(plan.order, columns) {
+                if values[a].isNull != values[b].isNull { return values[a].isNull == key.hasNullsFirst }
+                let order = values[a].compare(to: values[b])
+                if order != 0 { return (order < 0) != key.isDescending }
             }
             return a < b
         }
-        return order.prefix(plan.limit ?? .max).map { rows[$0] }
+        return order.dropFirst(plan.offset).prefix(plan.limit ?? .max).map { rows[$0] }
+    }
+
+    /// Returns the rows that `having` and `distinct` leave.
+    private func keptRows() throws(QueryLimitError) -> [QueryRow] {
+        let (having, width) = (plan.having.map(evaluator.bound), plan.aggregates.count)
+        var rows: [QueryRow] = []
+        var seen: Set<[QueryValue]> = []
+        for (index, source) in sources.enumerated() {
+            var row = QueryRow(source: source)
+            for accumulator in accumulators[(index * width)...].prefix(width) {
+                row.aggregates.append(try accumulator.result())
+            }
+            guard try evaluator.passes(having, row) else { continue }
+            if plan.dropsDuplicates, !seen.insert(try evaluator.values(of: plan.items, in: row)).inserted { continue }
+            rows.append(row)
+        }
+        return rows
     }
 }
 
-/// The state of one aggregate in one group. Nulls are skipped.
+/// The state of one aggregate in one group.
 private struct Accumulator: Sendable {
-    private let aggregate: QueryPlan.Aggregate
+    private let function: QueryAggregate
     private var count: Int64 = 0
     private var sum: Int128 = 0
     /// The minimum or maximum so far. For a sum it is any summand, which supplies the currency.
     private var value = QueryValue.null
 
-    init(_ aggregate: QueryPlan.Aggregate) { self.aggregate = aggregate }
+    init(_ aggregate: QueryPlan.Aggregate) { function = aggregate.function }
 
-    mutating func add(_ row: [QueryValue]) {
-        switch aggregate {
-        case .count: count += 1
-        case .sum(let field), .average(let field):
-            switch row[field] {
-            case .money(let money): sum += Int128(money.amount)
-            case .integer(let number): sum += Int128(number)
-            default: return
-            }
-            count += 1
-            value = row[field]
-        case .minimum(let field):
-            if row[field].compare(to: value) < 0 { value = row[field] }
-        case .maximum(let field):
-            if !row[field].isNull, value.isNull || row[field].compare(to: value) > 0 { value = row[field] }
+    /// - Parameter input: Not null.
+    mutating func add(_ input: QueryValue) {
+        count += 1
+        switch function {
+        case .count: break
+        case .sum, .avg: (sum, value) = (sum + Int128(input.number), input)
+        case .min: if input.compare(to: value) < 0 { value = input }
+        case .max: if value.isNull || input.compare(to: value) > 0 { value = input }
         }
     }
 
     func result() throws(QueryLimitError) -> QueryValue {
         let number: Int64
-        switch aggregate {
+        switch function {
         case .count: return .integer(count)
         case .sum where count > 0:
             guard let total = Int64(exactly: sum) else { throw .sumTooLarge }
             number = total
-        case .average where count > 0:
+        case .avg where count > 0:
             // Division truncates, which would round a negative average up.
             let (quotient, remainder) = sum.quotientAndRemainder(dividingBy: Int128(count))
             number = Int64(remainder < 0 ? quotient - 1 : quotient)

@@ -1,7 +1,15 @@
 internal import DomainCalendar
 internal import DomainCore
 
-/// Evaluates expressions and tests on source rows, for one period and time zone.
+/// A row or a group, before the query's items are evaluated.
+struct QueryRow: Sendable {
+    /// A source row. For a group it is the first, which agrees with all others on what is grouped.
+    let source: [QueryValue]
+    /// For a group, the results of the plan's aggregates.
+    var aggregates: [QueryValue] = []
+}
+
+/// Evaluates expressions and tests on rows, for one period and time zone.
 struct QueryEvaluator: Sendable {
     private let zone: NamedTimeZone
     private let from: Instant
@@ -13,45 +21,59 @@ struct QueryEvaluator: Sendable {
         to = scope.to ?? .latest
     }
 
-    /// - Parameter aggregates: The results of the plan's aggregates, if the row stands for a group.
-    func value(of expression: QueryPlan.Expression, in row: [QueryValue], aggregates: [QueryValue] = []) -> QueryValue {
+    func value(of expression: QueryPlan.Expression, in row: QueryRow) throws(QueryLimitError) -> QueryValue {
         switch expression {
-        case .field(let index): return row[index]
-        case .aggregate(let index): return aggregates[index]
-        case .period(let unit, let index):
-            guard case .time(let instant) = row[index] else { return .null }
-            let date = zone.date(at: instant)
-            return switch unit {
-            case .day, .week: .text(date.start(of: unit).description)
-            case .month: .text("\(Digits.text(date.year, 4))-\(Digits.text(date.month, 2))")
-            case .year: .text(Digits.text(date.year, 4))
-            }
+        case .field(let index): return row.source[index]
+        case .aggregate(let index): return row.aggregates[index]
+        case .literal(let literal): return value(of: literal)
+        case .period(let period, let time):
+            guard case .time(let instant) = try value(of: time, in: row) else { return .null }
+            return .text(period.text(containing: zone.date(at: instant)))
+        case .arithmetic(let left, let operation, let right):
+            return try operation.apply(value(of: left, in: row), value(of: right, in: row))
         }
+    }
+
+    func values(of expressions: [QueryPlan.Expression], in row: QueryRow) throws(QueryLimitError) -> [QueryValue] {
+        try expressions.map { expression throws(QueryLimitError) in try value(of: expression, in: row) }
+    }
+
+    /// Returns whether a row passes a clause, which the query may lack.
+    func passes(_ test: QueryPlan.Test?, _ row: QueryRow) throws(QueryLimitError) -> Bool {
+        guard let test else { return true }
+        return try outcome(of: test, in: row) == true
     }
 
     /// Returns nil if the outcome is unknown because of a null, as in SQL.
-    func outcome(of test: QueryPlan.Test, in row: [QueryValue]) -> Bool? {
+    private func outcome(of test: QueryPlan.Test, in row: QueryRow) throws(QueryLimitError) -> Bool? {
         switch test {
-        case .compare(let expression, let comparison, let literal):
-            let left = value(of: expression, in: row)
-            return left.isNull ? nil : comparison.holds(for: left.compare(to: value(of: literal)))
+        case .compare(let first, let comparison, let second):
+            let (left, right) = (try value(of: first, in: row), try value(of: second, in: row))
+            return left.isNull || right.isNull ? nil : comparison.holds(for: left.compare(to: right))
         case .isAmong(let expression, let literals):
-            let left = value(of: expression, in: row)
+            let left = try value(of: expression, in: row)
             return left.isNull ? nil : literals.contains { left.compare(to: value(of: $0)) == 0 }
         case .contains(let expression, let part):
-            guard case .text(let text) = value(of: expression, in: row) else { return nil }
+            guard case .text(let text) = try value(of: expression, in: row) else { return nil }
             return part.isEmpty || Array(text.searchable.utf8).firstRange(of: part) != nil
-        case .isNull(let expression): return value(of: expression, in: row).isNull
-        case .not(let inner): return outcome(of: inner, in: row).map { !$0 }
-        case .all(let parts): return outcome(of: parts, in: row, decidedBy: false)
-        case .any(let parts): return outcome(of: parts, in: row, decidedBy: true)
+        case .isLike(let expression, let pattern):
+            guard case .text(let text) = try value(of: expression, in: row) else { return nil }
+            return pattern.matches(text)
+        case .isNull(let expression): return try value(of: expression, in: row).isNull
+        case .not(let inner): return try outcome(of: inner, in: row).map { !$0 }
+        case .all(let parts): return try outcome(of: parts, in: row, decidedBy: false)
+        case .any(let parts): return try outcome(of: parts, in: row, decidedBy: true)
         }
     }
 
-    private func outcome(of parts: [QueryPlan.Test], in row: [QueryValue], decidedBy decisive: Bool) -> Bool? {
+    private func outcome(
+        of parts: [QueryPlan.Test],
+        in row: QueryRow,
+        decidedBy decisive: Bool
+    ) throws(QueryLimitError) -> Bool? {
         var result: Bool? = !decisive
         for part in parts {
-            let outcome = outcome(of: part, in: row)
+            let outcome = try outcome(of: part, in: row)
             if outcome == decisive { return decisive }
             if outcome == nil { result = nil }
         }
@@ -61,9 +83,10 @@ struct QueryEvaluator: Sendable {
     /// Returns the test with all literals evaluated, so that local times are not converted for each row.
     func bound(_ test: QueryPlan.Test) -> QueryPlan.Test {
         switch test {
-        case .compare(let left, let comparison, let literal): .compare(left, comparison, .value(value(of: literal)))
+        case .compare(let left, let comparison, .literal(let literal)):
+            .compare(left, comparison, .literal(.value(value(of: literal))))
         case .isAmong(let left, let literals): .isAmong(left, literals.map { .value(value(of: $0)) })
-        case .contains, .isNull: test
+        case .compare, .contains, .isLike, .isNull: test
         case .not(let inner): .not(bound(inner))
         case .all(let parts): .all(parts.map(bound))
         case .any(let parts): .any(parts.map(bound))

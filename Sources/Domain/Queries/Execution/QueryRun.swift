@@ -27,7 +27,7 @@ package struct QueryRun: Sendable {
     private var cursor: QueryCursor
     private var collector: QueryCollector?
     /// The collector's result.
-    private var collected: [QueryCollector.Row]?
+    private var collected: [QueryRow]?
     private var isFinished = false
 
     /// The share of the progress that collecting accounts for.
@@ -51,7 +51,7 @@ package struct QueryRun: Sendable {
         evaluator = QueryEvaluator(scope, zone)
         filter = plan.filter.map(evaluator.bound)
         table = TableReader(plan, of: scope.organization, in: snapshot, limits: limits, after: cursor.position)
-        if plan.isGrouped || !plan.order.isEmpty {
+        if plan.isGrouped || !plan.order.isEmpty || plan.offset > 0 {
             collector = QueryCollector(plan, evaluator, capacity: limits.groups)
         }
     }
@@ -62,16 +62,14 @@ package struct QueryRun: Sendable {
     package mutating func next() async throws -> QueryBatch? {
         if isFinished { return nil }
         if cursor.rows == plan.limit { return batch([], percent: 100, isLast: true) }
-        if let collected { return nextBatch(of: collected) }
-        let rows = try await table.next().filter { row in
-            filter.map { evaluator.outcome(of: $0, in: row) == true } ?? true
-        }
+        if let collected { return try nextBatch(of: collected) }
+        let rows = try await table.next().filter { try evaluator.passes(filter, QueryRow(source: $0)) }
         return collector == nil ? try stream(rows) : try collect(rows)
     }
 
     private mutating func stream(_ sources: [[QueryValue]]) throws(QueryLimitError) -> QueryBatch {
         let wanted = (plan.limit ?? .max) - cursor.rows
-        let rows = sources.prefix(wanted).map { items(of: QueryCollector.Row(source: $0)) }
+        let rows = try sources.prefix(wanted).map { QueryRow(source: $0) }.map(items)
         guard cursor.rows + rows.count <= limits.rows else { throw .tooManyRows }
         cursor.position = table.position
         return batch(rows, percent: table.percent, isLast: table.isAtEnd || rows.count == wanted)
@@ -84,18 +82,18 @@ package struct QueryRun: Sendable {
         }
         guard rows.count <= limits.rows else { throw .tooManyRows }
         (collector, collected) = (nil, rows)
-        return nextBatch(of: rows)
+        return try nextBatch(of: rows)
     }
 
-    private mutating func nextBatch(of collected: [QueryCollector.Row]) -> QueryBatch {
-        let rows = collected.dropFirst(cursor.rows).prefix(limits.scanEntries).map(items)
+    private mutating func nextBatch(of collected: [QueryRow]) throws(QueryLimitError) -> QueryBatch {
+        let rows = try collected.dropFirst(cursor.rows).prefix(limits.scanEntries).map(items)
         let end = cursor.rows + rows.count
         let percent = Self.collectingPercent + (100 - Self.collectingPercent) * end / max(1, collected.count)
         return batch(rows, percent: percent, isLast: end >= collected.count)
     }
 
-    private func items(of row: QueryCollector.Row) -> [QueryValue] {
-        plan.items.map { evaluator.value(of: $0, in: row.source, aggregates: row.aggregates) }
+    private func items(of row: QueryRow) throws(QueryLimitError) -> [QueryValue] {
+        try evaluator.values(of: plan.items, in: row)
     }
 
     private mutating func batch(_ rows: [[QueryValue]], percent: Int, isLast: Bool) -> QueryBatch {

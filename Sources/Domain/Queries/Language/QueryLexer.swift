@@ -27,6 +27,9 @@ struct QueryToken: Sendable {
     let position: QueryPosition
     /// The token as written.
     let spelling: String
+
+    /// The offset of the code point after it.
+    var end: Int { position.offset + spelling.unicodeScalars.count }
 }
 
 /// Splits a query into tokens.
@@ -46,9 +49,9 @@ struct QueryLexer {
         }
         var tokens: [QueryToken] = []
         while true {
-            while peek()?.properties.isWhitespace == true { advance() }
+            skipBlanksAndComments()
             var start = position
-            let kind = scan(&start)
+            let kind = startsNegativeNumber(after: tokens.last) ? scanNumber() : scan(&start)
             tokens.append(QueryToken(kind: kind, position: start, spelling: text(since: start)))
             switch kind {
             case .end, .invalid: return tokens
@@ -57,10 +60,24 @@ struct QueryLexer {
         }
     }
 
+    private mutating func skipBlanksAndComments() {
+        while true {
+            while peek()?.properties.isWhitespace == true { advance() }
+            guard peek() == "-", peek(1) == "-" else { return }
+            while let next = peek(), next != "\n", next != "\r" { advance() }
+        }
+    }
+
+    /// After a value, a minus subtracts.
+    private func startsNegativeNumber(after previous: QueryToken?) -> Bool {
+        guard case .symbol(let symbol) = previous?.kind, symbol != ")" else { return false }
+        return peek() == "-" && peek(1)?.isDigit == true
+    }
+
     /// - Parameter start: Moved to the end of the text if that ends within the token.
     private mutating func scan(_ start: inout QueryPosition) -> QueryToken.Kind {
         guard let first = peek() else { return .end }
-        if first.isDigit || first == "-" && peek(1)?.isDigit == true { return scanNumber() }
+        if first.isDigit { return scanNumber() }
         if first.isWordPart { return .word(scanWord()) }
         if first.isQuote {
             if let text = scanText() { return .text(text) }
@@ -72,14 +89,12 @@ struct QueryLexer {
         advance()
         switch (first, peek()) {
         case (":", let next?) where next.isWordPart: return .parameter(scanWord())
-        case ("<", ">"): return .invalid(reason: "Write “!=” instead of “<>”.")
-        case ("<", "="), (">", "="), ("!", "="):
+        case ("<", "="), (">", "="), ("!", "="), ("<", ">"), ("=", "="):
             advance()
             return .symbol(text(since: start))
-        case ("<", _), (">", _), ("=", _), ("(", _), (")", _), (",", _), ("*", _): return .symbol(String(first))
+        case _ where "<>=(),;+-*/%".unicodeScalars.contains(first): return .symbol(String(first))
         case ("\"", _), ("“", _), ("”", _), ("„", _):
             return .invalid(reason: "Text goes in single quotes, such as 'EUR'. Names have no quotes.")
-        case (";", _): return .invalid(reason: "A query has no “;”.")
         case ("!"..."~", _): return .invalid(reason: "“\(first)” is not part of the query language.")
         default:
             let digits = String(first.value, radix: 16, uppercase: true)
@@ -97,13 +112,14 @@ struct QueryLexer {
     /// Consumes what looks like one number to its author, so that `12.50` or a bare date gets a specific message.
     private mutating func scanNumber() -> QueryToken.Kind {
         let start = position
+        let shape = String(scalars[start.offset...].prefix(10).map { $0.isDigit ? "0" : Character($0) })
+        if shape == "0000-00-00" { return .invalid(reason: "Dates go in single quotes, such as '2027-03-28'.") }
         advance()
-        while let next = peek(), next.isWordPart || next == "." || next == "-" { advance() }
+        while let next = peek(), next.isWordPart || next == "." { advance() }
         let spelling = text(since: start)
         if let number = Int64(spelling) { return .number(number) }
         let rest = spelling.unicodeScalars.dropFirst()
         if rest.contains(".") { return .invalid(reason: "Numbers are whole. Money is in minor units: 1250 for 12.50.") }
-        if rest.contains("-") { return .invalid(reason: "Dates go in single quotes, such as '2027-03-28'.") }
         return .invalid(reason: rest.allSatisfy(\.isDigit) ? "The number is too large." : "This is not a number.")
     }
 

@@ -7,13 +7,20 @@ package struct QueryPlan: Sendable {
     /// The maximum length of a query, in Unicode code points.
     package static let maxCharacters = 4_000
     package static let maxTests = 50
-    /// Bounds the size of a row. No table has more than 12 columns.
+    /// Bounds the depth of an expression, and the work for a row.
+    static let maxOperators = 100
+    static let maxWarnings = 10
+    /// Bounds the size of a row. It also limits the aggregates, the grouped values and the sort keys.
     package static let maxItems = 100
 
     package let text: String
     package let table: QueryTable
     /// The columns of the result.
     package internal(set) var columns: [QueryColumn] = []
+    /// The warnings that hold for any period.
+    package internal(set) var warnings: [QueryWarning] = []
+    /// Whether it has syntax or columns that nodes below feature level 4 refuse.
+    package internal(set) var isExtended = false
 
     /// The columns that are read from the table. A *source row* has their values in this order.
     var fields: [QueryField] = []
@@ -21,37 +28,56 @@ package struct QueryPlan: Sendable {
     /// One for each of ``columns``.
     var items: [Expression] = []
     var groups: [Expression] = []
-    /// The distinct aggregates of the items and sort keys.
+    var having: Test?
+    /// The aggregates of all clauses, each once.
     var aggregates: [Aggregate] = []
     var order: [SortKey] = []
+    /// Whether equal rows are dropped after grouping. `distinct` without aggregates is planned as grouping.
+    var dropsDuplicates = false
     var limit: Int?
+    var offset = 0
+    var usesFrom = false
+    var usesTo = false
 
-    var isGrouped: Bool { !groups.isEmpty || !aggregates.isEmpty }
+    var isGrouped: Bool { !groups.isEmpty || !aggregates.isEmpty || having != nil }
 
     enum Expression: Hashable, Sendable {
         /// An index into a source row.
         case field(Int)
-        /// The local day, week, month or year of a field, as text.
-        case period(CalendarUnit, field: Int)
         /// An index into ``QueryPlan/aggregates``.
         case aggregate(Int)
+        case literal(Literal)
+        indirect case period(QueryPeriod, Expression)
+        indirect case arithmetic(Expression, QueryOperator, Expression)
+
+        /// Returns whether rows that agree on `known` also agree on this expression.
+        func isDetermined(by known: [Expression]) -> Bool {
+            if known.contains(self) { return true }
+            return switch self {
+            case .field, .aggregate: false
+            case .literal: true
+            case .period(_, let time): time.isDetermined(by: known)
+            case .arithmetic(let left, _, let right): left.isDetermined(by: known) && right.isDetermined(by: known)
+            }
+        }
     }
 
-    enum Aggregate: Hashable, Sendable {
-        case count
-        case sum(field: Int)
-        case average(field: Int)
-        case minimum(field: Int)
-        case maximum(field: Int)
+    struct Aggregate: Hashable, Sendable {
+        let function: QueryAggregate
+        let argument: Expression
+        let isDistinct: Bool
     }
 
     struct SortKey: Sendable {
         let expression: Expression
         let isDescending: Bool
+        let hasNullsFirst: Bool
     }
 
     indirect enum Test: Sendable {
-        case compare(Expression, QueryComparison, Literal)
+        /// If only one side is a literal, it is the second.
+        case compare(Expression, QueryComparison, Expression)
+        case isLike(Expression, LikePattern)
         case isAmong(Expression, [Literal])
         /// The bytes are those of the folded text.
         case contains(Expression, [UInt8])

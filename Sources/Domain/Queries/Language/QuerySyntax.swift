@@ -2,10 +2,15 @@
 struct QuerySyntax {
     var items: [Item]
     var table: QueryToken
+    var isDistinct = false
     var filter: Test?
     var groups: [Value] = []
-    var order: [(value: Value, isDescending: Bool)] = []
+    var having: Test?
+    var order: [SortKey] = []
     var limit: Int?
+    var offset = 0
+    /// See ``QueryPlan/isExtended``.
+    var isExtended = false
 
     struct Item {
         let value: Value
@@ -13,20 +18,37 @@ struct QuerySyntax {
         let name: String
     }
 
-    /// A column, or a function of one.
-    struct Value {
-        let function: QueryFunction?
-        /// The `*` in `count(*)`.
-        let column: QueryToken
-        let position: QueryPosition
-        let spelling: String
+    struct SortKey {
+        let value: Value
+        let isDescending: Bool
+        let hasNullsFirst: Bool
     }
 
-    /// Literals are tokens.
+    struct Value {
+        indirect enum Kind {
+            /// A column, or the name of an item.
+            case name
+            case literal(QueryToken.Kind)
+            case period(QueryPeriod, Value)
+            /// `count(*)` has no argument.
+            case aggregate(QueryAggregate, Value?, isDistinct: Bool)
+            case arithmetic(Value, QueryOperator, Value)
+        }
+
+        let kind: Kind
+        let position: QueryPosition
+        let spelling: String
+
+        var isName: Bool { if case .name = kind { true } else { false } }
+        var literal: QueryToken.Kind? { if case .literal(let token) = kind { token } else { nil } }
+    }
+
     indirect enum Test {
-        case compare(Value, QueryComparison, QueryToken)
-        case isAmong(Value, [QueryToken])
+        case compare(Value, QueryComparison, Value)
+        /// The list has only literals.
+        case isAmong(Value, [Value])
         case contains(Value, String)
+        case isLike(Value, String)
         case isNull(Value)
         case not(Test)
         case all([Test])
@@ -34,16 +56,8 @@ struct QuerySyntax {
     }
 }
 
-enum QueryFunction: String, Hashable, Sendable, CaseIterable {
+enum QueryAggregate: String, Hashable, Sendable, CaseIterable {
     case count, sum, min, max, avg
-    case day, week, month, year
-
-    var isAggregate: Bool {
-        switch self {
-        case .count, .sum, .min, .max, .avg: true
-        case .day, .week, .month, .year: false
-        }
-    }
 }
 
 enum QueryComparison: String, Hashable, Sendable {
@@ -53,6 +67,24 @@ enum QueryComparison: String, Hashable, Sendable {
     case lessOrEqual = "<="
     case greater = ">"
     case greaterOrEqual = ">="
+
+    init?(symbol: String) { self.init(rawValue: symbol == "<>" ? "!=" : symbol == "==" ? "=" : symbol) }
+
+    var isEquality: Bool { self == .equal || self == .notEqual }
+
+    /// Whether comparing with a period's start gives the same outcome as comparing with the whole period.
+    var isHalfOpenBound: Bool { self == .greaterOrEqual || self == .less }
+
+    /// The comparison that has the same outcome with its operands swapped.
+    var mirrored: QueryComparison {
+        switch self {
+        case .equal, .notEqual: self
+        case .less: .greater
+        case .lessOrEqual: .greaterOrEqual
+        case .greater: .less
+        case .greaterOrEqual: .lessOrEqual
+        }
+    }
 
     /// - Parameter order: A result of ``QueryValue/compare(to:)``.
     func holds(for order: Int) -> Bool {

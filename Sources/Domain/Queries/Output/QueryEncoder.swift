@@ -5,20 +5,30 @@ package import KVStore
 /// continue a file.
 package struct QueryEncoder: Sendable {
     package enum Format: Hashable, Sendable {
-        /// Money with decimals, and local times.
+        /// Money with decimals, and local times. Each warning heads an empty column after the last, so it is visible
+        /// without any row, and is never mistaken for one.
         case csv
-        /// `{"at", "columns": [{"name", "type"}], "rows": [[…]]}`, with money in minor units and times in UTC.
+        /// `{"at", "columns": [{"name", "type"}], "warnings": [{"code", "detail"}], "rows": [[…]]}`, with money in
+        /// minor units and times in UTC. `warnings` is omitted if there are none.
         case json
     }
 
     private let format: Format
     private let columns: [QueryColumn]
+    private let warnings: [QueryWarning]
     private let timestamp: Timestamp
     private let csv: CSVWriter
 
-    package init(_ format: Format, columns: [QueryColumn], at timestamp: Timestamp, formatter: QueryFormatter) {
+    package init(
+        _ format: Format,
+        columns: [QueryColumn],
+        warnings: [QueryWarning] = [],
+        at timestamp: Timestamp,
+        formatter: QueryFormatter
+    ) {
         self.format = format
         self.columns = columns
+        self.warnings = warnings
         self.timestamp = timestamp
         csv = CSVWriter(formatter: formatter)
     }
@@ -27,13 +37,19 @@ package struct QueryEncoder: Sendable {
         ByteWriter.array { bytes in
             guard format == .json else {
                 bytes.append(CSVWriter.byteOrderMark)
-                return csv.write(columns.map { .text($0.name) }, to: &bytes)
+                return csv.write((columns.map(\.name) + warnings.map(\.text)).map { .text($0) }, to: &bytes)
             }
             bytes.append(text: #"{"at":"\#(timestamp.rawValue)","columns":["#)
             for (index, column) in columns.enumerated() {
                 bytes.append(text: index == 0 ? #"{"name":"# : #",{"name":"#)
                 bytes.append(json: .text(column.name))
                 bytes.append(text: #","type":"\#(column.type.rawValue)"}"#)
+            }
+            for (index, warning) in warnings.enumerated() {
+                bytes.append(text: index == 0 ? #"],"warnings":["# : ",")
+                bytes.append(text: #"{"code":"\#(warning.code.rawValue)","detail":"#)
+                bytes.append(json: .text(warning.detail))
+                bytes.append(UInt8(ascii: "}"))
             }
             bytes.append(#"],"rows":["#)
         }
@@ -44,7 +60,7 @@ package struct QueryEncoder: Sendable {
         ByteWriter.array { bytes in
             for (index, row) in rows.enumerated() {
                 switch format {
-                case .csv: csv.write(row, to: &bytes)
+                case .csv: csv.write(warnings.isEmpty ? row : row + warnings.map { _ in .null }, to: &bytes)
                 case .json:
                     if rowsBefore + index > 0 { bytes.append(UInt8(ascii: ",")) }
                     bytes.append(json: row)

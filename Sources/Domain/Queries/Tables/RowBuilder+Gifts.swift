@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainDonations
 internal import DomainGuests
@@ -13,7 +14,8 @@ extension RowBuilder {
     ) async throws(TransactionError) -> [[QueryValue]] {
         let postings = try entries.map { entry throws(TransactionError) in try Posting(entry) }
         let gifts = postings.filter { $0.entry.kind == .donation }
-        let donors = needs(.donor) ? try await names(of: gifts.map { $0.donor(for: .organizer) }) : []
+        let donors =
+            needs(.donor) ? try await names(of: gifts.map { $0.donor(for: .organizer).map(NamedUser.acting) }) : []
         let guests = needs(.donor) ? try await snapshot.guestNames(of: gifts, for: .organizer) : [:]
         let returned = needs(.returned) ? try await returnedAmounts(of: gifts, to: event) : []
         return rows(for: gifts.indices, of: event) { index, field in

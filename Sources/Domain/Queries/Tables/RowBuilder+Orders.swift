@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainDispatch
 internal import DomainEvents
@@ -10,8 +11,8 @@ extension RowBuilder {
         events: [EventID: String]
     ) async throws(TransactionError) -> [[QueryValue]] {
         let orders = try await snapshot.orders(listedIn: entries)
-        let requesters = try await names(of: orders.map { needs(.requester) ? $0.requester : nil })
-        let associates = try await names(of: orders.map { needs(.associate) ? $0.associate : nil })
+        let requesters = try await names(of: orders.map { needs(.requester) ? .acting($0.requester) : nil })
+        let associates = try await names(of: orders.map { needs(.associate) ? .acting($0.associate) : nil })
         let invoices = needs(.invoice) ? orders.compactMap(\.billing.invoice) : []
         let numbers = Dictionary(uniqueKeysWithValues: zip(invoices, try await snapshot.invoiceNumbers(invoices)))
         return orders.indices.map { index in

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainLedger
 internal import DomainPayments
@@ -12,18 +13,19 @@ extension RowBuilder {
         let tickets = try entries.records(of: Ticket.self)
         let hasReturns = needs(.returned) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
-        if needs(.at) || hasReturns || (needs(.holder) && tickets.contains(where: \.holder.isGuest)) {
+        if needs(.at) || hasReturns || needs(.holder) {
             reservations = try await snapshot.reservations(of: tickets)
         }
         let times = needs(.at) ? try await saleTimes(of: reservations) : [:]
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
         let types = needs(.type) ? try await typeNames(tickets.map(\.type).withoutDuplicates(), of: event.id) : [:]
-        let holders = needs(.holder) ? try await names(of: tickets.map(\.holder)) : []
-        let guests = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0.guest?.name) })
+        let sales = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0) })
+        let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
+        let holders = needs(.holder) ? try await names(of: named) : []
         return rows(for: tickets.indices, of: event) { index, field in
             let ticket = tickets[index]
             // All guest users have the same name. A guest's own is stored with the purchase or with the ticket.
-            let buyer = ticket.holder == ticket.buyer ? guests[ticket.reservation] ?? nil : nil
+            let buyer = ticket.holder == ticket.buyer ? sales[ticket.reservation]?.guest?.name : nil
             let guest = ticket.holder.isGuest ? buyer ?? ticket.attendee?.name : nil
             return switch field {
             case .id: QueryValue(id: ticket.id)

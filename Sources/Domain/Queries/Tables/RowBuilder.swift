@@ -14,7 +14,7 @@ struct RowBuilder: Sendable {
     var refundedDonations: (event: EventID, ids: Set<UInt64>?)?
 
     private let fields: [QueryField]
-    private var names: [UserID: QueryValue] = [:]
+    private var names: [NamedUser: QueryValue] = [:]
     private static let maxCachedNames = 50_000
 
     init(_ fields: [QueryField], in snapshot: Snapshot, cachedRefunds: Int) {
@@ -41,12 +41,12 @@ struct RowBuilder: Sendable {
         }
     }
 
-    /// Returns the names of users, in order. A name is null if the user is nil or erased.
-    mutating func names(of users: [UserID?]) async throws(TransactionError) -> [QueryValue] {
+    /// Returns the names of users, in order. A name is null if the user is nil, erased or only invited.
+    mutating func names(of users: [NamedUser?]) async throws(TransactionError) -> [QueryValue] {
         if names.count > Self.maxCachedNames { names.removeAll(keepingCapacity: true) }
         let missing = users.compactMap(\.self).filter { names[$0] == nil }.withoutDuplicates()
-        for (id, user) in zip(missing, try await snapshot.users(missing)) {
-            names[id] = QueryValue(text: user?.profile.name)
+        for (named, user) in zip(missing, try await snapshot.disclose(missing)) {
+            names[named] = QueryValue(text: user.name)
         }
         return users.map { user in user.flatMap { names[$0] } ?? .null }
     }
@@ -87,19 +87,23 @@ struct RowBuilder: Sendable {
         }
     }
 
-    func answers(
+    mutating func answers(
         _ entries: [EntryPage.Entry],
         to meeting: MeetingID,
         of event: EventSummary?
     ) async throws(TransactionError) -> [[QueryValue]] {
         let attendees = try entries.records(of: MeetingAttendee.self).filter { !$0.isRemoved }
         let name = needs(.meeting) ? try await snapshot.storedMeeting(meeting) : nil
-        return rows(for: attendees, of: event) { attendee, field in
-            switch field {
+        let users = needs(.attendee) ? try await names(of: attendees.map(\.namedUser)) : []
+        return rows(for: attendees.indices, of: event) { index, field in
+            let attendee = attendees[index]
+            return switch field {
             case .id: QueryValue(id: attendee.id)
             case .at: .time(attendee.answeredAt ?? attendee.invitedAt)
             case .meetingId: QueryValue(id: meeting)
             case .meeting: QueryValue(text: name?.record.name)
+            case .attendee where attendee.user != nil: users[index]
+            case .attendee: QueryValue(text: attendee.name.isEmpty ? attendee.email : attendee.name)
             case .answer: .text(attendee.answer.name)
             default: .null
             }

@@ -20,7 +20,7 @@ package struct ReportDefinitions: Sendable {
         once key: RequestKey?,
         answer: (ReportDefinition) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try Self.validate(name: name, query: query)
+        try validate(name: name, query: query)
         let organization = organization ?? .personal(user)
         let id: ReportDefinitionID = try await access.mint(for: organization)
         return try await Requests(access.services).run(key, RequestSubject(.reportDefinition, id)) { txn in
@@ -42,11 +42,11 @@ package struct ReportDefinitions: Sendable {
         }
     }
 
-    private static func validate(name: String?, query: String?) throws {
+    private func validate(name: String?, query: String?) throws {
         var errors = ValidationErrorCollector()
         if let name { errors.check("/name", name, characters: ReportDefinition.nameCharacters) }
         try errors.finish()
-        if let query { _ = try QueryPlan(query) }
+        if let query { _ = try QueryPlan.storable(query, at: database.level) }
     }
 
     /// Returns all definitions of an organization, oldest first.
@@ -82,7 +82,7 @@ package struct ReportDefinitions: Sendable {
         seen version: Timestamp,
         by user: UserID
     ) async throws -> Stored<ReportDefinition> {
-        try Self.validate(name: name, query: query)
+        try validate(name: name, query: query)
         let committed = try await database.transact { txn -> (ReportDefinition, unchangedSince: Timestamp?) in
             let found = try await find(id, user, txn)
             guard found.version == version else { throw DomainError.stale }

@@ -31,7 +31,7 @@ extension Report {
                 if let failure { try await failure(&report, txn) } else { try report.handOver(at: run.now, in: txn) }
             case .ready, .failed:
                 (report.status, report.timer) = (.expired, run.now.advanced(by: Self.listedTime))
-                try report.deleteFile(at: run.now, in: txn)
+                try await report.deleteFile(at: run.now, in: txn)
             case .expired:
                 return try await reports.remove(report, in: txn)
             }

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
@@ -84,10 +85,26 @@ struct ReportFileDeletion: Job {
 }
 
 extension Report {
+    package var mediaType: String {
+        switch format {
+        case .csv: "text/csv; charset=utf-8"
+        case .json: "application/json"
+        case .pdf: "application/pdf"
+        }
+    }
+
+    /// Only ASCII letters, digits and hyphens of the title, so that the name is safe in a header and on any system.
+    package var fileName: String {
+        let words = content.title.lowercased().utf8.split { !(97...122).contains($0) && !(48...57).contains($0) }
+        let title = String(decoding: Array(words.joined(separator: "-".utf8)).prefix(60), as: UTF8.self)
+        return "\(title.isEmpty ? "report" : title)-\(id).\(format.name)"
+    }
+
     /// Schedules the deletion of all parts. The report must never write another.
-    mutating func deleteFile(at now: Instant, in txn: Transaction) throws(TransactionError) {
+    mutating func deleteFile(at now: Instant, in txn: Transaction) async throws(TransactionError) {
         guard storedParts > 0 else { return }
         try txn.schedule(ReportFileDeletion(id, parts: storedParts), at: home, due: now)
+        try await txn.releaseStorage(at: ReportKeys.report(id))
         storedParts = 0
     }
 }

@@ -72,6 +72,8 @@ struct ReportWorker {
             try await finish(report, .failed(failure))
         } catch let limit as QueryLimitError {
             try await finish(report, .failed(ReportFailure(rawValue: limit.rawValue) ?? .internalError))
+        } catch let error as DomainError where error.code == ReportFailure.storageQuotaExceeded.rawValue {
+            try await finish(report, .failed(.storageQuotaExceeded))
         } catch TransactionError.snapshotTooOld {
             try await commit { [now] report, txn in
                 (report.at, report.progress) = (nil, ReportProgress())
@@ -176,11 +178,15 @@ struct ReportWorker {
         lease: Duration? = nil,
         _ change: (inout Report, Transaction) async throws -> Void
     ) async throws {
-        let (slice, now) = (slice, now)
+        let (slice, now, quotas) = (slice, now, reports.quotas)
         let worked = now > lastCommit ? Int(now.milliseconds - lastCommit.milliseconds) : 0
         _ = try await reports.services.database.transact { txn in
             guard let old = try await slice.current(in: txn) else { throw Superseded() }
             var report = old
+            if let last = parts.last?.part {
+                let size = last.offset + last.bytes.count
+                try await quotas.charge(size, at: ReportKeys.report(report.id), to: report.creator, in: txn)
+            }
             for (number, part) in parts {
                 txn.put(part, at: ReportKeys.part(number, of: report.id))
                 report.storedParts = max(report.storedParts, number + 1)

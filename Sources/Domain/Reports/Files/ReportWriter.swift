@@ -39,7 +39,14 @@ struct ReportWriter: Sendable {
         let format: QueryEncoder.Format = report.format == .csv ? .csv : .json
         encoder =
             isPDF
-            ? nil : QueryEncoder(format, columns: plan.columns, at: snapshot.timestamp, formatter: query.formatter)
+            ? nil
+            : QueryEncoder(
+                format,
+                columns: plan.columns,
+                warnings: report.warnings,
+                at: snapshot.timestamp,
+                formatter: query.formatter
+            )
         if progress.cursor == nil, let encoder { buffer = encoder.header() }
     }
 
@@ -91,7 +98,7 @@ struct ReportWriter: Sendable {
         ]
         return PrintableReport(
             title: report.content.title,
-            notes: notes.compactMap { $0 },
+            notes: notes.compactMap { $0 } + report.warnings.map(\.text),
             columns: plan.columns.map { ($0.name, $0.type == .integer || $0.type == .money) },
             rows: table,
             time: at.instant,

@@ -25,7 +25,7 @@ extension Reports {
                 (report.progress.percent, report.progress.cursor) = (100, nil)
             case .failed(let failure):
                 (report.status, report.reason, report.progress) = (.failed, failure.rawValue, ReportProgress())
-                try report.deleteFile(at: now, in: txn)
+                try await report.deleteFile(at: now, in: txn)
             }
             (report.finishedAt, report.notified) = (now, notified)
             report.timer = now.advanced(by: .seconds(86_400 * settings[.reportsKeepDays]))
@@ -67,7 +67,15 @@ extension Reports {
         let recipients = try await notifier.recipients(users, keys[...], found[...], of: .reports, snapshot)
         users.removeAll { recipients[$0] == nil }
         let subject = NoticeSubject("report", report.id.rawValue)
-        let messages = users.map { Notifier.Message(user: $0, notice: notice, subject: subject, facts: facts) }
+        let messages = users.map {
+            Notifier.Message(
+                user: $0,
+                notice: notice,
+                subject: subject,
+                facts: facts,
+                cause: .account(report.creator, for: report.organization)
+            )
+        }
         return (users, try await notifier.notify(messages, recipients, group))
     }
 }

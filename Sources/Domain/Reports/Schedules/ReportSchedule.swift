@@ -1,5 +1,6 @@
 package import DomainCalendar
 package import DomainCore
+package import DomainQueries
 
 /// A report that is made at each occurrence of a recurrence. An occurrence is a *slot*, named by its local time.
 package struct ReportSchedule: Record, Hashable {
@@ -10,6 +11,8 @@ package struct ReportSchedule: Record, Hashable {
         case ownerLeft = 2
         /// ``ReportLimits/failures`` reports in a row have failed.
         case failing = 3
+        /// An admin has hidden the organization. Belongs to feature level 4, as hiding does.
+        case hidden = 4
 
         package var name: String { self == .ownerLeft ? "owner-left" : "\(self)" }
     }
@@ -37,14 +40,14 @@ package struct ReportSchedule: Record, Hashable {
     package let createdAt: Instant
     package var unknownFields = UnknownFields()
 
-    init(_ id: ReportScheduleID, _ draft: ReportSchedules.Draft, by owner: UserID, at now: Instant) {
+    init(_ id: ReportScheduleID, _ draft: ReportSchedules.Draft, timeZone: String, by owner: UserID, at now: Instant) {
         self.id = id
         organization = draft.organization(for: owner)
         self.owner = owner
         source = draft.source
         format = draft.format
         start = draft.start
-        timeZone = draft.timeZone
+        self.timeZone = timeZone
         recurrence = draft.recurrence
         period = draft.period
         recipients = draft.recipients
@@ -98,29 +101,26 @@ package struct ReportSchedule: Record, Hashable {
     }
 
     /// Returns the slots at or after a time that have no report yet. The sequence may be endless.
+    ///
+    /// Unlike a meeting, a schedule uses the last day of a month that lacks its day, so that no period is left out.
     func slots(from time: Instant) throws(RecurrenceError) -> some Sequence<OccurrenceSeries.Occurrence> {
-        try series().occurrences(startingAtOrAfter: time).lazy.drop { [lastSlot] slot in
+        let series = try series()
+        let rule = series.rule?.clampingToMonthEnd(from: start.date)
+        let clamped = try OccurrenceSeries(start: start, zone: series.zone, rule: rule)
+        return clamped.occurrences(startingAtOrAfter: time).lazy.drop { [lastSlot] slot in
             lastSlot.map { slot.local <= $0 } ?? false
         }
     }
 
-    var home: Home { Home(namedBy: id) }
-}
-
-/// The time that a slot's report covers. The raw values are persisted.
-package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {
-    case day = 1
-    case week = 2
-    case month = 3
-    case year = 4
-    case all = 5
-
-    package var name: String { "\(self)" }
-
-    /// Returns the last whole period before a time, or all time until then.
-    package func bounds(before time: Instant, in zone: NamedTimeZone) -> (from: Instant?, to: Instant?) {
-        guard let unit = CalendarUnit(rawValue: name) else { return (nil, time) }
-        let end = zone.date(at: time).start(of: unit)
-        return (zone.startOfDay(end.adding(-1, unit)), zone.startOfDay(end))
+    /// Returns the warnings that its reports will have.
+    ///
+    /// - Parameter definitions: Those of its organization.
+    package func warnings(among definitions: [ReportDefinition]) -> [QueryWarning] {
+        let query = source.query ?? definitions.first { source == .definition($0.id) }?.query
+        guard let query, let plan = try? QueryPlan(query) else { return [] }
+        let bounds = period.bounds(at: start, in: .utc)
+        return period == .all ? plan.warnings : plan.warnings(from: bounds.from, to: bounds.to)
     }
+
+    var home: Home { Home(namedBy: id) }
 }

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 package import DomainCalendar
 package import DomainCore
+internal import DomainQueries
 package import KVStore
 
 /// Creates, changes and deletes schedules. Every method requires an organizer.
@@ -15,7 +16,8 @@ package struct ReportSchedules: Sendable {
         package var source: ReportSource
         package var format: ReportFormat
         package var start: LocalDateTime
-        package var timeZone: String
+        /// Nil for the organization's.
+        package var timeZone: String?
         package var recurrence: String?
         package var period: ReportPeriod
         package var recipients: [UserID] = []
@@ -26,7 +28,7 @@ package struct ReportSchedules: Sendable {
             _ source: ReportSource,
             _ format: ReportFormat,
             start: LocalDateTime,
-            timeZone: String,
+            timeZone: String?,
             recurrence: String?,
             period: ReportPeriod
         ) {
@@ -68,10 +70,11 @@ package struct ReportSchedules: Sendable {
         return try await Requests(access.services).run(key, RequestSubject(.reportSchedule, id)) { txn in
             try await access.requireOrganizer(user, of: organization, in: txn)
             let now = try await txn.now()
-            var schedule = ReportSchedule(id, draft, by: user, at: now)
-            try await schedule.source.resolve(for: organization, in: txn).validate(for: schedule.format)
+            let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
+            var schedule = ReportSchedule(id, draft, timeZone: zone.name, by: user, at: now)
+            try await schedule.source.resolve(for: organization, in: txn).validate(for: schedule.format, at: txn.level)
             schedule.recipients = try await members(draft.recipients, of: organization, in: txn)
-            try Self.normalizeTiming(of: &schedule)
+            try Self.normalizeTiming(of: &schedule, at: txn.level)
             let others = try await txn.allRecords(ReportIndexEntry.self, under: ReportKeys.schedules(of: organization))
             guard others.count < ReportLimits.schedules else {
                 throw DomainError(
@@ -146,12 +149,15 @@ package struct ReportSchedules: Sendable {
         schedule.recurrence = change.recurrence ?? schedule.recurrence
         schedule.period = change.period ?? schedule.period
         if change.source != nil || change.format != nil {
-            try await schedule.source.resolve(for: schedule.organization, in: txn).validate(for: schedule.format)
+            try await schedule.source.resolve(for: schedule.organization, in: txn).validate(
+                for: schedule.format,
+                at: txn.level
+            )
         }
         if let recipients = change.recipients {
             schedule.recipients = try await members(recipients, of: schedule.organization, in: txn)
         }
-        try Self.normalizeTiming(of: &schedule)
+        try Self.normalizeTiming(of: &schedule, at: txn.level)
         let isRetimed =
             (schedule.start, schedule.timeZone, schedule.recurrence) != (
                 before.start, before.timeZone, before.recurrence
@@ -177,15 +183,20 @@ package struct ReportSchedules: Sendable {
     // MARK: Validation
 
     /// Validates the time zone and the recurrence, and replaces them with their canonical forms.
-    private static func normalizeTiming(of schedule: inout ReportSchedule) throws(DomainError) {
+    private static func normalizeTiming(of schedule: inout ReportSchedule, at level: FeatureLevel) throws(DomainError) {
         guard let zone = NamedTimeZone(schedule.timeZone) else { throw .unknownReportZone }
         schedule.timeZone = zone.name
+        let rule: RecurrenceRule?
         do {
-            schedule.recurrence = try schedule.series().rule?.description
+            rule = try schedule.series().rule
         } catch {
             let code = "unsupported-recurrence"
             throw DomainError(.invalid, code, error.reason, faults: [.init("/recurrence", code, error.reason)])
         }
+        if level < .extendedReports, schedule.period.isExtended || rule?.isExtended == true {
+            throw .upgradeNotFinished
+        }
+        schedule.recurrence = rule?.description
     }
 
     private static func plan(_ schedule: inout ReportSchedule, from now: Instant) throws {

@@ -33,6 +33,9 @@ struct ReportSlotTimer: Job {
     /// The delay of a slot whose organization's queue is full.
     private static let fullQueueDelay = Duration.seconds(600)
 
+    /// New rules of the time zone can move the slot before `due`. The slot before it is about a day earlier.
+    private var earliest: Instant { due.advanced(by: .seconds(-12 * 3_600)) }
+
     static func handler(_ reports: Reports) -> JobHandler {
         JobHandler.commit(ReportSlotTimer.self) { job, run in
             let id = ReportID(try await run.mint(1)[0])
@@ -41,8 +44,13 @@ struct ReportSlotTimer: Job {
                 guard let old = try await txn.record(ReportSchedule.self, at: key)?.record, old.nextAt == job.due
                 else { return }
                 var schedule = old
-                if try await reports.access.organizers.mayOrganize(schedule.owner, for: schedule.organization, in: txn)
-                {
+                if try await txn.isHidden(schedule.organization) {
+                    schedule.pause(.hidden)
+                } else if try await reports.access.organizers.mayOrganize(
+                    schedule.owner,
+                    for: schedule.organization,
+                    in: txn
+                ) {
                     try await job.run(&schedule, as: id, reports, in: txn)
                 } else {
                     schedule.pause(.ownerLeft)
@@ -61,7 +69,7 @@ struct ReportSlotTimer: Job {
         async throws
     {
         let now = try await txn.now()
-        let reached = try schedule.slots(from: due).prefix { $0.instant <= max(now, due) }
+        let reached = try schedule.slots(from: earliest).prefix { $0.instant <= max(now, due) }
         // There may be none, if the rules of the time zone have changed since the timer was set.
         if let slot = reached.suffix(ReportLimits.missedSlots).first {
             var report = Report(
@@ -69,7 +77,7 @@ struct ReportSlotTimer: Job {
                 try await schedule.source.resolve(for: schedule.organization, in: txn),
                 schedule.format,
                 organization: schedule.organization,
-                period: schedule.period.bounds(before: slot.instant, in: NamedTimeZone(storedOrUTC: schedule.timeZone)),
+                period: schedule.period.bounds(at: slot.local, in: NamedTimeZone(storedOrUTC: schedule.timeZone)),
                 timeZone: schedule.timeZone,
                 by: schedule.owner,
                 at: now

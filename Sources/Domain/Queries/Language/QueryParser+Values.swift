@@ -1,0 +1,87 @@
+extension QueryParser {
+    /// Parses a value anywhere but on the right of a comparison. A literal in such a position is an extension.
+    mutating func reference() throws(QueryError) -> QuerySyntax.Value {
+        let value = try sum(depth: 0)
+        if value.literal != nil { isExtended = true }
+        return value
+    }
+
+    mutating func sum(depth: Int) throws(QueryError) -> QuerySyntax.Value {
+        let first = next
+        var left = try product(depth: depth)
+        while let operation = try takeOperator([.add, .subtract]) {
+            let right = try product(depth: depth)
+            left = value(.arithmetic(left, operation, right), since: first)
+        }
+        return left
+    }
+
+    mutating func takeLiteral() -> QuerySyntax.Value? {
+        let first = next
+        switch first.kind {
+        case .number, .text, .word("true"), .word("false"), .parameter("from"), .parameter("to"):
+            index += 1
+            return value(.literal(first.kind), since: first)
+        default: return nil
+        }
+    }
+
+    private mutating func product(depth: Int) throws(QueryError) -> QuerySyntax.Value {
+        let first = next
+        var left = try factor(depth: depth)
+        while let operation = try takeOperator([.multiply, .divide, .remainder]) {
+            let right = try factor(depth: depth)
+            left = value(.arithmetic(left, operation, right), since: first)
+        }
+        return left
+    }
+
+    private mutating func factor(depth: Int) throws(QueryError) -> QuerySyntax.Value {
+        let first = next
+        if let literal = takeLiteral() { return literal }
+        if try takeOperator([.subtract]) != nil {
+            let zero = value(.literal(.number(0)), since: first)
+            let operand = try factor(depth: depth)
+            return value(.arithmetic(zero, .subtract, operand), since: first)
+        }
+        if take(.symbol("(")) {
+            isExtended = true
+            let inner = try sum(depth: nested(depth))
+            try expect(.symbol(")"), "“)”")
+            return inner.isName ? inner : value(inner.kind, since: first)
+        }
+        _ = try name("a column, a number, a text in single quotes, :from or :to")
+        guard take(.symbol("(")) else { return value(.name, since: first) }
+        let kind = try call(of: first, depth: nested(depth))
+        try expect(.symbol(")"), "“)”")
+        return value(kind, since: first)
+    }
+
+    private mutating func call(of function: QueryToken, depth: Int) throws(QueryError) -> QuerySyntax.Value.Kind {
+        let name = function.spelling.lowercased()
+        if let period = QueryPeriod(rawValue: name) {
+            let argument = try sum(depth: depth)
+            if period == .quarter || !argument.isName { isExtended = true }
+            return .period(period, argument)
+        }
+        guard let aggregate = QueryAggregate(rawValue: name) else {
+            let known = QueryAggregate.allCases.map(\.rawValue) + QueryPeriod.allCases.map(\.rawValue)
+            let detail = "There is no function “\(function.spelling)”. The functions are "
+            throw QueryError(.syntax, detail + known.joined(separator: ", ") + ".", at: function.position)
+        }
+        if aggregate == .count, take(.symbol("*")) { return .aggregate(.count, nil, isDistinct: false) }
+        let isDistinct = take(.word("distinct"))
+        let argument = try sum(depth: depth)
+        if aggregate == .count || !argument.isName { isExtended = true }
+        return .aggregate(aggregate, argument, isDistinct: isDistinct)
+    }
+
+    private mutating func takeOperator(_ wanted: [QueryOperator]) throws(QueryError) -> QueryOperator? {
+        guard let found = wanted.first(where: { next.kind == .symbol($0.rawValue) }) else { return nil }
+        guard operators < QueryPlan.maxOperators else {
+            throw error("A query has at most \(QueryPlan.maxOperators) arithmetic operators.")
+        }
+        (index, operators, isExtended) = (index + 1, operators + 1, true)
+        return found
+    }
+}

@@ -1,0 +1,32 @@
+package import DomainCore
+
+/// A reason why a valid query probably does not select what its author means. It accompanies the result in every format.
+package struct QueryWarning: Hashable, Sendable {
+    package enum Code: String, Hashable, Sendable, CaseIterable {
+        case impossibleValue = "impossible-value"
+        case dateIsMidnight = "date-is-midnight"
+        case periodIgnored = "period-ignored"
+    }
+
+    package let code: Code
+    /// One or two sentences, which make sense without the query's text.
+    package let detail: String
+
+    /// A line for files and mails.
+    package var text: String { "Warning: " + detail }
+}
+
+extension QueryPlan {
+    /// Returns the bounds that the query refers to. The others do not restrict its rows.
+    package func usedBounds(from: Instant?, to: Instant?) -> (from: Instant?, to: Instant?) {
+        (usesFrom ? from : nil, usesTo ? to : nil)
+    }
+
+    /// Returns the warnings of a run with these values of `:from` and `:to`.
+    package func warnings(from: Instant?, to: Instant?) -> [QueryWarning] {
+        let used = usedBounds(from: from, to: to)
+        guard from != nil || to != nil, used.from == nil, used.to == nil else { return warnings }
+        let detail = "The query ignores the chosen period. To apply it, add “at >= :from and at < :to” to “where”."
+        return warnings + [QueryWarning(code: .periodIgnored, detail: detail)]
+    }
+}

@@ -1,0 +1,11 @@
+package import DomainAccounts
+package import DomainCore
+
+extension ReportsCapability: RightsProvider {
+    package static let grants = [
+        Grant("report-schedules", endsWith: [.block, .removal, .hiding], jobs: [ReportSlotTimer.kind]),
+        Grant("report-files", endsWith: [.block, .removal], jobs: [ReportSlice.kind]),
+    ]
+
+    package static let unconditionalJobs = [Report.lifetimeTimer.kind, ReportFileDeletion.kind]
+}

@@ -1,0 +1,130 @@
+import Domain
+import DomainHarness
+import Foundation
+import HTTPTypes
+import Testing
+
+@testable import APIRoutes
+
+/// The zone, the period and the warnings of a result, wherever it is shown.
+@Suite struct ReportResultTests {
+    @Test func aWarningAccompaniesTheResultEverywhere() async throws {
+        try await CharityWorld.run { world in
+            try await world.give(1_250, as: world.owner)
+            let text = "select amount from gifts where source != 'cash'"
+            let (query, advice) = (#""query": "\#(text)""#, "It is one of wallet, card.")
+            let direct = try await world.post("/v1/queries", world.owned(query)).json
+            #expect(direct["warnings"].array?.map { $0["code"].string } == ["impossible-value"])
+            let saved = try await world.post("/v1/report-definitions", world.owned(#""name": "Cash", \#(query)"#))
+            #expect(saved.json["warnings"] == direct["warnings"])
+
+            let json = try await world.report(query, "json")
+            #expect(try await world.get("/v1/reports/\(json)").json["warnings"] == direct["warnings"])
+            #expect(try await world.file(json).json["warnings"] == direct["warnings"])
+            let csv = "\u{FEFF}amount,\"Warning: “source” is never 'cash'. \(advice)\"\r\n12.50,\r\n"
+            #expect(try await world.file(world.report(query, "csv")).bytes == Array(csv.utf8))
+            #expect(try await world.printedText(world.report(query, "pdf")).contains(advice))
+            #expect(try await world.mails("report-ready", to: "amelie").first?.firstText.contains(advice) == true)
+
+            let browser = try await world.browser(world.owner)
+            #expect(try await browser.open("/reports/\(json)").text.contains(advice))
+            let editor = try await browser.open("/reports/of/\(world.organization)/queries/new").form()
+            #expect(try await browser.send(editor, ["query": text, "step": "preview"]).text.contains(advice))
+        }
+    }
+
+    @Test func aPeriodThatTheQueryIgnoresIsNotClaimed() async throws {
+        try await CharityWorld.run { world in
+            let members =
+                #""query": "select at, currency, amount from gifts", "format": "pdf", "period": "quarter", "#
+                + #""start": "2025-07-01T08:00""#
+            let schedule = try await world.create("/v1/report-schedules", world.owned(members))
+            let page = try await world.browser(world.owner).open("/report-schedules/\(schedule)").text
+            #expect(page.contains("The last whole quarter") && page.contains("The query ignores the chosen period"))
+            try await world.advance(to: "2025-07-01T09:00:00Z")
+            let report = try #require(
+                try await world.get("/v1/reports?scheduleId=\(schedule)").json["items"].array?.first
+            )
+            #expect(report["warnings"].array?.map { $0["code"].string } == ["period-ignored"])
+            let text = try await world.printedText(report["id"].string ?? "")
+            #expect(text.contains("Period: All time") && text.contains("The query ignores the chosen period"))
+        }
+    }
+
+    @Test func theZoneDefaultsToTheProfiles() async throws {
+        try await CharityWorld.run { world in
+            let zone = "Pacific/Honolulu"
+            try await world.put("/profile", #"{"timeZone": "\#(zone)"}"#)
+            try await world.advance(to: "2025-06-28T08:28:00Z")
+            try await world.give(100, as: world.owner)
+            let query = #""query": "select day(at) from gifts""#
+            #expect(try await world.post("/v1/queries", world.owned(query)).text.contains("2025-06-27"))
+            let inUTC = world.owned(query + #", "timeZone": "UTC""#)
+            #expect(try await world.post("/v1/queries", inUTC).text.contains("2025-06-28"))
+            #expect(try await world.file(world.report(query, "csv")).text.contains("2025-06-27"))
+            let daily = query + #", "format": "csv", "period": "end-of-day", "start": "2026-01-01T22:00""#
+            #expect(try await world.post("/v1/report-schedules", world.owned(daily)).json["timeZone"].string == zone)
+
+            let browser = try await world.browser(world.owner)
+            let base = "/reports/of/\(world.organization)"
+            for path in ["", "/queries/new", "/schedules/new"] {
+                #expect(try await browser.open(base + path).form().fields["timeZone"] == zone)
+            }
+            let made = try await browser.send(browser.open(base).form(), ["period": "lastQuarter", "timeZone": ""])
+            #expect(made.text.contains("2025-01-01 to 2025-03-31") && made.text.contains(zone))
+        }
+    }
+
+    @Test func schedulePagesDoNotNameAnInvitedMember() async throws {
+        try await CharityWorld.run { world in
+            let bob = try await world.client.user("bob")
+            try await world.put("/members/\(bob.id)", #"{"role": "member"}"#)
+            let members = #""report": "sales", "format": "csv", "period": "day", "start": "2026-01-01T08:00", "#
+            let id = try await world.create(
+                "/v1/report-schedules",
+                world.owned(members + #""recipients": ["\#(bob.id)"]"#)
+            )
+            let browser = try await world.browser(world.owner)
+            for path in ["", "/edit"] {
+                let text = try await browser.open("/report-schedules/\(id)" + path).text
+                #expect(text.contains("User \(bob.id)") && !text.contains("Name of bob"))
+            }
+        }
+    }
+
+    @Test func theFileIsAttachedToMailForAConfirmedAddress() async throws {
+        try await CharityWorld.run { world in
+            try await world.give(1_250, as: world.owner)
+            let query = #""report": "donations""#
+            _ = try await world.report(query, "csv")
+            let first = try #require(try await world.mails("report-ready", to: "amelie").last)
+            #expect(first.attachedFiles.isEmpty && first.firstText.contains("Confirm your e-mail address"))
+
+            let owner = try #require(UserID(world.owner.id))
+            try await Accounts(world.server.platform.services, secrets: SimulatedOutbound(seed: 2))
+                .confirm(FoldedAddress("amelie@example.org"), of: owner)
+            let id = try await world.report(query, "csv")
+            let file = try #require(try await world.mails("report-ready", to: "amelie").last?.attachedFiles.first)
+            let bytes = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
+            #expect(try await Data(world.file(id).bytes) == bytes)
+            #expect(file.value("Content-Disposition")?.contains("donations-\(id).csv") == true)
+        }
+    }
+}
+
+extension CharityWorld {
+    fileprivate func owned(_ members: String) -> String { #"{"organizationId": "\#(organization)", \#(members)}"# }
+
+    /// Returns the id of a finished report.
+    fileprivate func report(_ source: String, _ format: String) async throws -> String {
+        let id = try await create("/v1/reports", owned(#"\#(source), "format": "\#(format)""#))
+        try await runJobs()
+        return id
+    }
+
+    fileprivate func file(_ report: String) async throws -> APIResponse { try await get("/v1/reports/\(report)/file") }
+
+    fileprivate func printedText(_ report: String) async throws -> String {
+        try await StatementScene.text(ofPDF: Data(file(report).bytes))
+    }
+}

@@ -1,0 +1,53 @@
+import Domain
+import Testing
+
+@Suite struct QueryWarningTests {
+    @Test func literalsWithOneMeaningAreNormalized() async throws {
+        let world = try await QueryWorld()
+        let event = try await world.event("Well")
+        try await world.give([(event, 100)])
+        let counts: [(String, Int64)] = [
+            ("currency = 'usd'", 1), ("currency not in ('Usd ')", 0), ("'WALLET' = source", 1),
+            ("eventId = ' \(event)'", 1), ("day(at) >= '03/28/2027'", 0), ("day(at) = '27.3.2027'", 1),
+            ("day(at) between '2027/3/1' and '2027-3-27'", 1), ("month(at) = '2027-3'", 1),
+            ("quarter(at) = 'q1 2027'", 1), ("day(at) >= '2027-3'", 1), ("week(at) < '2027-03-27'", 1),
+            ("at >= '2027-03-27' and at < '2027-03-28'", 1), ("donor = 'nobody' or amount <= 0", 0),
+        ]
+        for (test, count) in counts {
+            let result = try await world.queries.run(
+                "select count(*) from gifts where \(test)",
+                world.scope,
+                by: world.owner
+            )
+            #expect(result.rows == [[.integer(count)]] && result.warnings == [], "\(test)")
+        }
+    }
+
+    @Test(arguments: [
+        "currency = 'euro'", "status in ('valid', 'paid')", "status != 'canceled'", "eventId = 'Gala'", "amount < 0",
+        "day(at) > '03/04/2027'", "day(at) = '2027-02-30'", "day(at) <= '2027-03'", "week(at) = '2027-03-28'",
+        "month(at) >= '2027-03-01'", "month(at) = 'March'", "quarter(at) = '2027-Q5'", "year(at) = '27'",
+    ])
+    func anImpossibleLiteralGetsAWarning(test: String) throws {
+        #expect(try QueryPlan("select id from tickets where \(test)").warnings.map(\.code) == [.impossibleValue])
+    }
+
+    @Test(arguments: ["<=", "=", ">", "between '2026-12-01' and"])
+    func aDateThatCutsOffItsDayGetsAWarning(comparison: String) throws {
+        let plan = try QueryPlan("select id from gifts where at \(comparison) '2026-12-28'")
+        #expect(plan.warnings.map(\.code) == [.dateIsMidnight])
+    }
+
+    @Test func noStoredValueGetsAWarning() async throws {
+        let world = try await QueryWorld()
+        try await world.fill()
+        for (table, rows) in try await world.tables() {
+            for column in table.columns.map(\.name) {
+                for case .text(let text)? in Set(rows.map { $0[column] }) {
+                    let query = "select id from \(table) where \(column) = '\(text.replacing("'", with: "''"))'"
+                    #expect(try QueryPlan(query).warnings == [], "\(query)")
+                }
+            }
+        }
+    }
+}
