@@ -75,6 +75,21 @@ import Testing
         }
     }
 
+    @Test func theAgeOfAnInvitedHolderIsNotCounted() async throws {
+        try await ConsentScene.run { scene in
+            let (api, event) = (scene.api, scene["event"])
+            api.server.platform.registry[ClusterSettings.self].set(.analyticsMinimumGroup, to: 5)
+            let place = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(scene["type"])", "quantity": 1}]}"#
+            for number in 0..<4 {
+                try await scene.send(.post, "/v1/reservations", place, as: api.client.user("buyer\(number)"))
+            }
+            try await scene.invite(.ticket)
+            #expect(try await api.get("/v1/events/\(event)/analytics", as: api.mia).json["ages"].array == [])
+            try await scene.answerAll("accept")
+            #expect(try await api.get("/v1/events/\(event)/analytics", as: api.mia).json["ages"].array?.count == 1)
+        }
+    }
+
     /// The organization knows an address that it has typed. It must not learn whose it is.
     @Test func anAddressDoesNotTurnIntoAName() async throws {
         try await ConsentScene.run { scene in
