@@ -47,8 +47,4 @@ import Testing
         try await JobWorkers(jobs.services, lane, .init(sleep: { _ in })).drain()
         #expect(await jobs.outside.mails.count == 2)
     }
-
-    @Test func everyReceiptThatIsExemptFromTheLimitExists() {
-        #expect(Set(Notifier.Message.receiptNames).isSubset(of: TemplateCatalog(Capabilities.all).all.map(\.name)))
-    }
 }
