@@ -31,7 +31,8 @@ struct Run: AsyncParsableCommand {
             donations (services and donors), payments (cards and a \
             payment gateway that loses responses), tickets (buyers competing for few places, and check-in), mixed \
             (card money together with meetings, support, reports and settings), dispatch (requests, offers, \
-            orders and their money), or indexes (backfills during a rolling upgrade).
+            orders and their money), people (a dishonest organizer, guests and moderation), \
+            or indexes (backfills during a rolling upgrade).
             """
     )
     var workload = WorkloadName.store
@@ -207,7 +208,7 @@ struct Run: AsyncParsableCommand {
 
 /// The workloads that can be simulated.
 enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
-    case store, donations, payments, tickets, mixed, dispatch, indexes
+    case store, donations, payments, tickets, mixed, dispatch, indexes, people
     /// Two clusters, one after the other.
     case backup
 
@@ -220,6 +221,7 @@ enum WorkloadName: String, ExpressibleByArgument, CaseIterable {
         case .tickets: { TicketWorkload(seed: $0) }
         case .mixed: { MixedSimulation.workload(seed: $0) }
         case .indexes: { IndexWorkload(seed: $0) }
+        case .people: { PeopleWorkload(seed: $0) }
         case .dispatch: { DispatchWorkload(seed: $0) }
         }
     }

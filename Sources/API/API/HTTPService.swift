@@ -104,6 +104,7 @@ public struct HTTPService: Service {
             signUps: signUps,
             passwordResets: RateLimiter(.init(name: "password-reset", quota: 30, windowSeconds: 60), now: options.now),
             wrongPromoCodes: RateLimiter(PromoCodeLimit.policy, now: options.now),
+            wrongGuestPromoCodes: RateLimiter(PromoCodeLimit.guestPolicy, now: options.now),
             guestVisits: guestVisits,
             hasTransactions: database != nil,
             users: sessions.users,

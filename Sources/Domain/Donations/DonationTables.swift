@@ -37,7 +37,7 @@ extension DonationsCapability {
             "matching-pledges",
             key: "event",
             value: .record(CausePledges.self),
-            personalData: .retained("amounts, and sponsors' names as the organizers published them")
+            personalData: .erased("a personal event loses its sponsors' names")
         ),
         TableDeclaration(
             .matchedGifts,

@@ -18,6 +18,19 @@ extension DonationsCapability: PersonalDataProvider {
                 "shares": .list(receipt.shares.map { ["event": .text($0.cause), "issuer": .init($0.organization)] }),
             ]
         },
+        .exportPersonalEvents("matchingPledges") { event, snapshot in
+            let pledges = try await snapshot.record(CausePledges.self, at: PledgeKeys.pledges(of: event))
+            return (pledges?.record.all ?? []).map {
+                ["id": .init($0.id), "eventId": .init(event), "sponsor": .text($0.sponsor), "limit": .init($0.limit)]
+            }
+        },
+        .eachPersonalEvent("sponsor-names") { event, context in
+            let key = PledgeKeys.pledges(of: event)
+            guard let stored = try await context.snapshot.record(CausePledges.self, at: key) else { return }
+            var pledges = stored.record
+            for index in pledges.all.indices { pledges.all[index].sponsor = "[deleted]" }
+            if pledges != stored.record { context.replace(key, version: stored.version, with: pledges) }
+        },
         .concealed(anonymousRecords),
         .step("receipts", issueMissingReceipts),
         .each("donation-messages", under: DonationKeys.history(of:), eraseMessage),

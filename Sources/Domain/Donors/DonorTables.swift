@@ -134,7 +134,7 @@ extension OfflineGift: TableRecord {
             "offline-gifts",
             key: "organization │ gift",
             value: .record(OfflineGift.self),
-            personalData: .retained("an organization's books, without the donors' names")
+            personalData: .erased("an organization's books; a user's own lose their references and notes")
         ),
         indexes: [byEvent, byContact],
         key: { DonorKeys.gift($0.id, of: $0.organization) }

@@ -8,15 +8,31 @@ extension DonorsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("contacts", under: { DonorKeys.contacts(of: .personal($0)) }, row(_:)),
         .export("organizerMessages", under: { DonorKeys.messages(of: .personal($0)) }, row(ofMessage:)),
+        .export("offlineGifts", under: offlineGifts(of:)) { (gift: OfflineGift) in
+            [
+                "id": .init(gift.id), "eventId": .init(gift.event), "money": .init(gift.money),
+                "date": .text(gift.date.description), "contactId": .init(gift.contact),
+                "reference": .init(gift.reference), "note": .init(gift.note), "voidedAt": .init(gift.voidedAt),
+            ]
+        },
         // First, so that a running import creates no more contacts.
         .each("gift-imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
         .delete(under: { DonorKeys.rows(.importIndexes, of: .personal($0)) }),
+        .each("offline-gift-texts", under: offlineGifts(of:)) { (stored: Stored<OfflineGift>, context) in
+            var gift = stored.record
+            (gift.reference, gift.note) = (nil, nil)
+            if gift != stored.record { context.replace(stored, with: gift) }
+        },
         .each("donor-contacts", under: { DonorKeys.contacts(of: .personal($0)) }, deleteContact),
         .delete(under: { DonorKeys.rows(.contactIndexes, of: .personal($0)) }),
         .delete(under: { DonorKeys.contacts(of: .personal($0)) }),
         .delete(under: { DonorKeys.rows(.organizerMessages, of: .personal($0)) }),
         .delete(under: Table.donorUsage.rows(of:)),
     ]
+
+    @Sendable private static func offlineGifts(of user: UserID) -> DomainKey {
+        DonorKeys.rows(.offlineGifts, of: .personal(user))
+    }
 
     @Sendable private static func row(_ contact: DonorContact) -> ExportValue {
         [

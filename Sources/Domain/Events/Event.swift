@@ -24,6 +24,8 @@ public struct Event: Record, Hashable {
     package internal(set) var picture: EventPicture?
     /// Every slug that the event has had.
     var slugs: [String] = []
+    /// The latest ``EventDetails/statedDate`` that was moved forward or removed after tickets had been sold.
+    package internal(set) var withdrawnDate: Instant?
     public var unknownFields = UnknownFields()
 
     /// The state of an event.
@@ -86,6 +88,7 @@ public struct Event: Record, Hashable {
         picture = try reader.record(ifPresent: 10)
         slugs = try reader.texts(11)
         isHiddenWithOrganization = try reader.flag(ifPresent: 12) ?? false
+        withdrawnDate = try reader.instant(ifPresent: 13)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -101,6 +104,7 @@ public struct Event: Record, Hashable {
         writer.record(10, picture)
         writer.texts(11, slugs)
         writer.flag(12, isHiddenWithOrganization ? true : nil)
+        writer.instant(13, withdrawnDate)
     }
 }
 

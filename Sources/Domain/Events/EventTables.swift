@@ -15,6 +15,7 @@ extension Table {
     static let openEvents = Table(0xC9)
     static let eventIndexProgress = Table(0xCA)
     package static let offlineTotals = Table(0xEC)
+    static let retiredSlugs = Table.extended(71)
 }
 
 extension EventsCapability {
@@ -49,6 +50,13 @@ extension EventsCapability {
             key: "organization",
             value: .record(OrganizerApproval.self),
             personalData: .deleted
+        ),
+        TableDeclaration(
+            .retiredSlugs,
+            "retired-slugs",
+            key: "hash of a slug",
+            value: .bytes("1"),
+            personalData: .retained("a hash, so that an old poster never leads to a stranger's event")
         ),
         TableDeclaration(
             .eventPictures,

@@ -35,7 +35,8 @@ extension EventsCapability: PersonalDataProvider {
             for stored in events {
                 var event = stored.record
                 (event.details.description, event.details.story, event.details.thankYou) = (nil, nil, nil)
-                event.picture = nil
+                (event.picture, event.details.slug) = (nil, nil)
+                if context.registry.services.database.level >= .declaredTables { event.slugs = [] }
                 if event == stored.record { continue }
                 event.made = event.made ?? stored.version.instant
                 try await context.registry[Events.self].replace(stored, with: event)
@@ -74,6 +75,7 @@ extension Events {
         _ = try await services.database.transact { txn in
             txn.check(EventKeys.event(event.id).bytes, .hasVersion(stored.version))
             try await txn.save(event, replacing: stored.record)
+            for slug in stored.record.slugs where event.slugs.isEmpty { EventSlug.retire(slug, in: txn) }
             for size in EventPicture.Size.allCases where stored.record.picture != nil {
                 txn.delete(EventPicture.key(size, of: event.id))
                 try await txn.releaseStorage(at: EventPicture.key(size, of: event.id))

@@ -94,14 +94,14 @@ extension Payout: TableRecord {
             "event-payouts",
             key: "event │ newest payout first",
             value: .record(Payout.self),
-            personalData: .erased("the books; those of a personal event lose their bank account")
+            personalData: .erased("the books; unpaid ones of a personal event lose their bank account")
         ),
         TableDeclaration(
             .associatePayouts,
             "associate-payouts",
             key: "associate │ newest payout first",
             value: .record(Payout.self),
-            personalData: .erased("the books, without the bank account")
+            personalData: .erased("the books; unpaid ones lose their bank account")
         ),
         indexes: [byID, byAge],
         key: { $0.key }

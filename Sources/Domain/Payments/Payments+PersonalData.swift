@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 internal import DomainEvents
 internal import DomainLedger
@@ -48,7 +49,10 @@ extension PaymentsCapability: PersonalDataProvider {
                 throw DomainError.openPayment
             }
             for try await payment in snapshot.all(Payment.self, under: PaymentKeys.history(of: user)) {
-                guard payment.record.withheld <= 0 else { throw DomainError.openPayment }
+                // The release of feature level 3 left guests' payments out of the counter.
+                guard payment.record.withheld <= 0, payment.record.status != .processing else {
+                    throw DomainError.openPayment
+                }
             }
             return { _ in }
         },
@@ -92,22 +96,43 @@ extension PaymentsCapability: PersonalDataProvider {
         },
         .begin { user, snapshot in
             for event in try await snapshot.personalEvents(of: user) { try await requireNoFunds(event, snapshot) }
+            for organization in try await snapshot.organizations(dependingOn: user) {
+                for event in try await snapshot.events(of: organization) {
+                    try await requireFulfilledSales(event.record, snapshot)
+                }
+            }
             return { _ in }
         },
         .step("bank-accounts") { context in
             let (payouts, next) = try await context.snapshot.payouts(by: context.user, after: context.cursor)
-            for stored in payouts where stored.record.bankAccount != erasedBankAccount && !stored.record.status.isOpen {
+            for stored in payouts {
                 var payout = stored.record
-                let event = try await context.snapshot.event(payout.event)
-                guard payout.associate != nil || event?.isPersonal == true else { continue }
-                payout.bankAccount = erasedBankAccount
-                context.replace(stored, with: payout)
+                if payout.status.isUndone {
+                    let event = try await context.snapshot.event(payout.event)
+                    if payout.associate != nil || event?.isPersonal == true { payout.bankAccount = erasedBankAccount }
+                } else if context.registry.services.database.level >= .payoutRisks {
+                    payout.erasedRequester = payout.erasedRequester ?? context.erasure.username
+                }
+                if payout != stored.record { context.replace(stored, with: payout) }
             }
             return next
         },
     ]
 
     private static let erasedBankAccount = "[deleted]"
+
+    /// Buyers need somebody who holds the event, or cancels it and answers for the refunds.
+    private static func requireFulfilledSales(_ event: Event, _ snapshot: Snapshot) async throws {
+        guard let end = [event.details.overAt, event.withdrawnDate].compactMap(\.self).max(),
+            end > snapshot.timestamp.instant
+        else { return }
+        let held = try await snapshot.balance(of: .eventSales(event.id), event.currency)
+        guard try await held + snapshot.salesSpentByOrganizer(of: event.id) > 0 else { return }
+        let detail =
+            "The event “\(event.details.name)” (\(event.id)) has sold tickets and is not over until \(end). "
+            + "Wait until then, or cancel it."
+        throw DomainError(.conflict, "unfulfilled-sales", detail)
+    }
 
     /// Only its owner can have the money of a personal event paid out.
     private static func requireNoFunds(_ event: Event, _ snapshot: Snapshot) async throws {
@@ -133,6 +158,16 @@ extension ExportValue {
 }
 
 extension Snapshot {
+    /// Returns a user's personal organization, and those in which no other owner has accepted.
+    fileprivate func organizations(dependingOn user: UserID) async throws -> [OrganizationID] {
+        var found = [OrganizationID.personal(user)]
+        for membership in try await memberships(of: user) where membership.isConsentingOwner {
+            let owners = try await members(of: membership.organization).filter(\.isConsentingOwner)
+            if owners.count == 1 { found.append(membership.organization) }
+        }
+        return found
+    }
+
     /// Searches one page of the list of all payouts for those that a user requested.
     fileprivate func payouts(by user: UserID, after cursor: [UInt8]?) async throws -> ([Stored<Payout>], [UInt8]?) {
         let listed = try await page(Payout.byAge, under: PayoutKeys.list, PageRequest(after: cursor))

@@ -34,6 +34,8 @@ public struct Reservation: Record, Hashable {
     public internal(set) var isComplimentary = false
     /// Set if the holder is a guest user, until they are erased.
     package var guest: GuestMark?
+    /// A digest of the client's network, while free places wait for a confirmation.
+    var client: UInt64?
     /// The refunds, oldest first.
     public internal(set) var refunds: [Refund] = []
     /// One for each place, or none. The sale moves them into the tickets. Belongs to feature level 3.
@@ -220,6 +222,7 @@ public struct Reservation: Record, Hashable {
         addedGift = try reader.signed(ifPresent: 25)
         addedDonation = try reader.id(ifPresent: 26)
         guest = try reader.record(ifPresent: 30)
+        client = try reader.number(ifPresent: 31)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -243,5 +246,6 @@ public struct Reservation: Record, Hashable {
         writer.signed(25, addedGift)
         writer.id(26, addedDonation)
         writer.record(30, guest)
+        writer.number(31, client)
     }
 }

@@ -43,6 +43,7 @@ extension Reservation {
     func endHold(_ step: Step, at now: Instant, in txn: Transaction) async throws {
         precondition(isHeld, "the reservation must be held")
         var ended = self
+        try ended.releaseClient(in: txn)
         try ended.take(step)
         try await txn.save(ended, replacing: self)
         try txn.releasePlaces(placesByType, of: try await txn.ticketSales(of: event), because: id, at: now)

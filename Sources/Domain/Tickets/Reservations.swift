@@ -75,6 +75,7 @@ public struct Reservations: Sendable {
         /// Empty unless the total price is zero.
         let tickets: [Ticket]
         let promoCode: PromoCode?
+        var clientClaims: [PlaceClaim] = []
 
         func shown(_ context: TicketContext) -> VisibleReservation {
             VisibleReservation(
@@ -121,7 +122,16 @@ public struct Reservations: Sendable {
             // Free places are held as well while the organizer's questions are answered.
             guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true
             else {
-                return .success(Plan(offer: offer, reservation: reservation, tickets: [], promoCode: promoCode))
+                let claims = try await reservation.claimForClient(offer, services.database)
+                return .success(
+                    Plan(
+                        offer: offer,
+                        reservation: reservation,
+                        tickets: [],
+                        promoCode: promoCode,
+                        clientClaims: claims
+                    )
+                )
             }
             let tickets = try await makeTickets(of: &reservation)
             return .success(Plan(offer: offer, reservation: reservation, tickets: tickets, promoCode: promoCode))
@@ -199,6 +209,7 @@ public struct Reservations: Sendable {
         let reservation = plan.reservation
         plan.offer.check(in: txn)
         for claim in reservation.claims(plan.offer, plan.promoCode) { try claim.take(in: txn) }
+        for claim in plan.clientClaims { try claim.take(in: txn) }
         try await write(reservation, in: txn)
         if reservation.status == .paid { try await reservation.sell(plan.tickets, services, in: txn) }
     }
@@ -216,6 +227,7 @@ public struct Reservations: Sendable {
         switch reader.table {
         case .ticketPlaces: return DomainError(.conflict, "sold-out", "Not enough places are left.")
         case .placesOfUsers: return .limitReached
+        case .unconfirmedPlaces: return .tooManyUnconfirmed
         case .promoUses: return .promoExhausted
         default: return nil
         }

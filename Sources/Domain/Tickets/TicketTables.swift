@@ -29,6 +29,7 @@ extension Table {
     static let pendingListings = Table.extended(35)
     static let pendingListingsOfUsers = Table.extended(36)
     static let pendingListingCounts = Table.extended(37)
+    static let unconfirmedPlaces = Table.extended(70)
 }
 
 extension TicketsCapability {
@@ -46,7 +47,7 @@ extension TicketsCapability {
             "ticket-types",
             key: "event │ type",
             value: .record(TicketType.self),
-            personalData: .none
+            personalData: .erased("those of a personal event lose their names")
         ),
         TableDeclaration(
             .ticketPlaces,
@@ -56,6 +57,13 @@ extension TicketsCapability {
             personalData: .none
         ),
         TableDeclaration(.placesOfUsers, "places-of-users", key: "user │ type", value: .counter, personalData: .none),
+        TableDeclaration(
+            .unconfirmedPlaces,
+            "unconfirmed-places",
+            key: "event │ type │ digest of a client",
+            value: .counter,
+            personalData: .none
+        ),
         TableDeclaration(
             .promoCodes,
             "promo-codes",

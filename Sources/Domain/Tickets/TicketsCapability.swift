@@ -33,7 +33,7 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [TicketSums(), TicketCountRule(), TicketListingRule()]
+        [TicketSums(), TicketCountRule(), TicketListingRule(), UnconfirmedPlaceSums()]
     }
 
     package static let backfillScans = [

@@ -198,7 +198,8 @@ import Testing
             #expect(export.contains("DE02 1203") && export.contains("order-commission"))
             #expect(try await api.client.send(.delete, "/v1/users/\(api.alan.id)").status < 300)
             try await api.pass(seconds: 60)
-            #expect(try await api.client.send(.get, second).json["bankAccount"].string == "[deleted]")
+            #expect(try await api.client.send(.get, first).json["bankAccount"].string == "[deleted]")
+            #expect(try await api.client.send(.get, second).text.contains("DE02 1203"))
         }
     }
 

@@ -32,6 +32,8 @@ struct GuestScene: Sendable {
     ) async throws {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
+        // No rate limit refills, however slow the machine is.
+        options.now = { 1_000_000_000 }
         let (world, outside) = (SandboxWorld(), Site.RecordingTransport())
         let server = try await TestServer(
             options,
@@ -100,6 +102,33 @@ struct GuestScene: Sendable {
 
     func places(_ type: String, _ quantity: Int) -> String {
         #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": \#(quantity)}]}"#
+    }
+
+    func patch(_ path: String, _ body: String, _ token: String) async throws {
+        var headers: HTTPFields = [.authorization: "Bearer \(token)"]
+        headers[.ifMatch] = try await send(.get, path, token).headers[.eTag]
+        let answer = try await client.send(.patch, path, headers, body: body)
+        try #require(answer.status == 200, "\(answer.text)")
+    }
+
+    /// Returns the reservation's path.
+    @discardableResult
+    func buySeat(_ token: String, from source: String) async throws -> String {
+        let path = "/v1/reservations/" + (try await make("/v1/reservations", places(seat, 1), token))
+        let paid = try await send(.post, path + "/payment", token, #"{"source": \#(source)}"#)
+        try #require(paid.status < 300, "\(paid.text)")
+        return path
+    }
+
+    /// Returns the numbers of the tables that have a text in a key or a value.
+    func tables(containing text: String) async throws -> Set<UInt8> {
+        let snapshot = try await server.platform.services.database.snapshot()
+        var tables: Set<UInt8> = []
+        for key in server.backend.contents.map(\.key) {
+            guard case .bytes(let value) = try await snapshot.get(key)?.content else { continue }
+            if String(decoding: key + value, as: UTF8.self).contains(text) { tables.insert(key[3]) }
+        }
+        return tables
     }
 
     /// Makes one object of each kind, and returns their ids by the name of their path parameter.

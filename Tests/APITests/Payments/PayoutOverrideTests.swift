@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct PayoutOverrideTests {
     /// Grant `open-payouts` ends with: block, removal, hiding.
-    @Test(arguments: ["requester-blocked", "requester-removed", "event-hidden"])
+    @Test(arguments: ["requester-blocked", "requester-removed", "event-hidden", "organization-hidden"])
     func adminsSeeWhyAPayoutNeedsAnOverride(reason: String) async throws {
         try await CharityWorld.run { world in
             let (client, manager) = (world.client, try await world.client.user("berta"))
@@ -17,12 +17,13 @@ import Testing
             switch reason {
             case "requester-blocked": _ = try await client.send(.post, "/v1/users/\(manager.id)/block")
             case "event-hidden": _ = try await client.send(.post, "/v1/events/\(world.event)/hide")
+            case "organization-hidden": _ = try await client.send(.post, "/v1/organizations/\(world.organization)/hide")
             default: try await world.put("/members/\(manager.id)", #"{"role": "member"}"#)
             }
             let warnings = try await client.send(.get, uri).json["warnings"].array ?? []
             let warning = try #require(warnings.first { $0["code"].string == "override-needed" })
             let detail = try #require(warning["detail"].string)
-            #expect(warning["reason"].string == reason)
+            #expect(warning["reason"].string == reason && warnings.count == 1)
             #expect(try await world.get(uri).json["warnings"].array == [])
             let refusal = try await client.send(.post, uri + "/approve")
             #expect(refusal.code == "override-needed" && refusal.json["detail"].string == detail)

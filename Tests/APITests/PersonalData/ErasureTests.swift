@@ -13,7 +13,7 @@ import Testing
 
     // MARK: Nothing remains
 
-    @Test func afterAnErasureOnlyIssuedReceiptsNameTheUser() async throws {
+    @Test func afterAnErasureOnlyIssuedReceiptsAndPaidPayoutsNameTheUser() async throws {
         try await World.run { world in
             let history = try await world.useEveryFeature()
             let gifts = "/v1/events/\(world.event)/donations"
@@ -29,10 +29,10 @@ import Testing
             let answer = try await world.deleteAccount()
             try #require(answer.status == 204, "\(answer.text)")
 
-            #expect(world.markedTables == [World.receiptsTable])
+            #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
             try await world.expectValid()
             let marked = try await Self.markedResponses(world, history) + Self.markedPages(world)
-            #expect(marked == [])
+            #expect(marked.filter { !$0.prefix { $0 != ":" }.contains("/payouts") } == [])
 
             let after = try await world.client.send(.get, gifts, as: world.organizer).json["items"].array ?? []
             #expect(after.map { $0["createdAt"] } == before.map { $0["createdAt"] })
@@ -45,7 +45,7 @@ import Testing
             try await world.runJobs(after: .seconds(40 * 86_400))
             #expect(world.count(in: .payments) == charges)
             #expect(try await Self.status(world) == "finished")
-            #expect(world.markedTables == [World.receiptsTable])
+            #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
             #expect(try await world.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
             try await world.expectValid()
         }

@@ -170,6 +170,7 @@ struct PersonalDataWorld {
     }
 
     static let receiptsTable: UInt8 = 0x52
+    static let payoutsTable: UInt8 = 0x33
 
     func count(in table: Table) -> Int { server.backend.contents.count { $0.key[3] == table.rawValue } }
 

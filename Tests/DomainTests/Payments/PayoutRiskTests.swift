@@ -206,6 +206,25 @@ import Testing
         }
     }
 
+    @Test func theFlagOfAChargebackFollowsRefundsUntilTheDisputeIsWon() async throws {
+        let (sold, relay, last) = (try await event(of: 101), try await event(of: 102), try await event(of: 103))
+        try await sell(sold, card: "tok_refund_fails")
+        try await platform.bring(sold, to: .cancelled)
+        try await platform.pass(seconds: 20)
+        try await platform.fund(friend, 1_000, key: key())
+        let own = try await give(1_000, to: relay, by: friend)
+        try await platform.payOut(1_000, of: relay)
+        try await give(1_000, to: relay, by: buyer)
+        try await refund(own)
+        try await give(1_000, to: last, by: friend)
+        #expect(try await reasons(last) == [])
+        let dispute = try await platform.chargeBack(1_000)
+        #expect(try await reasons(last) == ["reversed-payment"])
+        platform.sandbox.win(dispute: dispute)
+        try await platform.hear(dispute)
+        #expect(try await reasons(last) == [])
+    }
+
     // MARK: The organizer's position
 
     @Test(arguments: [true, false], [true, false])
@@ -233,6 +252,27 @@ import Testing
         try await platform.chargeBack(1_000)
         try await join(buyer, 102, as: .owner)
         #expect(try await reasons(funded(event(of: 102))) == ["owner-debt"])
+    }
+
+    @Test(arguments: [true, false], [true, false])
+    func aDateCountsAfterAnEditIfTicketsWereSoldForIt(isSoldFirst: Bool, isRemoved: Bool) async throws {
+        let (event, now) = (try await platform.event(), platform.services.now)
+        func end(at date: Instant?) async throws {
+            let version = try await platform.events.event(event).version
+            _ = try await platform.events.change(event, seen: version, by: TicketPlatform.organizer) { event in
+                var details = event.details
+                details.ends = date
+                return details
+            }
+        }
+        try await end(at: now.advanced(by: .seconds(600)))
+        if isSoldFirst { try await sell(event, card: "tok_ok") }
+        try await end(at: isRemoved ? nil : now.advanced(by: .seconds(60)))
+        if !isSoldFirst { try await sell(event, card: "tok_ok") }
+        platform.model.advance(by: .seconds(61))
+        #expect(try await reasons(event, .sales) == (isSoldFirst ? ["closed-early"] : []))
+        platform.model.advance(by: .seconds(540))
+        #expect(try await reasons(event, .sales) == [])
     }
 
     @Test func salesOfAnEventClosedBeforeItsDateNeedAnOverrideUntilThatDate() async throws {

@@ -154,6 +154,8 @@ struct EventPages: PageGroup {
         switch error.code {
         case ReservationRoutes.soldOut.code:
             return form.withNotice(tr("There are not as many places left. Please choose fewer, or join the waitlist"))
+        case ReservationRoutes.tooManyUnconfirmed.code:
+            return form.withNotice(tr("Many places are waiting to be confirmed. Please try again later, or sign in"))
         case ReservationRoutes.limitReached.code:
             return form.withNotice(tr("One person cannot have as many places. Please choose fewer"))
         default: return form.refused(Problem(error))

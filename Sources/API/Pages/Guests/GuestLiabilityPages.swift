@@ -34,7 +34,7 @@ struct GuestLiabilityPages: PageGroup {
         let rows = page.items.map { owed in
             Row(
                 guest: "\(owed.guest)",
-                email: owed.email,
+                email: owed.payee,
                 text: MoneyText.exact(owed.money),
                 amount: "\(owed.money.amount)",
                 currency: owed.money.currency.code

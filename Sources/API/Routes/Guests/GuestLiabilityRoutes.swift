@@ -62,12 +62,22 @@ package struct GuestLiabilityRoutes: RouteGroup {
     private static let liability = ResponseSchema<GuestLiability>(
         "GuestLiability",
         [
-            .id("userId") { $0.guest }, .text("email") { $0.email }, .integer("amount") { $0.money.amount },
+            .id("userId") { $0.guest }, .text("email") { $0.email ?? "" }, .integer("amount") { $0.money.amount },
             .currency("currency") { $0.money.currency },
+            .text("note", .orAbsent, "If the guest was erased, so that `email` is empty: how to find the payer.") {
+                $0.email == nil ? $0.payee : nil
+            },
         ]
     )
 
     private static let repayment = ResponseSchema<TransferID>("GuestRepayment", [.id("id", "The transaction.") { $0 }])
+}
+
+extension GuestLiability {
+    /// Says whom to pay.
+    package var payee: String {
+        email ?? "An erased guest. Find the payer at the payment gateway: \(intents.joined(separator: ", "))"
+    }
 }
 
 extension Endpoint {

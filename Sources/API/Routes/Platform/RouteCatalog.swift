@@ -82,8 +82,11 @@ package final class APIServices: Sendable {
     package let passwordResets: RateLimiter
     /// Limits wrong promo codes per user. Shared by the pages and the API.
     let wrongPromoCodes: RateLimiter
+    let wrongGuestPromoCodes: RateLimiter
     /// Limits guests' tokens and sign-in links per client address. Shared by the pages and the API.
     package let guestVisits: RateLimiter
+    /// Limits visitors' questions to support per client address. Shared by the pages and the API.
+    package let supportQuestions = RateLimiter(.init(name: "support-question", quota: 20, windowSeconds: 3_600))
     /// Whether operators may run transactions over their keys.
     let hasTransactions: Bool
     /// Nil on a node without transactions, as is `platform`.
@@ -95,6 +98,7 @@ package final class APIServices: Sendable {
         signUps: RateLimiter,
         passwordResets: RateLimiter,
         wrongPromoCodes: RateLimiter,
+        wrongGuestPromoCodes: RateLimiter,
         guestVisits: RateLimiter,
         hasTransactions: Bool,
         users: UserAccounts?,
@@ -104,6 +108,7 @@ package final class APIServices: Sendable {
         self.signUps = signUps
         self.passwordResets = passwordResets
         self.wrongPromoCodes = wrongPromoCodes
+        self.wrongGuestPromoCodes = wrongGuestPromoCodes
         self.guestVisits = guestVisits
         self.hasTransactions = hasTransactions
         self.users = users

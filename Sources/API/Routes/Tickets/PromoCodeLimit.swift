@@ -7,13 +7,18 @@ package import Domain
 /// would still tell them which guess is right.
 package struct PromoCodeLimit: Sendable {
     package static let policy = RateLimiter.Policy(name: "wrong-promo-code", quota: 10, windowSeconds: 600)
+    /// For all guests of one event in one network, because a new visit costs nothing. It refills every two seconds, so
+    /// a hall's typing errors delay it only briefly.
+    package static let guestPolicy = RateLimiter.Policy(name: "wrong-guest-promo-code", quota: 30, windowSeconds: 60)
 
     private let codes: PromoCodes
     private let wrongCodes: RateLimiter
+    private let wrongGuestCodes: RateLimiter
 
     package init(_ services: APIServices, _ platform: Platform) {
         codes = platform.tickets.promoCodes
         wrongCodes = services.wrongPromoCodes
+        wrongGuestCodes = services.wrongGuestPromoCodes
     }
 
     /// Counts the draft's promo code if it is wrong. Call it before reserving, which reports the wrong code.
@@ -25,7 +30,13 @@ package struct PromoCodeLimit: Sendable {
         let isValid = try await codes.isCodeValid(in: draft)
         // A guest's are counted per visit, so that a stranger's do not block the owner of the address.
         let user = try caller.guestMark?.keyScope ?? caller.user().description
-        let allowance = isValid ? wrongCodes.peek(user) : wrongCodes.take(user)
-        guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
+        var limits = [(wrongCodes, user)]
+        if caller.guestMark != nil {
+            limits.append((wrongGuestCodes, "\(draft.event) \(ClientNetwork.name(of: caller.remoteAddress ?? ""))"))
+        }
+        for (limiter, name) in limits {
+            let allowance = isValid ? limiter.peek(name) : limiter.take(name)
+            guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
+        }
     }
 }

@@ -12,6 +12,7 @@ package struct ReservationRoutes: RouteGroup {
         """
     package static let problems = [
         soldOut, notOnSale, limitReached, promoExhausted, alreadyPaid, inProgress, holdExpired, notRefundable,
+        tooManyUnconfirmed,
     ]
 
     package static let soldOut = ProblemKind("sold-out", 409, "Not enough places are left.")
@@ -20,6 +21,11 @@ package struct ReservationRoutes: RouteGroup {
         "limit-reached",
         409,
         "The limit of places per user would be exceeded."
+    )
+    package static let tooManyUnconfirmed = ProblemKind(
+        "too-many-unconfirmed",
+        409,
+        "Guests in this network hold too many unconfirmed free places."
     )
     package static let promoExhausted = ProblemKind("promo-exhausted", 409, "The promo code is used up.")
     private static let notRefundable = ProblemKind("not-refundable", 409, "The purchase is not refundable.")
@@ -47,7 +53,10 @@ package struct ReservationRoutes: RouteGroup {
             key: .required,
             body: ReservationSchemas.wanted,
             reply: .recorded(ReservationSchemas.reservation),
-            problems: [Self.soldOut, Self.notOnSale, Self.limitReached, Self.promoExhausted, .eventClosed]
+            problems: [
+                Self.soldOut, Self.notOnSale, Self.limitReached, Self.promoExhausted, Self.tooManyUnconfirmed,
+                .eventClosed,
+            ]
         ) { call in
             let answer = { @Sendable (result: VisibleReservation) in
                 let location = "/v1/reservations/\(result.reservation.id)"

@@ -14,10 +14,6 @@ extension RecordView {
         return [try await currentGuest(of: account)].compactMap(\.self) + account.claimedGuests
     }
 
-    package func guestUser(of id: UserID) async throws(TransactionError) -> UserID? {
-        try await guestUsers(of: id).first
-    }
-
     /// Returns the addresses whose data a user may export and erase.
     ///
     /// A replaced address counts while its change can be undone, unless another account has confirmed it since.

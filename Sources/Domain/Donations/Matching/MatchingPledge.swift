@@ -11,7 +11,7 @@ package struct PledgeID: HomedIdentifier {
 package struct MatchingPledge: Record, Hashable {
     package let id: PledgeID
     /// The sponsor's public name.
-    package let sponsor: String
+    package internal(set) var sponsor: String
     /// The most that the sponsor gives.
     package let limit: Money
     /// The minor units that gifts have used, from 0 to the limit.

@@ -35,8 +35,8 @@ package struct OfflineGift: Record, Hashable {
     /// Nil for an anonymous gift. The contact may have been deleted since.
     package let contact: DonorContactID?
     /// A cheque's number, or the gift's id on another platform.
-    package let reference: String?
-    package let note: String?
+    package internal(set) var reference: String?
+    package internal(set) var note: String?
     package let recordedAt: Instant
     package internal(set) var voidedAt: Instant?
     package internal(set) var importID: GiftImportID?

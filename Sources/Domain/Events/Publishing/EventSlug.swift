@@ -4,7 +4,7 @@ internal import KVStore
 /// The readable part of an event's short URL, such as `clean-water`.
 ///
 /// A slug is never released, because posters and QR codes outlive a change of the URL. An event's former slugs keep
-/// leading to it.
+/// leading to it, until its owner is erased. A hash then keeps them taken.
 package enum EventSlug {
     package static let length = 3...60
     /// The number of slugs that one event may ever claim.
@@ -37,7 +37,7 @@ package enum EventSlug {
     /// Gives an event the first free slug for its name, unless it has one.
     static func derive(for event: inout Event, in txn: Transaction) async throws(TransactionError) {
         guard event.details.slug == nil, event.slugs.isEmpty else { return }
-        for slug in candidates(for: event.details.name) where try await txn.get(key(slug).bytes) == nil {
+        for slug in candidates(for: event.details.name) where try await !isTaken(slug, in: txn) {
             event.details.slug = slug
             return
         }
@@ -46,9 +46,23 @@ package enum EventSlug {
     /// Claims the event's slug, if it is new. The event must then be saved in the same transaction.
     static func claim(for event: inout Event, in txn: Transaction) async throws {
         guard let slug = event.details.slug, !event.slugs.contains(slug) else { return }
-        let isTaken = try await txn.get(key(slug).bytes) != nil
+        let isTaken = try await isTaken(slug, in: txn)
         if let error = refusal(isTaken: isTaken, claimed: event.slugs.count) { throw error }
         event.slugs.append(slug)
+    }
+
+    /// Keeps a slug taken that its event gives up.
+    static func retire(_ slug: String, in txn: Transaction) { txn.put([1], at: retiredKey(slug).bytes) }
+
+    private static func isTaken(_ slug: String, in txn: Transaction) async throws(TransactionError) -> Bool {
+        if try await txn.get(key(slug).bytes) != nil { return true }
+        return try await txn.get(retiredKey(slug).bytes) != nil
+    }
+
+    /// The hash is FNV-1a.
+    private static func retiredKey(_ slug: String) -> DomainKey {
+        let hash = slug.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+        return DomainKey(.retiredSlugs, in: Bucket(of: slug)).appending(hash)
     }
 
     private static func refusal(isTaken: Bool, claimed: Int) -> DomainError? {

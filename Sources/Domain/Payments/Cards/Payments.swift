@@ -137,17 +137,16 @@ public struct Payments: Sendable {
         let pollTime = isAwaited ? now.advanced(by: max(Self.minPollDelay, answerTime + .seconds(2))) : now
         var payment = Payment(id: id, order, begun: order.begun ?? now, firstPoll: pollTime)
         // Top-ups update the unsettled counter themselves, as they do with the built-in gateway.
-        // Guest users have none, because a stranger could fill it with unpaid checkouts.
-        if order.purpose.kind != .topUp, !order.payer.isGuest {
-            payment.unsettledWeight = limits.weight(of: order.money)
-        }
+        if order.purpose.kind != .topUp { payment.unsettledWeight = limits.weight(of: order.money) }
         return payment
     }
 
     /// Writes a new payment and the job that drives it to completion.
     package func insert(_ payment: Payment, in txn: Transaction) async throws(TransactionError) {
         if let weight = payment.unsettledWeight {
-            try txn.add(weight, to: WalletKeys.unsettled(payment.payer).bytes, ceiling: limits.unsettledAmount)
+            // Guest users have no limit, because a stranger could reach it with unpaid checkouts.
+            let ceiling = payment.payer.isGuest ? nil : limits.unsettledAmount
+            try txn.add(weight, to: WalletKeys.unsettled(payment.payer).bytes, ceiling: ceiling)
         }
         txn.requireNotErased(payment.payer)
         try await txn.insert(payment)

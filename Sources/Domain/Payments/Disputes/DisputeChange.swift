@@ -132,7 +132,7 @@ struct DisputeChange: Sendable {
             if part.share.isSeller, let seller {
                 try await seller.changeChargeback(of: payment.record, by: part.share.amount, in: txn)
             } else if part.share.amount > 0 {
-                try take(part, &booking, in: txn)
+                try await take(part, &booking, in: txn)
             } else {
                 try await give(part, &booking, in: txn)
             }
@@ -149,7 +149,7 @@ struct DisputeChange: Sendable {
         try await followUp(txn)
     }
 
-    private func take(_ part: Part, _ booking: inout PaymentBooking, in txn: Transaction) throws(TransactionError) {
+    private func take(_ part: Part, _ booking: inout PaymentBooking, in txn: Transaction) async throws {
         let (share, clearing) = (part.share, booking.clearing)
         if let event = share.event, let withdrawal = part.withdrawal {
             let reference = dispute.payment.rawValue
@@ -170,7 +170,7 @@ struct DisputeChange: Sendable {
         } else if share.isLoss {
             try booking.move(share.amount, from: booking.platform(.disputeLoss), to: clearing, .dispute)
         } else if payment.record.purpose.kind != .topUp {
-            try booking.takeFromPayer(share.amount, .dispute)
+            try await booking.takeFromPayer(share.amount, .dispute)
         } else if hasDebts {
             try booking.overdrawWallet(share.amount, .dispute)
         } else {

@@ -6,14 +6,17 @@ package import KVStore
 /// Money that the platform owes a guest, because their card could not take a refund.
 package struct GuestLiability: Hashable, Sendable {
     package let guest: UserID
-    package let email: String
+    /// Nil if the guest was erased before the refund failed.
+    package let email: String?
     package let money: Money
+    /// For an erased guest, the gateway's ids of the refunded payments. Only the gateway still knows the payer.
+    package let intents: [String]
 }
 
 /// The admins' queue of refunds to guests that must be paid outside the platform.
 ///
 /// The ledger keeps such a refund in the guest user's wallet account, like any other that a card could not take. Nobody
-/// can spend from that account. A chargeback takes from it first, and what it lacks is written off at once.
+/// can spend from that account. A chargeback takes what is owed for its own payment, and the rest is written off.
 package struct GuestLiabilities: Sendable {
     private let services: Services
 
@@ -30,9 +33,11 @@ package struct GuestLiabilities: Sendable {
                     guard let guest = account.debtor.user else { throw .unreadable("an event is listed as a guest") }
                     let email = try await snapshot.user(guest)?.profile.email
                     let amount = try await snapshot.balance(of: .wallet(guest), account.currency)
-                    found.append(
-                        GuestLiability(guest: guest, email: email ?? "", money: Money(amount, account.currency))
-                    )
+                    let money = Money(amount, account.currency)
+                    let refunds = email == nil ? try await snapshot.refunds(to: guest).collect().map(\.record) : []
+                    let failed = refunds.filter { $0.target == .wallet && $0.money.currency == money.currency }
+                    let intents = Set(failed.compactMap(\.intent)).sorted()
+                    found.append(GuestLiability(guest: guest, email: email, money: money, intents: intents))
                 }
                 return Page(items: found, places: listed.places, next: listed.next)
             }

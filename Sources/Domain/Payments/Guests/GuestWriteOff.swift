@@ -2,8 +2,7 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Writes off what a chargeback has taken from a guest user beyond what they were owed. Whoever paid need not own the
-/// address, so the address must not carry a debt.
+/// Writes off a guest user's debt. Only the release of feature level 3 leaves such a debt, and schedules this job.
 struct GuestWriteOff: Job {
     static let kind = JobKind(100, "guest-write-off")
 
@@ -11,11 +10,6 @@ struct GuestWriteOff: Job {
     /// The id of the transfer that has overdrawn the account.
     let subject: UInt64
     var unknownFields = UnknownFields()
-
-    init(_ account: DebtAccount, after transfer: TransferID) {
-        self.account = account
-        subject = transfer.rawValue
-    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         account = try reader.record(1)
@@ -31,14 +25,7 @@ struct GuestWriteOff: Job {
         let id = TransferID(try await run.group.mint(1)[0])
         return { txn in
             let debt = -(try await txn.balances(of: job.account)[0].amount)
-            guard debt > 0 else { return }
-            let (now, key) = (try await txn.now(), DebtKeys.writeOffs(of: job.account))
-            let part = DebtSettlement.Part(.gifts, debt, as: id)
-            try DebtSettlement(.writeOff, of: job.account, [part], made: now, reason: "Guests carry no debts.")
-                .post(in: txn)
-            var writeOffs = try await txn.record(WriteOffs.self, at: key)?.record ?? WriteOffs()
-            writeOffs.add(debt, at: now)
-            txn.put(writeOffs, at: key)
+            if debt > 0 { try await txn.writeOff(debt, ofGuest: job.account, as: id) }
         }
     }
 }

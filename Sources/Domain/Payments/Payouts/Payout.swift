@@ -38,6 +38,8 @@ public struct Payout: Record, Hashable {
     var acceptedRisks: [AcceptedRisk] = []
     /// The administrator that gave the last override.
     package internal(set) var overrider: UserID?
+    /// The user name of a requester who has been erased. The books must say who had the money sent.
+    var erasedRequester: String?
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -120,6 +122,7 @@ public struct Payout: Record, Hashable {
     package mutating func take(_ step: Step) throws(DomainError) -> Bool {
         guard let next = try Self.lifeCycle.next(from: status, on: step, naming: { $0.name }) else { return false }
         status = next
+        if status.isUndone { erasedRequester = nil }
         return true
     }
 
@@ -127,6 +130,7 @@ public struct Payout: Record, Hashable {
     mutating func void(because reason: String) {
         precondition(status.isOpen, "only an open payout can be voided")
         status = .cancelled
+        erasedRequester = nil
         self.reason = reason
     }
 
@@ -149,6 +153,7 @@ public struct Payout: Record, Hashable {
         overriddenThrough = try reader.number(ifPresent: 13)
         overrider = try reader.id(ifPresent: 14)
         acceptedRisks = try reader.records(15)
+        erasedRequester = try reader.text(ifPresent: 16)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -167,6 +172,7 @@ public struct Payout: Record, Hashable {
         writer.number(13, overriddenThrough)
         writer.id(14, overrider)
         writer.records(15, acceptedRisks)
+        writer.text(16, erasedRequester)
     }
 }
 

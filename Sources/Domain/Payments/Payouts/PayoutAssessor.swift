@@ -46,13 +46,16 @@ struct PayoutAssessor: Sendable {
     /// Names no wallet and no amount, because the payment may be an anonymous donation.
     private func flags(on payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks: [PayoutRisk] = []
-        if let newest = try await snapshot.flagTimes(of: payout).max() {
+        let origins = trace.origins(of: payout.associate.map { .associate($0) } ?? .event(payout.event))
+        var reversals = try await snapshot.flagTimes(of: payout)
+        for case (.reversal(let time), let newest) in origins { reversals.append(max(time, newest)) }
+        if let newest = reversals.max() {
             let detail =
                 "A wallet has paid this recipient with card money that was later charged back or refunded, so the money "
                 + "may come from a stolen card."
             risks.append(PayoutRisk(.reversedPayment, extent: newest.rawValue, detail))
         }
-        for (origin, newest) in trace.origins(of: payout.associate.map { .associate($0) } ?? .event(payout.event)) {
+        for case (.refund(let origin), let newest) in origins {
             let detail =
                 "A wallet has paid this recipient with money from a refund that event \(origin) could not cover, so the "
                 + "same money may be paid out twice."
@@ -73,13 +76,17 @@ struct PayoutAssessor: Sendable {
         {
             risks.append(PayoutRisk(.requesterRemoved, "The requester no longer manages this event."))
         }
-        if event.isHiddenByAdmin { risks.append(PayoutRisk(.eventHidden, "An administrator has hidden this event.")) }
-        if payout.purse == .sales, event.status == .closed, let date = event.details.ends ?? event.details.starts,
-            date > snapshot.timestamp.instant
+        if event.isHiddenItself { risks.append(PayoutRisk(.eventHidden, "An administrator has hidden this event.")) }
+        if try await snapshot.isHidden(event.organizationID) {
+            risks.append(PayoutRisk(.organizationHidden, "An administrator has hidden this event's organization."))
+        }
+        let now = snapshot.timestamp.instant
+        if payout.purse == .sales, Payouts.refusal(ofSalesOf: event, at: now) == nil, let date = event.promisedDate,
+            date > now
         {
             let detail =
-                "The event was closed before its date, \(date). If it is cancelled after this payout, the platform "
-                + "advances the buyers' refunds."
+                "The event was closed or moved before its date, \(date). If it is cancelled after this payout, the "
+                + "platform advances the buyers' refunds."
             risks.append(PayoutRisk(.closedEarly, extent: date.milliseconds, detail))
         }
         return risks
@@ -132,5 +139,5 @@ struct PayoutAssessor: Sendable {
 
 extension Membership {
     /// Anybody can name a user as an owner, which must not link that user to a stranger's debts.
-    fileprivate var isConsentingOwner: Bool { role == .owner && addedBy == nil }
+    var isConsentingOwner: Bool { role == .owner && namedUser.consent == .accepted }
 }

@@ -121,7 +121,7 @@ struct TopUpReversed: Job {
     }
 
     /// Returns when a payment first credited its payer's wallet, as a top-up or by a refund.
-    private static func firstCredit(
+    static func firstCredit(
         from payment: Payment,
         in snapshot: Snapshot
     ) async throws(TransactionError) -> Timestamp? {

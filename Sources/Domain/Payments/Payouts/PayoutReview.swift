@@ -7,7 +7,7 @@ internal import KVStore
 package struct PayoutReview: Hashable, Sendable {
     package let payout: Payout
     package internal(set) var eventName: String?
-    /// The requester's user name, or nil if the user was erased.
+    /// The requester's user name. After their erasure, only a payout that is open or paid has it.
     package internal(set) var requesterName: String?
     /// Empty unless the payout is open.
     package internal(set) var warnings: [PayoutWarning] = []
@@ -96,7 +96,7 @@ extension Payouts {
         let requester = try await snapshot.user(payout.requester)
         var review = PayoutReview(payout, isTestMode: await isTestMode)
         review.eventName = event?.details.name
-        review.requesterName = requester?.username.description
+        review.requesterName = requester?.username.description ?? payout.erasedRequester
         guard let assessor, payout.status.isOpen else { return review }
         if let event {
             review.warnings = try await clearance(of: payout, event, snapshot).refusals.map { PayoutWarning($0) }

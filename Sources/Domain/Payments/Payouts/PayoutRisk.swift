@@ -4,7 +4,7 @@ internal import KVStore
 /// A reason why a payout needs an administrator's override.
 struct PayoutRisk: Hashable, Sendable {
     /// The raw values are stored, and used in the API.
-    enum Reason: String, Sendable {
+    enum Reason: String, Sendable, CaseIterable {
         case reversedPayment = "reversed-payment"
         case uncoveredRefund = "uncovered-refund"
         case traceIncomplete = "trace-incomplete"
@@ -12,6 +12,7 @@ struct PayoutRisk: Hashable, Sendable {
         case ownerDebt = "owner-debt"
         case closedEarly = "closed-early"
         case eventHidden = "event-hidden"
+        case organizationHidden = "organization-hidden"
         case requesterBlocked = "requester-blocked"
         case requesterRemoved = "requester-removed"
     }
@@ -33,7 +34,7 @@ struct PayoutRisk: Hashable, Sendable {
 
 /// A ``PayoutRisk`` that an override has accepted. Belongs to feature level 4.
 struct AcceptedRisk: Record, Hashable {
-    private let reason: String
+    fileprivate let reason: String
     private let subject: String
     private let extent: UInt64
     var unknownFields = UnknownFields()
@@ -60,6 +61,10 @@ struct AcceptedRisk: Record, Hashable {
 extension Payout {
     /// Limits the size of the record. Further risks need an override at each step.
     private static let maxAcceptedRisks = 100
+
+    var hasAcceptedFlaggedMoney: Bool {
+        overriddenThrough != nil || acceptedRisks.contains { $0.reason == PayoutRisk.Reason.uncoveredRefund.rawValue }
+    }
 
     func hasAccepted(_ risk: PayoutRisk) -> Bool {
         if risk.reason == .reversedPayment { return risk.extent <= overriddenThrough ?? 0 }

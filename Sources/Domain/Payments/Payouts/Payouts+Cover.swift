@@ -32,7 +32,7 @@ extension Payouts {
         )
         let open = try await openPayouts(of: event.id, snapshot)
         func held(_ fund: Fund) -> Int64 { open.filter { $0.purse == fund }.reduce(0) { $0 + $1.money.amount } }
-        let paidSales = max(0, try await salesSpentByOrganizer(of: event.id, snapshot) - held(.sales))
+        let paidSales = max(0, try await snapshot.salesSpentByOrganizer(of: event.id) - held(.sales))
         let isOver = Self.refusal(ofSalesOf: event, at: snapshot.timestamp.instant) == nil
         return Outlook(
             payableGifts: max(0, gifts.surplus(of: .gifts)),
@@ -50,7 +50,7 @@ extension Payouts {
             // All that was sold is owed to the buyers, including refunds that the cancellation has not reached yet.
             balance.reserved = max(
                 0,
-                balance.amount(of: .sales) + (try await salesSpentByOrganizer(of: event.id, snapshot))
+                balance.amount(of: .sales) + (try await snapshot.salesSpentByOrganizer(of: event.id))
             )
         } else if fund == .sales {
             for provider in reserveProviders {
@@ -58,12 +58,6 @@ extension Payouts {
             }
         }
         return balance
-    }
-
-    /// Returns the payouts from sales, including open ones, minus what was repaid or written off.
-    private func salesSpentByOrganizer(of event: EventID, _ snapshot: Snapshot) async throws -> Int64 {
-        let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
-        return try await snapshot.counters(uses.map { EventFunds.spent($0, from: .sales, of: event) }).reduce(0, +)
     }
 
     /// Returns an event's open payouts, newest first.
@@ -85,6 +79,14 @@ extension Payouts {
             return DomainError(.conflict, "event-not-over", "Sales can be paid out only after the event has ended.")
         }
         return nil
+    }
+}
+
+extension Snapshot {
+    /// Returns the payouts from sales, including open ones, minus what was repaid or written off.
+    func salesSpentByOrganizer(of event: EventID) async throws -> Int64 {
+        let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
+        return try await counters(uses.map { EventFunds.spent($0, from: .sales, of: event) }).reduce(0, +)
     }
 }
 

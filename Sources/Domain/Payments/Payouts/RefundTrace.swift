@@ -2,9 +2,10 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Follows wallet money from refunds that their events could not cover to the events and associates that it has paid.
+/// Follows wallet money that no card money backs to the events and associates that it has paid.
 ///
 ///     event with a shortfall ──overdraft──▶ wallet ──payment──▶ payee ──later refund──▶ wallet ──▶ …
+///     card payment that was taken back ─────▲
 ///
 /// A wallet spends flagged money first, so what it spends afterwards is backed by real money. A flagged payee passes the
 /// flag to all its later refunds, whoever gets them, and to its earlier overdrafts, which the money may have repaid.
@@ -17,9 +18,15 @@ struct RefundTrace: Sendable {
         case associate(UserID)
     }
 
+    enum Origin: Hashable, Comparable, Sendable {
+        /// This event could not cover a refund.
+        case refund(EventID)
+        /// A chargeback or a refund in the dashboard took a wallet's money at this time.
+        case reversal(Timestamp)
+    }
+
     private struct Flag {
-        /// The event whose refund was not covered.
-        let origin: EventID
+        let origin: Origin
         /// When the money arrived.
         let since: Timestamp
     }
@@ -35,13 +42,19 @@ struct RefundTrace: Sendable {
     private var flaggedRefunds: [UserID: [RefundID: Flag]] = [:]
     private var firstPayments: [Payee: Flag] = [:]
     /// By origin.
-    private var newestPayments: [Payee: [EventID: Timestamp]] = [:]
+    private var newestPayments: [Payee: [Origin: Timestamp]] = [:]
+    private var reversedCredits: [UserID: [(flag: Flag, money: Money)]] = [:]
+    /// The flagged amounts that each wallet has paid.
+    private var received: [Payee: [UserID: Int128]] = [:]
+    /// The flagged refunds that events have paid from their balances.
+    private var passedOn: [EventID: [RefundID: Int64]] = [:]
     private var pendingWallets: Set<UserID> = []
 
     init(from origins: [EventID], in snapshot: Snapshot, maxPages: Int) async throws(TransactionError) {
         self.snapshot = snapshot
         pagesLeft = maxPages
-        for origin in origins { try await flagRefunds(of: origin, origin: origin, since: nil) }
+        for origin in origins { try await flagRefunds(of: origin, origin: .refund(origin), since: nil) }
+        for wallet in try await snapshot.walletShortfalls() { try await flagCredits(of: wallet) }
         while !pendingWallets.isEmpty, isComplete {
             let known = firstPayments
             for user in pendingWallets.sorted() { try await flagPayments(of: user) }
@@ -55,9 +68,36 @@ struct RefundTrace: Sendable {
         }
     }
 
-    /// Returns the events whose uncovered refunds have reached a payee, each with the time of the newest such payment.
-    func origins(of payee: Payee) -> [(EventID, Timestamp)] {
+    /// Returns the origins whose money has reached a payee, each with the time of the newest such payment.
+    func origins(of payee: Payee) -> [(Origin, Timestamp)] {
         newestPayments[payee, default: [:]].map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+    }
+
+    /// Returns the flagged money that an event has received and not refunded to wallets.
+    func amount(keptBy event: EventID) -> Int64 {
+        let total = received[.event(event), default: [:]].values.reduce(0, +)
+        return Int64(clamping: max(0, passedOn[event, default: [:]].values.reduce(total) { $0 - Int128($1) }))
+    }
+
+    // MARK: From cards to wallets
+
+    private mutating func flagCredits(of wallet: WalletShortfall) async throws(TransactionError) {
+        var cursor: [UInt8]?
+        repeat {
+            guard let request = nextPage(after: cursor) else { return }
+            let page = try await snapshot.records(Payment.self, under: PaymentKeys.history(of: wallet.user), request)
+            for payment in page.items.map(\.record) where payment.money.currency == wallet.money.currency {
+                let taken = payment.purpose.kind == .topUp ? payment.disputed + payment.refunded : payment.reclaimed
+                guard taken > 0, let since = try await TopUpReversed.firstCredit(from: payment, in: snapshot) else {
+                    continue
+                }
+                let flag = Flag(origin: .reversal(wallet.takenAt), since: since)
+                let money = Money(min(taken, wallet.money.amount), wallet.money.currency)
+                reversedCredits[wallet.user, default: []].append((flag, money))
+                pendingWallets.insert(wallet.user)
+            }
+            cursor = page.next
+        } while cursor != nil
     }
 
     // MARK: From payees to wallets
@@ -65,7 +105,7 @@ struct RefundTrace: Sendable {
     /// - Parameter since: Nil to flag only overdrafts.
     private mutating func flagRefunds(
         of event: EventID,
-        origin: EventID,
+        origin: Origin,
         since: Timestamp?
     ) async throws(TransactionError) {
         var cursor: [UInt8]?
@@ -80,6 +120,9 @@ struct RefundTrace: Sendable {
             for (credit, transfer) in zip(credits, transfers)
             where transfer.record.mayOverdraw || since.map({ $0 <= transfer.version }) == true {
                 add(Flag(origin: origin, since: transfer.version), to: credit.refund.id, of: credit.refund.payer)
+                guard !transfer.record.mayOverdraw else { continue }
+                passedOn[event, default: [:]][credit.refund.id] =
+                    credit.refund.shares.first { $0.event == event }?.amount
             }
             cursor = page.next
         } while cursor != nil
@@ -102,10 +145,17 @@ struct RefundTrace: Sendable {
     // MARK: From wallets to payees
 
     private mutating func flagPayments(of user: UserID) async throws(TransactionError) {
-        guard let refunds = flaggedRefunds[user], let start = refunds.values.map(\.since).min() else { return }
+        let refunds = flaggedRefunds[user] ?? [:]
+        var credits = reversedCredits[user, default: []].sorted { $0.flag.since < $1.flag.since }[...]
+        guard let start = (refunds.values.map(\.since) + credits.map(\.flag.since)).min() else { return }
+        var paid: [Payee: Int128] = [:]
         // Money of several origins is attributed to the latest.
-        var unspent: [Currency: (origin: EventID, amount: Int128)] = [:]
+        var unspent: [Currency: (origin: Origin, amount: Int128)] = [:]
         for posting in try await history(of: .wallet(user), since: start) {
+            while let (flag, money) = credits.first, flag.since <= posting.at {
+                unspent[money.currency] = (flag.origin, Int128(money.amount) + (unspent[money.currency]?.amount ?? 0))
+                credits.removeFirst()
+            }
             let (entry, currency) = (posting.entry, posting.entry.money.currency)
             let amount = Int128(entry.money.amount)
             if amount > 0 {
@@ -114,6 +164,8 @@ struct RefundTrace: Sendable {
             } else if let (origin, left) = unspent[currency], let payee = Self.payee(of: entry.counterpart) {
                 unspent[currency] = left + amount > 0 ? (origin, left + amount) : nil
                 add(Flag(origin: origin, since: posting.at), to: payee)
+                paid[payee, default: 0] += min(left, -amount)
+                received[payee, default: [:]][user] = paid[payee]
             }
         }
     }

@@ -20,6 +20,8 @@ struct EventBalance: Sendable {
     private var counters: [Counter]
     /// The part of the sales that is set aside for buyers.
     var reserved: Int64 = 0
+    /// A further amount that must stay in the event, in either fund.
+    var frozen: Int64 = 0
 
     private init(_ event: EventID, _ currency: Currency, _ homes: CauseHomes) {
         ownHome = Home(of: event)
@@ -51,7 +53,9 @@ struct EventBalance: Sendable {
 
     /// Returns how much can leave a fund, given that it also covers what the other fund lacks. Negative if too much has
     /// left already.
-    func surplus(of fund: Fund) -> Int64 { min(unreserved(of: fund), Self.sum(Fund.allCases.map(unreserved))) }
+    func surplus(of fund: Fund) -> Int64 {
+        min(unreserved(of: fund), Self.sum(Fund.allCases.map(unreserved) + [-frozen]))
+    }
 
     /// Deducts a planned withdrawal.
     mutating func deduct(_ portions: [CauseAccount.Portion], from fund: Fund) {
@@ -65,7 +69,7 @@ struct EventBalance: Sendable {
     /// Lower bounds under which the event has no debt and keeps its reserve. The surplus must not be negative.
     var floors: [CounterFloor] {
         let free = counters.map { $0.amount - ($0.fund == .sales ? reserved : 0) }
-        var uncovered = -Self.sum(free.filter { $0 < 0 })
+        var uncovered = frozen - Self.sum(free.filter { $0 < 0 })
         var floors: [CounterFloor] = []
         for (counter, free) in zip(counters, free) {
             let share = min(free, uncovered)

@@ -44,12 +44,27 @@ struct PaymentBooking {
     // MARK: The payer's side
 
     /// Covers an amount that the gateway has returned to the payer and that no event holds.
-    mutating func takeFromPayer(_ amount: Int64, _ kind: Transfer.Kind) throws(TransactionError) {
+    mutating func takeFromPayer(_ amount: Int64, _ kind: Transfer.Kind) async throws(TransactionError) {
         let withheld = min(amount, payment.withheld)
+        if payment.payer.isGuest, amount > withheld { try await coverForGuest(amount - withheld) }
         payment.repayment.withheld -= withheld
         payment.repayment.reclaimed += amount - withheld
         try move(withheld, from: platform(.suspense), to: clearing, kind, label: .withheld)
         try overdrawWallet(amount - withheld, kind, label: .reclaimed)
+    }
+
+    /// Writes off what is about to be taken beyond the payment's own liability. The rest of the guest user's account may
+    /// be owed to other people who have typed the address.
+    private mutating func coverForGuest(_ amount: Int64) async throws(TransactionError) {
+        let missing = max(0, amount - (try await txn.liability(for: payment)))
+        if txn.level >= .guestShares, payment.reclaimed == 0 { payment.repayment.writtenOff = 0 }
+        guard missing > 0 else { return }
+        payment.repayment.writtenOff? += missing
+        try await txn.writeOff(
+            missing,
+            ofGuest: DebtAccount(.user(payment.payer), payment.money.currency),
+            as: nextID()
+        )
     }
 
     /// The reverse of ``takeFromPayer(_:_:)``.
@@ -81,17 +96,16 @@ struct PaymentBooking {
         var transfer = transfer(Money(amount, payment.money.currency), .wallet(payment.payer), clearing, kind, label)
         transfer.mayOverdraw = true
         try Ledger.post(transfer, in: txn)
-        let account = DebtAccount(.user(payment.payer), payment.money.currency)
-        txn.listDebtor(account)
-        guard payment.payer.isGuest else { return }
-        try txn.schedule(GuestWriteOff(account, after: transfer.id), at: Home(of: payment.payer), due: now)
+        txn.listDebtor(DebtAccount(.user(payment.payer), payment.money.currency))
     }
 
     mutating func returnToWallet(_ amount: Int64, _ kind: Transfer.Kind, label: Transfer.Label? = nil) async throws {
         guard amount > 0 else { return }
         try move(amount, from: clearing, to: .wallet(payment.payer), kind, label: label)
         txn.listIfGuest(payment.payer, payment.money.currency)
-        try await reverseWriteOffs(of: .user(payment.payer), DebtSettlement.Part(.gifts, amount, as: nextID()))
+        let reversible = min(amount, payment.repayment.writtenOff ?? amount)
+        payment.repayment.writtenOff? -= reversible
+        try await reverseWriteOffs(of: .user(payment.payer), DebtSettlement.Part(.gifts, reversible, as: nextID()))
     }
 
     // MARK: Write-offs

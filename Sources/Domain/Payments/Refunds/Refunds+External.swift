@@ -103,7 +103,7 @@ extension Refunds {
             try await part?.write(txn)
             var booking = try await PaymentBooking(payment.id, of: payment.payer, ids, at: now, in: txn)
             try await booking.noteTaking()
-            try booking.takeFromPayer(record.overlap, .refund)
+            try await booking.takeFromPayer(record.overlap, .refund)
             try booking.scheduleResend()
             if payment.disputed > 0 {
                 let job = DisputeRecheck(payment, revision: booking.nextID().rawValue)

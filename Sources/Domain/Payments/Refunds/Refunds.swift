@@ -42,7 +42,7 @@ public struct Refunds: Sendable {
         claim: (Refund, Transaction) async throws -> Void,
         answer: (Refund, Transaction) async throws -> RecordedResponse
     ) async throws -> IdempotentResult {
-        var withdrawal = try await Withdrawal(order.shares, order.currency, services, mayOverdraw: order.isOwed)
+        var withdrawal = try await Withdrawal(for: order, services)
         let once = IdempotentRequest(database: services.database, key: key)
         let id = try await newID(of: order)
         let runResult = try await once.run(.init(.refund, id)) { txn in
@@ -54,7 +54,7 @@ public struct Refunds: Sendable {
         } explaining: { reason, _ in
             guard reason == .boundReached else { return nil }
             // A concurrent transaction withdrew money from the account.
-            withdrawal = try await Withdrawal(order.shares, order.currency, services, mayOverdraw: order.isOwed)
+            withdrawal = try await Withdrawal(for: order, services)
             return withdrawal == nil ? .refundUnfunded : nil
         }
         return try await finish(runResult, once, answer: answer)
@@ -91,7 +91,7 @@ public struct Refunds: Sendable {
         _ order: RefundOrder,
         claim: @escaping @Sendable (Refund, Transaction) async throws -> Void
     ) async throws -> JobChanges {
-        guard let withdrawal = try await Withdrawal(order.shares, order.currency, services, mayOverdraw: order.isOwed)
+        guard let withdrawal = try await Withdrawal(for: order, services)
         else {
             throw DomainError.refundUnfunded
         }

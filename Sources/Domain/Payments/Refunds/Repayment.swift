@@ -18,6 +18,8 @@ struct Repayment: Record, Hashable {
     var resends: UInt64 = 0
     /// When a chargeback or a refund in the dashboard first took money.
     var firstTaken: Instant?
+    /// The part of `reclaimed` that the platform has borne for a guest. Nil if money was taken below feature level 4.
+    var writtenOff: Int64?
     var unknownFields = UnknownFields()
 
     init() {}
@@ -27,6 +29,7 @@ struct Repayment: Record, Hashable {
         reclaimed = try reader.signed(2)
         resends = try reader.number(3)
         firstTaken = try reader.instant(ifPresent: 4)
+        writtenOff = try reader.signed(ifPresent: 5)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -34,6 +37,7 @@ struct Repayment: Record, Hashable {
         writer.signed(2, reclaimed)
         writer.number(3, resends)
         writer.instant(4, firstTaken)
+        writer.signed(5, writtenOff)
     }
 }
 

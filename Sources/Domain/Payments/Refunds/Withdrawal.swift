@@ -25,19 +25,24 @@ struct Withdrawal {
     ///
     /// - Parameters:
     ///   - reserved: The part of each event's sales that must stay.
+    ///   - keepsFlaggedMoney: Whether the money that ``RefundTrace`` flags must stay.
     ///   - mayOverdraw: Whether an event that lacks the money goes into debt. Ignored below feature level 3.
     init?(
         _ shares: [RefundOrder.Share],
         _ currency: Currency,
         _ services: Services,
         reserved: Int64 = 0,
+        keepsFlaggedMoney: Bool = false,
         mayOverdraw: Bool = false
     ) async throws {
         self.currency = currency
         now = services.now
         let snapshot = try await services.database.snapshot()
         for share in shares {
-            if let plan = try await covered(share, reserved: reserved, snapshot) {
+            var balance = try await EventBalance(share.event, currency, in: snapshot)
+            balance.reserved = reserved
+            if keepsFlaggedMoney { balance.frozen = try await snapshot.flaggedMoney(of: share.event) }
+            if let plan = try await covered(share, by: &balance, snapshot) {
                 plans.append(plan)
             } else if mayOverdraw, services.database.level >= .realMoney {
                 plans.append(try await overdraft(share, snapshot))
@@ -50,9 +55,23 @@ struct Withdrawal {
         for index in plans.indices { plans[index].ids = plans[index].portions.map { _ in ids.removeFirst() } }
     }
 
-    private func covered(_ share: RefundOrder.Share, reserved: Int64, _ snapshot: Snapshot) async throws -> Plan? {
-        var balance = try await EventBalance(share.event, currency, in: snapshot)
-        balance.reserved = reserved
+    /// A payer who has a right to the refund gets it whatever the event holds.
+    init?(for order: RefundOrder, _ services: Services) async throws {
+        let isChecked = order.payment != nil && !order.isForWallet && !order.isOwed
+        try await self.init(
+            order.shares,
+            order.currency,
+            services,
+            keepsFlaggedMoney: isChecked,
+            mayOverdraw: order.isOwed
+        )
+    }
+
+    private func covered(
+        _ share: RefundOrder.Share,
+        by balance: inout EventBalance,
+        _ snapshot: Snapshot
+    ) async throws -> Plan? {
         guard balance.surplus(of: share.purse) >= share.amount else { return nil }
         let portions =
             switch share.purse {

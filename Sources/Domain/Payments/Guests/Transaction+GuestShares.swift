@@ -1,0 +1,45 @@
+internal import DomainCore
+internal import DomainLedger
+internal import KVStore
+
+extension FeatureLevel {
+    /// The amount written off for each payment of a guest.
+    static let guestShares: FeatureLevel = 4
+}
+
+/// Everybody who types an address shares its guest user's account. Each amount in it belongs to one payment.
+extension Transaction {
+    /// Returns what is still owed for a guest's payment.
+    ///
+    /// An admin's repayment names no payment. It counts against every earlier refund, so that a doubt costs the
+    /// platform and never another guest.
+    func liability(for payment: Payment) async throws(TransactionError) -> Int64 {
+        let (wallet, currency) = (LedgerAccount.wallet(payment.payer), payment.money.currency)
+        let balance = try await balance(of: wallet, currency)
+        guard balance > 0 else { return 0 }
+        let refunds = try await allRecords(Refund.self, under: RefundKeys.refunds(to: payment.payer))
+        let own = Set(refunds.map(\.record).filter { $0.payment == payment.id }.map(\.id.rawValue))
+        let entries = try await allRecords(LedgerEntry.self, under: LedgerKeys.entries(of: wallet))
+        var owed: Int64 = 0
+        for entry in entries.sorted(by: { $0.version < $1.version }).map(\.record)
+        where entry.kind == .refund && entry.money.currency == currency {
+            if case .platform(.bank, _) = entry.counterpart {
+                owed = max(0, owed + entry.money.amount)
+            } else if own.contains(entry.reference) {
+                owed += entry.money.amount
+            }
+        }
+        let taken = payment.reclaimed - (payment.repayment.writtenOff ?? 0)
+        return min(balance, max(0, owed - taken))
+    }
+
+    /// Whoever paid need not own the address, so the address must not carry a debt.
+    func writeOff(_ amount: Int64, ofGuest account: DebtAccount, as id: TransferID) async throws(TransactionError) {
+        let (now, key) = (try await now(), DebtKeys.writeOffs(of: account))
+        let part = DebtSettlement.Part(.gifts, amount, as: id)
+        try DebtSettlement(.writeOff, of: account, [part], made: now, reason: "Guests carry no debts.").post(in: self)
+        var writeOffs = try await record(WriteOffs.self, at: key)?.record ?? WriteOffs()
+        writeOffs.add(amount, at: now)
+        put(writeOffs, at: key)
+    }
+}

@@ -1,0 +1,19 @@
+internal import DomainCore
+internal import KVStore
+
+extension Snapshot {
+    /// Returns the part of an event's balance that must not be refunded to a card.
+    ///
+    /// Once a card's money has been paid out, refunding that card with flagged money is a payout without a review.
+    func flaggedMoney(of event: EventID) async throws(TransactionError) -> Int64 {
+        let paidOut = try await counters(Fund.allCases.map { EventFunds.spent(.paidOut, from: $0, of: event) })
+        guard paidOut.contains(where: { $0 > 0 }) else { return 0 }
+        let origins = try await eventShortfalls().map(\.event)
+        let kept = try await RefundTrace(from: origins, in: self, maxPages: RefundTrace.maxPages).amount(keptBy: event)
+        guard kept > 0 else { return 0 }
+        // An override has released flagged money first.
+        let released = try await allRecords(Payout.self, under: PayoutKeys.payouts(of: event)).map(\.record)
+            .filter { $0.status == .paid && $0.hasAcceptedFlaggedMoney }
+        return max(0, released.reduce(kept) { $0 - $1.money.amount })
+    }
+}

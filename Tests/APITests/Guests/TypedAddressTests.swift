@@ -1,0 +1,227 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct TypedAddressTests {
+    // MARK: Accounts
+
+    @Test func anAccountKeepsItsGuestRecordsWhenItsAddressChangesAndItsErasureEndsThem() async throws {
+        try await GuestScene.run { scene in
+            let ids = try await scene.history(scene.visit())
+            let account = try await scene.claimAndChangeAddress()
+            let later = try await scene.make("/v1/donations", scene.gift(), scene.visit("The next owner"))
+            let (token, gift) = (account.accessToken, ids["gift"] ?? "")
+            for (list, count) in [("donations", 2), ("recurring-gifts", 1), ("reservations", 1), ("tickets", 1)] {
+                #expect(try await scene.send(.get, "/v1/users/me/\(list)", token).json["items"].array?.count == count)
+            }
+            #expect(try await scene.send(.get, "/v1/recurring-gifts/\(gift)", token).status == 200)
+            #expect(try await scene.send(.get, "/v1/donations/\(later)", token).status == 404)
+            #expect(try await scene.send(.get, "/v1/users/me/export", token).json["donations"].array?.count == 2)
+            let database = scene.server.platform.services.database
+            #expect(try await Verification(database).run().breaches == [])
+
+            #expect(try await scene.send(.delete, "/v1/users/\(account.id)", scene.client.token).status == 204)
+            scene.server.backend.advance(by: .seconds(60))
+            try await scene.runJobs()
+            let donor = try await scene.donation(ids["donation"] ?? "").donor
+            let ended = try await database.snapshot().recurringGift(#require(RecurringGiftID(gift)), of: donor)
+            #expect(ended?.record.status == .ended)
+            #expect(try await scene.donation(later).guest?.name == "The next owner")
+        }
+    }
+
+    @Test func aReplacedAddressCountsAsConfirmedUntilAnotherAccountConfirmsIt() async throws {
+        try await GuestScene.run { scene in
+            let id = try #require(UserID(try await scene.claimAndChangeAddress().id))
+            let (database, address) = (scene.server.platform.services.database, FoldedAddress(GuestScene.address))
+            #expect(try await database.snapshot().confirmedAddresses(of: id) == [address])
+            try await scene.patch("/v1/users/me", #"{"email": "\#(address.text)"}"#, scene.organizer.accessToken)
+            let other = try #require(UserID(scene.organizer.id))
+            #expect(try await database.snapshot().confirmedAddresses(of: other) == [])
+            try await scene.server.users.accounts.confirm(address, of: other)
+            #expect(try await database.snapshot().confirmedAddresses(of: id) == [])
+        }
+    }
+
+    @Test func aBlockedGuestCannotGiveUntilTheyAreUnblocked() async throws {
+        try await GuestScene.run { scene in
+            let token = try await scene.visit()
+            let guest = try await scene.donation(scene.make("/v1/donations", scene.gift(), token)).donor
+            #expect(try await scene.send(.post, "/v1/users/\(guest)/block", scene.client.token).status == 204)
+            #expect(try await scene.send(.post, "/v1/donations", token, scene.gift()).status == 401)
+            let details = #"{"name": "V", "email": "\#(GuestScene.address)"}"#
+            #expect(try await scene.send(.post, "/v1/guests", "", details).code == "user-blocked")
+            _ = try await scene.send(.post, "/v1/users/\(guest)/unblock", scene.client.token)
+            _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
+        }
+    }
+
+    // MARK: Money
+
+    @Test func aChargebackTakesOnlyWhatItsOwnPaymentIsOwed() async throws {
+        try await GuestScene.run { scene in
+            let (own, strangers) = (try await scene.give("tok_refund_fails"), try await scene.give("tok_ok"))
+            for gift in [own, strangers] { try await scene.refund(gift) }
+            let first = try await scene.chargeBack(strangers)
+            #expect(try await scene.amountsOwed() == [5_000])
+            let second = try await scene.chargeBack(own)
+            #expect(try await scene.amountsOwed() == [])
+            for dispute in [second, first] {
+                scene.world.win(dispute: dispute, at: scene.now)
+                try await scene.server.platform.disputes.heard(ofDispute: dispute)
+                #expect(try await scene.amountsOwed() == [5_000])
+            }
+        }
+    }
+
+    @Test func aStrangerWhoWasRepaidCannotChargeBackAnothersMoney() async throws {
+        try await GuestScene.run { scene in
+            let gifts = [try await scene.give("tok_refund_fails"), try await scene.give("tok_refund_fails")]
+            for gift in gifts { try await scene.refund(gift) }
+            let repay = "/v1/guest-liabilities/\(gifts[0].donor)/repayments"
+            _ = try await scene.make(repay, #"{"amount": 5000, "currency": "USD"}"#, scene.client.token)
+            _ = try await scene.chargeBack(gifts[1])
+            #expect(try await scene.amountsOwed() == [5_000])
+        }
+    }
+
+    @Test func anOpenCardPagePreventsAGuestsErasureUntilTheyCloseIt() async throws {
+        try await GuestScene.run { scene in
+            let reservation = try await scene.buySeat(scene.visit(), from: CheckoutScene.checkout)
+            let token = try await scene.token(of: scene.signInLink())
+            #expect(try await scene.send(.delete, "/v1/guests/me", token).code == "open-payment")
+            #expect(try await scene.send(.delete, reservation, token).status == 204)
+            #expect(try await scene.send(.delete, "/v1/guests/me", token).status == 204)
+        }
+    }
+
+    @Test func aRefundOwedToAnErasedGuestNamesThePaymentAtTheGateway() async throws {
+        try await GuestScene.run { scene in
+            let gift = try await scene.give("tok_refund_fails")
+            #expect(try await scene.send(.delete, "/v1/users/\(gift.donor)", scene.client.token).status == 204)
+            try await scene.refund(gift)
+            let owed = try await scene.send(.get, "/v1/guest-liabilities", scene.client.token).json["items"].array
+            let intent = try #require(scene.world.charges().first).id
+            #expect(owed?.first?["note"].string?.hasSuffix(intent) == true)
+        }
+    }
+
+    // MARK: Limits per client
+
+    @Test func oneClientHoldsAtMostHalfOfTheFreePlacesUntilItConfirmsThem() async throws {
+        try await GuestScene.run { scene in
+            let details = #"{"name": "Bench", "price": 0, "quantity": 30, "maxPerUser": 2}"#
+            let type = try await scene.make(
+                "/v1/events/\(scene.event)/ticket-types",
+                details,
+                scene.organizer.accessToken
+            )
+            func hold(_ token: String) async throws -> APIResponse {
+                try await scene.send(.post, "/v1/reservations", token, scene.places(type, 2))
+            }
+            var answers: [APIResponse] = []
+            for _ in 0..<15 { answers.append(try await hold(scene.visit())) }
+            #expect(answers.count { $0.status == 201 } == 7 && answers.last?.code == "too-many-unconfirmed")
+
+            let first = try #require(answers[0].json["id"].string)
+            let link = try await scene.token(of: scene.link(to: first))
+            #expect(try await scene.send(.post, "/v1/reservations/\(first)/payment", link, "{}").status == 200)
+            #expect(try await hold(scene.visit()).status == 201)
+            #expect(try await hold(scene.client.user("bert").accessToken).status == 201)
+
+            let pass = try await scene.server.platform.guests.begin(.init(name: "Nemo", email: "nemo@example.org"))
+            let draft = ReservationDraft(
+                event: try #require(EventID(scene.event)),
+                items: [.init(type: try #require(TicketTypeID(type)), quantity: 2)]
+            )
+            let response = RecordedResponse(status: 201, content: [])
+            let elsewhere = try await CardTesting.$clientNetwork.withValue("another network") {
+                let key = RequestKey(caller: pass.user, route: "POST /v1/reservations", key: "k", fingerprint: [])
+                return try await scene.server.platform.tickets.reservations.reserve(draft, as: pass.mark, once: key) {
+                    _ in response
+                }
+            }
+            #expect(elsewhere.conclusion == .answered(response))
+
+            #expect(try await hold(scene.visit()).code == "too-many-unconfirmed")
+            scene.server.backend.advance(by: .seconds(1_801))
+            try await scene.runJobs()
+            #expect(try await hold(scene.visit()).status == 201)
+        }
+    }
+
+    @Test func newVisitsDoNotRenewTheQuotaOfWrongPromoCodes() async throws {
+        try await GuestScene.run { scene in
+            let guess = String(scene.places(scene.seat, 1).dropLast()) + #", "promoCode": "WRONG"}"#
+            var statuses: [Int] = []
+            for _ in 0..<32 {
+                statuses.append(try await scene.send(.post, "/v1/reservations", scene.visit(), guess).status)
+            }
+            #expect(statuses == Array(repeating: 422, count: 30) + [429, 429])
+            try await scene.buySeat(scene.visit(), from: GuestScene.card)
+        }
+    }
+
+    @Test func aThousandGuestsBehindOneAddressHoldAllPricedPlacesAndCanPay() async throws {
+        try await GuestScene.run { scene in
+            let details = #"{"name": "Hall", "price": 500, "quantity": 1000}"#
+            let type = try await scene.make(
+                "/v1/events/\(scene.event)/ticket-types",
+                details,
+                scene.organizer.accessToken
+            )
+            var holds: [(token: String, id: String)] = []
+            for number in 0..<1_000 {
+                let token = try await scene.visit("Guest", "guest\(number)@example.org")
+                holds.append((token, try await scene.make("/v1/reservations", scene.places(type, 1), token)))
+            }
+            // No limit per client counts successful payments, so a sample pays.
+            for (token, id) in holds.suffix(20) {
+                _ = try await scene.make("/v1/donations", scene.gift(), token)
+                let source = #"{"source": \#(GuestScene.card)}"#
+                #expect(try await scene.send(.post, "/v1/reservations/\(id)/payment", token, source).status == 200)
+            }
+        }
+    }
+}
+
+extension GuestScene {
+    fileprivate func claimAndChangeAddress() async throws -> TestUser {
+        let account = try await client.user("vera")
+        try await server.users.accounts.confirm(FoldedAddress(Self.address), of: #require(UserID(account.id)))
+        try await patch("/v1/users/me", #"{"email": "new@example.org"}"#, account.accessToken)
+        return account
+    }
+
+    /// Gives 5,000 in a new visit.
+    fileprivate func give(_ card: String) async throws -> Donation {
+        try await donation(make("/v1/donations", gift(5_000, #"{"type": "card", "token": "\#(card)"}"#), visit()))
+    }
+
+    fileprivate func refund(_ gift: Donation) async throws {
+        _ = try await make("/v1/transactions/\(gift.legs[0].transfer)/refunds", "{}", organizer.accessToken)
+        server.backend.advance(by: .seconds(10))
+        for event in world.with({ $0.dueEvents(at: now) }) {
+            if case .refund(let refund) = event.object { try await server.platform.refunds.heard(ofRefund: refund.id) }
+        }
+    }
+
+    fileprivate func chargeBack(_ gift: Donation) async throws -> String {
+        let payment = try await server.platform.payments.payment(#require(gift.payment), for: gift.donor)
+        let dispute = try #require(world.dispute(payment.intent ?? "", amount: 5_000, at: now))
+        try await server.platform.disputes.heard(ofDispute: dispute)
+        return dispute
+    }
+
+    fileprivate func amountsOwed() async throws -> [Int64] {
+        try await runJobs()
+        return try await GuestLiabilities(server.platform.services).all(PageRequest()).items.map(\.money.amount)
+    }
+}
