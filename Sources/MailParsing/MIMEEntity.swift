@@ -44,7 +44,20 @@ struct MIMEEntity {
     // MARK: Header
 
     /// Returns the first field of a name, unfolded and decoded (RFC 2047).
-    func header(_ name: String) -> String? { g_mime_object_get_header(object, name).map { String(cString: $0) } }
+    func header(_ name: String) -> String? {
+        guard let value = repairedHeader(name), let text = g_mime_utils_header_decode_text(nil, value.cString) else {
+            return g_mime_object_get_header(object, name).map { String(cString: $0) }
+        }
+        defer { g_free(text) }
+        return String(String(cString: text).withoutOuterSpace)
+    }
+
+    /// Returns an unfolded field if GMime would decode only a part of it as it is.
+    private func repairedHeader(_ name: String) -> [UInt8]? {
+        rawHeader(name).flatMap {
+            EncodedWords.repaired($0.prefix(Self.fieldBytesLimit).filter { $0 != 10 && $0 != 13 })
+        }
+    }
 
     private func rawHeader(_ name: String) -> [UInt8]? {
         guard let field = g_mime_header_list_get_header(g_mime_object_get_header_list(object), name),
@@ -55,11 +68,23 @@ struct MIMEEntity {
 
     /// Returns the mailboxes of an address field, including those in groups. Domains are in their ASCII form.
     func mailboxes(_ name: String) -> [ParsedMail.Mailbox] {
-        guard let value = rawHeader(name)?.prefix(Self.fieldBytesLimit),
-            let list = internet_address_list_parse(nil, value.map(CChar.init(bitPattern:)) + [0])
+        guard let value = (repairedHeader(name) ?? rawHeader(name))?.prefix(Self.fieldBytesLimit),
+            let list = internet_address_list_parse(nil, value.cString)
         else { return [] }
         defer { g_object_unref(list) }
         return Self.mailboxes(in: list, depth: 0)
+    }
+
+    /// Returns the first mailbox of a field. Contact forms often write a name and an address without angle brackets.
+    func mailbox(_ name: String) -> ParsedMail.Mailbox? {
+        let parsed = mailboxes(name).first
+        if let parsed, parsed.address.contains("@"), !parsed.address.contains(" ") { return parsed }
+        let words = (header(name) ?? "").split { $0.isWhitespace || "<>\"".contains($0) }
+        guard let address = words.last, address.contains("@"), words.count(where: { $0.contains("@") }) == 1 else {
+            return parsed
+        }
+        let name = words.dropLast().joined(separator: " ")
+        return ParsedMail.Mailbox(name: name.isEmpty ? nil : name, address: String(address))
     }
 
     private static func mailboxes(
@@ -109,7 +134,20 @@ struct MIMEEntity {
     private var part: UnsafeMutablePointer<GMimePart>? { Self.cast(object, g_mime_part_get_type()) }
 
     /// The name from `Content-Disposition` or `Content-Type`, in the encoding of RFC 2231 or RFC 2047.
-    var fileName: String? { part.flatMap { g_mime_part_get_filename($0) }.map { String(cString: $0) } }
+    var fileName: String? {
+        repairedParameter("filename", of: "Content-Disposition") ?? repairedParameter("name", of: "Content-Type")
+            ?? part.flatMap { g_mime_part_get_filename($0) }.map { String(cString: $0) }
+    }
+
+    private func repairedParameter(_ name: String, of field: String) -> String? {
+        guard let value = repairedHeader(field)?.drop(while: { $0 != UInt8(ascii: ";") }).dropFirst(),
+            let list = g_mime_param_list_parse(nil, value.cString)
+        else { return nil }
+        defer { g_object_unref(list) }
+        return g_mime_param_list_get_parameter(list, name).flatMap { g_mime_param_get_value($0) }.map {
+            String(cString: $0)
+        }
+    }
 
     var isAttachment: Bool { part.map { g_mime_part_is_attachment($0) != 0 } ?? false }
 

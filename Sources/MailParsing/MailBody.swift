@@ -20,6 +20,8 @@ struct MailBody {
     private(set) var files: [ParsedMail.File] = []
     private(set) var calendars: [String] = []
     private(set) var hasReport = false
+    /// The text of alternatives that say something else than the chosen one.
+    private(set) var otherTexts: [String] = []
     private var plainBytesLeft = textBytesLimit
     private var htmlBytesLeft = textBytesLimit
 
@@ -36,9 +38,22 @@ struct MailBody {
         if children.isEmpty { return entity.prologue.flatMap { plain(Array($0.utf8), of: entity) } }
         // Every alternative is visited, because Apple Mail puts attachments inside the HTML alternative.
         let texts = children.compactMap { text(of: $0, depth: depth + 1) }
-        if entity.mediaType == "multipart/alternative" { return texts.first { !$0.isFromHTML } ?? texts.last }
+        if entity.mediaType == "multipart/alternative" { return choose(among: texts) }
         guard !texts.isEmpty else { return nil }
         return Text(text: texts.map(\.text).joined(separator: "\n\n"), isFromHTML: texts.contains(where: \.isFromHTML))
+    }
+
+    /// Prefers plain text. Another alternative counts as different if a quarter of its words are not in the chosen one.
+    private mutating func choose(among alternatives: [Text]) -> Text? {
+        guard let chosen = alternatives.first(where: { !$0.isFromHTML }) ?? alternatives.last else { return nil }
+        guard alternatives.count > 1 else { return chosen }
+        let words = { (text: Text) in Set(text.text.split { !$0.isLetter && !$0.isNumber }) }
+        let known = words(chosen)
+        for other in alternatives where other.text != chosen.text {
+            let all = words(other)
+            if 4 * all.count(where: { !known.contains($0) }) > all.count { otherTexts.append(other.text) }
+        }
+        return chosen
     }
 
     private mutating func text(ofLeaf entity: MIMEEntity) -> Text? {

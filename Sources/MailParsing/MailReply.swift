@@ -56,17 +56,27 @@ extension MailReply {
             (lines[(last + 1)...].first { !$0.isEmpty } ?? "--") == "--",
             let above = lines[..<last].lastIndex(where: { $0.first != ">" && !$0.isEmpty })
         else { return nil }
-        guard let end = lines[above].last, end == ":" || end == "：" else { return above + 1..<last + 1 }
+        if let start = attribution(endingAt: above, in: lines) { return start..<last + 1 }
+        // Without an attribution above, the sender quotes something on purpose, such as an error message.
+        guard !endsInColon(lines[above]), (0..<above).contains(where: { attribution(endingAt: $0, in: lines) != nil })
+        else { return nil }
+        return above + 1..<last + 1
+    }
+
+    /// Returns the first line of an attribution such as "On Monday, Gala wrote:".
+    private static func attribution(endingAt end: Int, in lines: [Substring]) -> Int? {
+        guard endsInColon(lines[end]) else { return nil }
         // Gmail wraps a long attribution, at most twice.
-        let paragraph = (max(0, above - 2)...above).reversed().prefix { !lines[$0].isEmpty }
+        let paragraph = (max(0, end - 2)...end).reversed().prefix { !lines[$0].isEmpty }
         let start = paragraph.first { index in
             lines[index].first?.isNumber == true || openings.contains { lines[index].hasPrefix($0) }
         }
-        let attribution = lines[(start ?? above)...above].joined(separator: " ").lowercased()
-        // Otherwise the sender introduces something that they quote on purpose, such as an error message.
-        guard attribution.contains("@") || verbs.contains(where: { attribution.contains($0) }) else { return nil }
-        return (start ?? above)..<last + 1
+        let text = lines[(start ?? end)...end].joined(separator: " ").lowercased()
+        let namesMailbox = text.contains("@") && text.contains(">") && text.contains(where: \.isNumber)
+        return namesMailbox || verbs.contains(where: { text.contains($0) }) ? start ?? end : nil
     }
+
+    private static func endsInColon(_ line: Substring) -> Bool { line.last == ":" || line.last == "：" }
 
     private static func isForwardMark(_ line: Substring) -> Bool {
         guard line.hasPrefix("--") || line.last == ":", line.first != ">", line.utf8.count < 80 else { return false }

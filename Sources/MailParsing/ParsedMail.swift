@@ -12,6 +12,10 @@ package struct ParsedMail: Sendable {
     }
 
     package var from: Mailbox?
+    /// Nil if a mailing list has named itself there.
+    package var replyTo: Mailbox?
+    /// The addresses in `To` and `Cc`.
+    package var addressees: [String] = []
     /// The addresses in `To`, `Cc` and the fields in which mail servers note the envelope's recipient.
     package var recipients: [String] = []
     package var subject = ""
@@ -23,6 +27,8 @@ package struct ParsedMail: Sendable {
     package var references: [String] = []
     /// The plain text, or the text of the HTML. Lines end with LF.
     package var text = ""
+    /// The text of alternative parts that differ from ``text``.
+    package var otherTexts: [String] = []
     /// The text without the quoted history at its end.
     package var reply = MailReply(text: "", hasUnmarkedQuote: false)
     /// Attachments and inline images.
@@ -33,6 +39,8 @@ package struct ParsedMail: Sendable {
     package var isReport = false
     /// Sent by a program, as an out-of-office reply or a newsletter is.
     package var isAutomatic = false
+    /// One of Gala's own notifications, which was forwarded back to it.
+    package var isNotification = false
     /// The sender asks for no automatic replies, or its address takes none.
     package var refusesReplies = false
     /// A receiving server has marked it as spam, or its sender as forged.
@@ -50,8 +58,9 @@ extension ParsedMail {
             guard !source.isTooComplex else { return }
             var body = MailBody()
             text = body.text(of: root)?.text.trimmedLines ?? ""
-            (files, calendars) = (body.files, body.calendars)
-            isReport = isReport || body.hasReport
+            (files, calendars, otherTexts) = (body.files, body.calendars, body.otherTexts)
+            // A person may attach a report to their question.
+            isReport = isReport || body.hasReport && (isAutomatic || from == nil)
         }
         if source.isTooComplex {
             text = "[This mail is too complex to display. It is attached.]"
@@ -61,8 +70,13 @@ extension ParsedMail {
     }
 
     private mutating func readHeader(_ root: MIMEEntity) {
-        from = root.mailboxes("From").first ?? root.mailboxes("Sender").first
-        recipients = ["To", "Cc", "Delivered-To", "X-Original-To", "Envelope-To"].flatMap(root.mailboxes).map(\.address)
+        from = root.mailbox("From") ?? root.mailbox("Sender")
+        addressees = ["To", "Cc"].flatMap(root.mailboxes).map(\.address)
+        recipients =
+            addressees + ["Delivered-To", "X-Original-To", "Envelope-To"].flatMap(root.mailboxes).map(\.address)
+        replyTo = root.mailbox("Reply-To")
+        if let address = replyTo?.address, root.header("List-Post")?.contains(address) == true { replyTo = nil }
+        isNotification = root.header("Gala-Notice") != nil
         subject = root.header("Subject") ?? ""
         date = root.header("Date") ?? ""
         messageID = root.messageIDs("Message-ID").first

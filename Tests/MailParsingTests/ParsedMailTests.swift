@@ -58,6 +58,24 @@ import Testing
         #expect(ParsedMail(Array("Subject: Gr".utf8) + [0xFC, 0xDF] + Array("e\n\n".utf8)).subject == "Grüße")
     }
 
+    @Test func decodesEachPaddedWord() {
+        let words = "=?UTF-8?B?R3LDvMOfZSBhdXMgS8O2bG4=?=\n =?utf-8?b?IHVuZCBaw7xyaWNo?="
+        let text = "Grüße aus Köln und Zürich"
+        #expect(Self.mail("Subject: Re: \(words) ok?").subject == "Re: \(text) ok?")
+        #expect(Self.mail("Reply-To: \(words) <a@example.org>").replyTo?.name == text)
+        #expect(Self.mail("Content-Disposition: attachment; filename=\"\(words)\"").files.map(\.name) == [text])
+        #expect(Self.mail("Subject: =?UTF-8?B?S8M=?= =?UTF-8?B?tmxu?=").subject == "Köln")
+    }
+
+    @Test(arguments: ["Ada King", "King, Ada"]) func readsASenderWithoutAngleBrackets(name: String) {
+        let mail = ParsedMail(Array("From: \(name) ada@example.org\n\nHello".utf8))
+        #expect(mail.from == .init(name: name, address: "ada@example.org"))
+    }
+
+    @Test func ignoresTheReplyAddressOfAList() {
+        #expect(Self.mail("Reply-To: all@example.org\nList-Post: <mailto:all@example.org>").replyTo == nil)
+    }
+
     @Test func findsFilesAndTheirNames() throws {
         let files = { try ParsedMail(Self.fixture($0)).files }
         #expect(try files("gmail-inline-image").map(\.name) == ["image.png", "Überweisung März.pdf"])
@@ -121,8 +139,14 @@ import Testing
     @Test(arguments: [
         "The page says:\n> Card declined", "> Which one?\nThe first.\n> When?\nToday.", "> Only a quotation",
         "From: Berlin\nTo: Paris\nWhich train?",
+        "Hello,\n\nPlease send it to new@example.org with this text:\n> For the new roof", "It fails.\n> Error 7799",
     ])
     func keepsTextThatIsNotQuotedHistory(text: String) { #expect(Self.mail("", text).reply.text == text) }
+
+    @Test func keepsAFinalBlockquoteWithoutAttribution() {
+        let mail = Self.mail("Content-Type: text/html", "<div>It fails.</div><blockquote>Error 7799</blockquote>")
+        #expect(mail.reply.text == "It fails.\n> Error 7799")
+    }
 
     @Test func keepsAForwardedMail() throws {
         #expect(ParsedMail(try Self.fixture("gmail-forward")).reply.text.hasSuffix("The transfer was made."))

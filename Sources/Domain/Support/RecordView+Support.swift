@@ -32,6 +32,17 @@ extension RecordView {
         return chain
     }
 
+    /// An organization's case belongs to its present organizers, whoever raised it.
+    func isRequester(_ user: UserID, of found: SupportCase) async throws -> Bool {
+        if let organization = found.organization { return try await organizes(user, organization) }
+        guard let address = found.requester.mailAddress else { return found.requester == .user(user) }
+        return try await self.user(user)?.requesterAddress == address
+    }
+
+    func organizes(_ user: UserID, _ organization: OrganizationID) async throws -> Bool {
+        try await presentRole(of: user, in: organization) ?? .member >= .manager
+    }
+
     /// Returns the organizations for which a user can raise cases, other than their personal one.
     package func supportOrganizations(of user: UserID) async throws(TransactionError) -> [OrganizationID] {
         try await memberships(of: user).filter { $0.role >= .manager }.map(\.organization)

@@ -3,13 +3,19 @@ internal import DomainAttachments
 package import DomainCore
 internal import KVStore
 
-/// A user's data are the cases that they raised, with all messages in them, and what they wrote as a requester of their
-/// organizations' cases. What an agent writes in others' cases belongs to those cases.
+/// A user's data are the cases of their account and of their confirmed address, with all messages in them, and what they
+/// wrote as a requester or correspondent of other cases. What an agent writes in others' cases belongs to those cases.
 extension SupportCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("supportCases", exportCases),
         .export("supportMessages", exportMessages),
         .export("supportRatings", exportRatings),
+        .export("supportMails", exportUnlistedMessages),
+        .export("supportHeldMails", exportHeldMails),
+        .begin(rememberAddress),
+        .step("support-held-mails", eraseHeldMails),
+        .step("support-mails", eraseUnlistedMessages),
+        .step("support-addresses", eraseAddress),
         .each("support-ratings", under: SupportKeys.cases(ratedBy:)) { (entry: Stored<SupportCaseEntry>, context) in
             guard let stored = try await context.snapshot.supportCase(entry.record.id) else { return }
             var found = stored.record
@@ -18,17 +24,24 @@ extension SupportCapability: PersonalDataProvider {
         },
         .delete(under: SupportKeys.cases(ratedBy:)),
         .each("support-cases", under: SupportKeys.cases(raisedBy:)) { (entry: Stored<SupportCaseEntry>, context) in
-            try await context.registry[SupportCases.self].erase(entry.record.id)
+            try await context.registry[SupportCases.self].eraseRecord(entry.record.id)
         },
         .each("support-messages", under: SupportKeys.messages(concerning:), eraseMessage),
         .delete(under: SupportKeys.messages(concerning:)),
+        .delete(under: SupportKeys.erasedAddress(of:)),
     ]
 
+    // MARK: Export
+
     @Sendable private static func exportCases(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
-        let list = SupportKeys.cases(raisedBy: context.user)
-        let page = try await context.snapshot.page(SupportCase.ofUser, under: list, context.page)
-        let rows = page.items.map { stored -> ExportValue in
-            let found = stored.record
+        let person = try await SupportPerson(context.user, context.snapshot)
+        let page = try await person.cases(context.page, context.snapshot)
+        var own: [SupportCase] = []
+        for var found in page.items where person.matches(found.requester) {
+            if try await !mayExportAll(of: found, person, context) { (found.rating, found.category) = (nil, nil) }
+            own.append(found)
+        }
+        let rows = own.map { found -> ExportValue in
             let score: Int64? = found.rating.map { Int64($0.score) }
             return [
                 "id": ExportValue(found.id), "number": .integer(Int64(found.number)), "subject": .text(found.subject),
@@ -60,47 +73,129 @@ extension SupportCapability: PersonalDataProvider {
         let request = PageRequest(limit: min(context.page.limit, 20), after: context.page.after)
         let page: Page<Stored<SupportMessageLocator>> = try await context.snapshot.records(under: list, request)
         let messages: [Stored<SupportMessage>] = try await context.snapshot.records(at: page.items.map(\.record.key))
-        let rows = messages.map(\.record).map { message -> ExportValue in
-            [
-                "id": .init(message.id), "caseId": .init(message.caseID), "authorId": .init(message.author.user),
-                "text": .text(message.text), "attachmentIds": .list(message.attachments.map { .init($0) }),
-                "createdAt": .init(message.createdAt),
-            ]
+        let person = try await SupportPerson(context.user, context.snapshot)
+        var rows: [ExportValue] = []
+        for message in messages.map(\.record) {
+            guard let found = try await context.snapshot.supportCase(message.caseID)?.record else { continue }
+            if let row = try await row(of: message, in: found, person, context) { rows.append(row) }
         }
         return (rows, page.next)
     }
 
-    /// Takes commits of its own, because deleting a message's files and words takes many operations.
+    @Sendable private static func exportUnlistedMessages(
+        _ context: ExportContext
+    ) async throws -> ([ExportValue], [UInt8]?) {
+        let person = try await SupportPerson(context.user, context.snapshot)
+        let list = SupportKeys.messages(concerning: context.user, internal: false)
+        var rows: [ExportValue] = []
+        let next = try await person.visitUnlistedMessages(after: context.page.after, context.snapshot) {
+            message,
+            found in
+            guard !message.isInternal, try await context.snapshot.get(list.appending(message.id).bytes) == nil else {
+                return
+            }
+            if let row = try await row(of: message, in: found, person, context) { rows.append(row) }
+        }
+        return (rows, next)
+    }
+
+    private static func row(
+        of message: SupportMessage,
+        in found: SupportCase,
+        _ person: SupportPerson,
+        _ context: ExportContext
+    ) async throws -> ExportValue? {
+        let isOwn = person.wrote(message)
+        if !isOwn, try await !mayExportAll(of: found, person, context) { return nil }
+        let envelope = isOwn ? message.envelope : nil
+        return [
+            "id": .init(message.id), "caseId": .init(message.caseID), "authorId": .init(message.author.user),
+            "text": .text(message.text), "attachmentIds": .list(message.attachments.map { .init($0) }),
+            "createdAt": .init(message.createdAt), "omittedText": ExportValue(envelope?.omittedText),
+            "originalId": ExportValue(envelope?.original),
+        ]
+    }
+
+    /// A former organizer gets only their own words.
+    private static func mayExportAll(
+        of found: SupportCase,
+        _ person: SupportPerson,
+        _ context: ExportContext
+    ) async throws -> Bool {
+        if found.organization == nil { return person.matches(found.requester) }
+        return try await context.snapshot.isRequester(person.user, of: found)
+    }
+
+    @Sendable private static func exportHeldMails(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
+        guard let address = try await SupportPerson(context.user, context.snapshot).address else { return ([], nil) }
+        let list = SupportKeys.heldMails(from: .mail(address))
+        let page = try await context.snapshot.page(HeldMail.ofSender, under: list, context.page)
+        let rows = page.items.map(\.record).map { held -> ExportValue in
+            ["subject": .text(held.subject), "excerpt": .text(held.excerpt), "createdAt": .init(held.createdAt)]
+        }
+        return (rows, page.next)
+    }
+
+    // MARK: Erasure
+
+    @Sendable private static func rememberAddress(of user: UserID, _: Snapshot) async throws -> JobChanges {
+        { txn in
+            guard txn.level >= .supportMail, let address = try await txn.user(user)?.confirmedSupportAddress else {
+                return
+            }
+            txn.put(SupportErasedAddress(address), at: SupportKeys.erasedAddress(of: user))
+        }
+    }
+
+    @Sendable private static func eraseHeldMails(_ context: inout ErasureContext) async throws -> [UInt8]? {
+        guard let address = try await SupportPerson(context.user, context.snapshot).address else { return nil }
+        return try await context.visit(under: SupportKeys.heldMails(from: .mail(address)), after: context.cursor) {
+            item,
+            context in
+            let id = try Stored<SupportCaseEntry>(item.entry, at: item.key).record.id
+            _ = try await context.registry.services.database.transact { try await $0.removeHeldMail(id) }
+        }
+    }
+
+    @Sendable private static func eraseUnlistedMessages(_ context: inout ErasureContext) async throws -> [UInt8]? {
+        let (person, cases) = (
+            try await SupportPerson(context.user, context.snapshot), context.registry[SupportCases.self]
+        )
+        return try await person.visitUnlistedMessages(after: context.cursor, context.snapshot) { message, found in
+            if person.matches(found.requester) || message.kind == .request && person.matches(message.author) {
+                try await cases.eraseMessage(message.locator)
+            }
+        }
+    }
+
+    /// The last pass no longer knows the address, but finds the adopted cases, with any mail that joined them meanwhile.
+    @Sendable private static func eraseAddress(_ context: inout ErasureContext) async throws -> [UInt8]? {
+        let (person, cases) = (
+            try await SupportPerson(context.user, context.snapshot), context.registry[SupportCases.self]
+        )
+        guard let address = person.address else { return nil }
+        let page = try await person.cases(PageRequest(limit: 100, after: context.cursor), context.snapshot)
+        for found in page.items {
+            if found.requester == .mail(address) { try await cases.adopt(found.id, for: person) }
+            if found.correspondents.contains(address) { try await cases.removeCorrespondent(address, from: found.id) }
+        }
+        return page.next
+    }
+
     @Sendable private static func eraseMessage(
         _ locator: Stored<SupportMessageLocator>,
         _ context: inout ErasureContext
     ) async throws {
-        let key = locator.record.key
-        _ = try await context.registry.services.database.transact { txn in
-            guard var message = try await txn.record(SupportMessage.self, at: key)?.record else { return }
-            try await txn.removeAttachments(message.attachments)
-            message.erase()
-            txn.put(message, at: key)
+        guard let found = try await context.snapshot.supportCase(locator.record.caseID)?.record,
+            let message = try await context.snapshot.record(SupportMessage.self, at: locator.record.key)?.record
+        else { return }
+        // The case may have passed to somebody else since the message was listed.
+        if found.requester != .user(context.user),
+            try await !SupportPerson(context.user, context.snapshot).wrote(message),
+            message.text != SupportMessage.erasedText
+        {
+            return
         }
-        try await SupportIndexer(context.registry.services.database).messageChanged(locator.record)
-    }
-}
-
-extension SupportCases {
-    /// Closes a case whose requester is being erased, and removes their words from its record.
-    fileprivate func erase(_ id: SupportCaseID) async throws {
-        _ = try await services.database.transact { txn in
-            guard let found = try await txn.supportCase(id)?.record else { return }
-            try await txn.indexRequester(of: found)
-            var erased = found
-            (erased.subject, erased.category) = (SupportMessage.erasedText, nil)
-            erased.rating?.comment = nil
-            guard erased != found || found.status.isActive else { return }
-            var editor = try await SupportCaseEditor(found, settings, in: txn)
-            editor.current = erased
-            editor.forgetMailID()
-            try editor.record(.erased, by: nil)
-            try await editor.save()
-        }
+        try await context.registry[SupportCases.self].eraseMessage(locator.record)
     }
 }

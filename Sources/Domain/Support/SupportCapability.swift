@@ -9,11 +9,16 @@ package import KVStore
 package enum SupportCapability: NotificationProvider, SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let settings = registry[ClusterSettings.self]
-        let cases = SupportCases(registry.services, settings: settings)
+        let cases = SupportCases(registry.services, settings: settings, bounces: registry[Notifications.self].bounces)
         let notifier = SupportNotifier(cases: cases, notifier: Notifier(settings: registry[NotificationSettings.self]))
         let database = registry.services.database
-        let indexing = [SupportMergeIndexing.handler(database), SupportRenameIndexing.handler(database)]
-        registry.add(cases, jobHandlers: [SupportTimer.handler(settings), notifier.handler] + indexing)
+        let handlers = [
+            SupportTimer.handler(settings), notifier.handler, SupportMergeIndexing.handler(database),
+            SupportRenameIndexing.handler(database), SupportRequesterIndexing.handler(database),
+            SupportCaseErasure.handler(cases), SupportMailFailure.handler(settings),
+        ]
+        registry.add(cases, jobHandlers: handlers)
+        registry.add(SupportFileLinks(registry))
         registry.add(SupportTeams(services: registry.services))
         registry.add(SupportInbound(registry))
     }
@@ -28,12 +33,18 @@ package enum SupportCapability: NotificationProvider, SettingsProvider {
     package static let settings: [any AnySetting] = [
         Setting.supportTargets, Setting.supportHours, Setting.supportPendingDays, Setting.supportArchiveDays,
         Setting.supportInbound, Setting.supportMailsPerSender, Setting.supportAcknowledgements,
+        Setting.supportVisitorCases,
     ]
 
     package static let templates = SupportNotices.all
 
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
-        try await SupportNotices.mailContent(for: mail)
+        try await SupportMail(mail)?.content()
+    }
+
+    package static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws {
+        let home = Home(of: SupportCaseID(status.tracking.owner))
+        try await txn.scheduleUnconditionally(SupportMailFailure(status), at: home, due: txn.now())
     }
 }
 

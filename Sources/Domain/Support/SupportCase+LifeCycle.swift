@@ -20,7 +20,7 @@ extension SupportCase {
     package enum Event: UInt64, Hashable, Sendable, CaseIterable {
         case created = 1
         case claimed = 2
-        /// An agent changed the category, priority, team or assignee.
+        /// An agent changed the category, priority, team, assignee or requester.
         case edited = 3
         /// An agent wrote a visible message.
         case answered = 4
@@ -39,8 +39,10 @@ extension SupportCase {
         case archived = 13
         case overdue = 14
         case rated = 15
-        /// The requester's account was erased.
+        /// An agent erased the case, or the requester's account was erased.
         case erased = 16
+        /// The mail with an answer did not reach the requester.
+        case undelivered = 17
 
         package var name: String { "\(self)" }
     }
@@ -54,6 +56,7 @@ extension SupportCase {
         .init(.new, .closed, .closed), .init(.open, .closed, .closed), .init(.pending, .closed, .closed),
         .init(.new, .merged, .closed), .init(.open, .merged, .closed), .init(.pending, .merged, .closed),
         .init(.new, .erased, .closed), .init(.open, .erased, .closed), .init(.pending, .erased, .closed),
+        .init(.pending, .undelivered, .open), .init(.closed, .undelivered, .open),
         .init(.pending, .expired, .closed), .init(.closed, .archived, .archived),
     ])
 
@@ -75,6 +78,8 @@ extension DomainError {
     }
 
     static func notMergeable(_ detail: String) -> DomainError { DomainError(.conflict, "not-mergeable", detail) }
+
+    static func requesterFixed(_ detail: String) -> DomainError { DomainError(.conflict, "requester-fixed", detail) }
 
     static let alreadyRated = DomainError(.conflict, "already-rated", "The case has been rated.")
     static let caseNotClosed = DomainError(.conflict, "not-closed", "Only a closed case can be rated.")

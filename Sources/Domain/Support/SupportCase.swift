@@ -13,11 +13,11 @@ package struct SupportCase: Record, Hashable {
     /// Short and ascending, for people to quote.
     package let number: UInt64
     package internal(set) var subject: String
-    package let requester: SupportParty
+    package internal(set) var requester: SupportParty
     /// The name that a requester without an account gave. It is not verified.
-    package let requesterName: String?
+    package internal(set) var requesterName: String?
     /// The organization whose organizers are requesters too.
-    package let organization: OrganizationID?
+    package internal(set) var organization: OrganizationID?
     package internal(set) var status = Status.new
     package internal(set) var category: String?
     package internal(set) var priority = Priority.normal
@@ -35,6 +35,10 @@ package struct SupportCase: Record, Hashable {
     /// The cases that were merged into this one, directly or through others.
     package internal(set) var sources: [SupportCaseID] = []
     package internal(set) var rating: SupportRating?
+    /// Other addresses whose replies join the case: those that a requester copied, and former requesters. They get no mail.
+    package internal(set) var correspondents: [String] = []
+    /// How often an agent has named the requester. Links to files are valid for one value.
+    var requesterRevision: UInt64 = 0
     package var unknownFields = UnknownFields()
 
     package enum Priority: UInt64, Hashable, Sendable, CaseIterable {
@@ -62,6 +66,15 @@ package struct SupportCase: Record, Hashable {
         requesterName = first.authorName
         createdAt = now
         updatedAt = now
+    }
+
+    /// A case that a user raised stays theirs, so that their erasure finds it.
+    package var canChangeRequester: Bool { organization == nil && (requester.user == nil || requesterRevision > 0) }
+
+    mutating func addCorrespondents(_ addresses: [String]) {
+        for address in addresses where correspondents.count < SupportLimits.correspondents {
+            if requester != .mail(address), !correspondents.contains(address) { correspondents.append(address) }
+        }
     }
 
     package var isEscalated: Bool { answerClock.isMissed || closeClock.isMissed }
@@ -93,6 +106,8 @@ package struct SupportCase: Record, Hashable {
         mergedInto = try reader.id(ifPresent: 20)
         sources = try reader.numbers(21).map { SupportCaseID($0) }
         rating = try reader.record(ifPresent: 22)
+        correspondents = try reader.texts(23)
+        requesterRevision = try reader.number(ifPresent: 24) ?? 0
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -116,6 +131,8 @@ package struct SupportCase: Record, Hashable {
         writer.id(20, mergedInto)
         writer.numbers(21, sources.map(\.rawValue))
         writer.record(22, rating)
+        writer.texts(23, correspondents)
+        if requesterRevision > 0 { writer.number(24, requesterRevision) }
     }
 }
 
@@ -157,4 +174,8 @@ package enum SupportLimits {
     package static let casesPerDay = 100
     /// Organizers, other than the one who raised a case, who are notified because they wrote in it.
     static let followers = 20
+    static let correspondents = 20
+    static let requesterChanges: UInt64 = 20
+    /// Cases that visitors may open in one address's name in a day.
+    package static let visitorCasesPerAddress = 5
 }

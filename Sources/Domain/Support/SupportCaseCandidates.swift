@@ -38,7 +38,11 @@ enum SupportCaseCandidates {
         _ snapshot: Snapshot
     ) async throws -> [DomainKey] {
         guard filter.coversAllRequesters(for: actor) else {
-            return [SupportKeys.cases(raisedBy: actor.user)]
+            var own = [SupportKeys.cases(raisedBy: actor.user)]
+            if let address = try await snapshot.user(actor.user)?.requesterAddress {
+                own.append(SupportKeys.cases(from: address))
+            }
+            return own
                 + (try await snapshot.supportOrganizations(of: actor.user)).map(SupportKeys.cases(of:))
         }
         if let organization = filter.organization { return [SupportKeys.cases(of: organization)] }

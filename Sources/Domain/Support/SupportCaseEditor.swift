@@ -159,15 +159,21 @@ struct SupportCaseEditor {
         if !draft.attachments.isEmpty {
             let owner = AttachmentOwner(.supportMessage, current.id, part: draft.id.rawValue)
             try await txn.bindAttachments(draft.attachments, to: owner, by: draft.author.user)
-            txn.put(message.locator, at: SupportKeys.fileOwner(draft.id, in: current.id))
+            txn.put(message.locator, at: SupportKeys.fileOwner(owner))
         }
+        if let file = draft.envelope?.original {
+            let owner = AttachmentOwner.original(file, in: current.id)
+            try await txn.bindAttachments([file], to: owner, by: nil)
+            txn.put(message.locator, at: SupportKeys.fileOwner(owner))
+        }
+        if draft.author == current.requester { current.addCorrespondents(draft.envelope?.copies ?? []) }
         try txn.insert(message, at: message.locator.key)
         try await txn.index(SupportSearchText(message, in: current), isNew: true)
         if kind == .note { thread.internalCount += 1 } else { thread.visibleCount += 1 }
-        if let mailID = draft.mailID, !draft.isAutomatic { thread.mailID = mailID }
+        if let mailID = draft.mailID, kind == .request, !draft.isAutomatic { thread.mailID = mailID }
 
         let colleague = kind == .request && draft.author != current.requester ? draft.author.user : nil
-        if let colleague { follow([colleague]) }
+        if let colleague, current.organization != nil { follow([colleague]) }
         for user in [current.requester.user, colleague].compactMap({ $0 }) {
             let list = SupportKeys.messages(concerning: user, internal: message.isInternal)
             txn.put(message.locator, at: list.appending(message.id))

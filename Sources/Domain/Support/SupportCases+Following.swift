@@ -38,6 +38,7 @@ extension SupportCases {
         // The caller's role may have changed during the wait.
         if !news.messages.isEmpty, try await read(id, for: actor).role == .requester {
             news.messages.removeAll(where: \.message.isInternal)
+            news.messages = news.messages.map { ($0.at, $0.message.visible(to: .requester)) }
         }
         return news
     }

@@ -30,6 +30,10 @@ extension SupportCases {
             let part = try await candidates.page(PageRequest(limit: size, after: after), snapshot)
             for (found, place) in zip(part.items, part.places) where place != passed {
                 var isMatch = filter.matchesFields(of: found.record)
+                // A former organizer's list still has the cases that they raised.
+                if isMatch, found.record.organization != nil, !filter.coversAllRequesters(for: actor) {
+                    isMatch = try await snapshot.isRequester(actor.user, of: found.record)
+                }
                 let before = matcher
                 if isMatch, !search.isEmpty {
                     let role = try await role(of: actor, in: found.record, snapshot)
@@ -38,7 +42,7 @@ extension SupportCases {
                     )
                 }
                 // An agent's own case may be a candidate because of an internal message. It must leave no trace.
-                if !isMatch, case .words = candidates, try await isRequester(actor.user, of: found.record, snapshot) {
+                if !isMatch, case .words = candidates, try await snapshot.isRequester(actor.user, of: found.record) {
                     matcher = before
                     continue
                 }
@@ -67,6 +71,6 @@ extension SupportCases {
             let found = try await snapshot.supportCase(number: number), filter.matchesFields(of: found.record)
         else { return nil }
         if filter.coversAllRequesters(for: actor) { return found }
-        return try await isRequester(actor.user, of: found.record, snapshot) ? found : nil
+        return try await snapshot.isRequester(actor.user, of: found.record) ? found : nil
     }
 }

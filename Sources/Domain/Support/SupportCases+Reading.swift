@@ -1,6 +1,7 @@
 package import DomainAccounts
 internal import DomainAttachments
 package import DomainCore
+internal import DomainNotifications
 package import KVStore
 
 /// A case as one caller may read it, at one snapshot.
@@ -15,8 +16,18 @@ package struct SupportCaseReader: Sendable {
     package func messages(_ page: PageRequest) async throws -> Page<SupportMessage> {
         let lists = ([record.id] + record.sources).flatMap(messageLists(of:))
         let found = try await snapshot.entries(under: lists, page)
-        let messages = try found.items.map { try Stored<SupportMessage>($0.entry, at: $0.key).record }
+        let messages = try found.items.map { try Stored<SupportMessage>($0.entry, at: $0.key).record.visible(to: role) }
         return Page(items: messages, places: found.places, next: found.next)
+    }
+
+    /// Adds ``SupportMessage/mailFate`` for an agent.
+    package func addingFates(to messages: [SupportMessage]) async throws -> [SupportMessage] {
+        guard role == .agent else { return messages }
+        return zip(messages, try await snapshot.mailStatuses(messages.map(\.tracking))).map { message, status in
+            var message = message
+            if !message.isInternal { message.mailFate = status?.fate }
+            return message
+        }
     }
 
     /// Returns the changes, oldest first.
@@ -63,12 +74,23 @@ extension SupportCases {
     }
 
     func mayReadAttachments(of owner: AttachmentOwner, _ actor: Actor, in snapshot: Snapshot) async throws -> Bool {
-        let id = SupportCaseID(owner.id)
-        let key = SupportKeys.fileOwner(SupportMessageID(owner.part), in: id)
-        guard let found = try await snapshot.supportCase(id)?.record,
-            let message = try await snapshot.record(SupportMessageLocator.self, at: key)?.record
+        if owner.part == HeldMail.ownerPart { return actor.roles.handlesCases }
+        guard let found = try await snapshot.supportCase(SupportCaseID(owner.id))?.record,
+            let message = try await snapshot.record(SupportMessageLocator.self, at: SupportKeys.fileOwner(owner))?
+                .record
         else { return false }
-        if try await isRequester(actor.user, of: found, snapshot) { return !message.isInternal }
-        return actor.roles.handlesCases
+        guard try await snapshot.isRequester(actor.user, of: found) else { return actor.roles.handlesCases }
+        if message.isInternal { return false }
+        if owner.part == message.id.rawValue { return true }
+        // An original has its sender's reply address, with which a reader could write in their name.
+        guard let stored = try await snapshot.record(SupportMessage.self, at: message.key)?.record else { return false }
+        return try await SupportPerson(actor.user, snapshot).wrote(stored)
+    }
+
+    /// Whether a bounce has stopped mail to a case's requester.
+    package func isMailBlocked(in found: SupportCase, _ view: some RecordView) async throws -> Bool {
+        if let address = found.requester.mailAddress { return try await bounces.isBlocked(address, in: view) }
+        guard let id = found.requester.user, let user = try await view.user(id) else { return false }
+        return try await view.noticePreferences(of: id)?.isBounced(user.profile.email) ?? false
     }
 }

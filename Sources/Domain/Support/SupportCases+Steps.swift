@@ -114,18 +114,21 @@ extension SupportCases {
 
     func mayHandle(_ user: UserID, _ found: SupportCase, _ view: some RecordView) async throws -> Bool {
         guard try await view.isAgent(user) else { return false }
-        return try await !isRequester(user, of: found, view)
+        return try await !view.isRequester(user, of: found)
     }
 
     // MARK: Merging
 
     /// Closes a case and continues it in another.
     ///
+    /// - Parameter changesRequester: Whether the case may pass to the other's requester. The case of an address passes
+    ///   to the user who has confirmed it even without this.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `not-mergeable`), or a
     ///   store error.
     package func merge(
         _ id: SupportCaseID,
         into targetID: SupportCaseID,
+        changesRequester: Bool = false,
         by actor: Actor,
         once key: RequestKey?,
         answer: (SupportCase) -> RecordedResponse
@@ -141,6 +144,15 @@ extension SupportCases {
             try found.requireMergeable(into: other)
 
             var source = try await SupportCaseEditor(found, settings, in: txn)
+            if found.requester != other.requester || found.organization != other.organization {
+                let isIntended = changesRequester ? true : try await isSamePerson(found, other, txn)
+                // With another organization, other organizers would read this case's messages.
+                guard isIntended, found.canChangeRequester else {
+                    throw DomainError.notMergeable("The cases have different requesters.")
+                }
+                try requireMailLevel()
+                try await source.pass(to: SupportRequester(of: other), in: txn)
+            }
             source.current.mergedInto = targetID
             try source.record(.merged, by: actor.user)
             try source.announce(.merged, by: actor.user, to: .everybody)
@@ -148,12 +160,19 @@ extension SupportCases {
 
             var target = try await SupportCaseEditor(other, settings, in: txn)
             target.current.sources += [id] + found.sources
+            target.current.addCorrespondents(source.current.correspondents.reversed())
             target.follow(source.thread.followers)
             try target.record(.absorbed, by: actor.user, about: .init("caseId", id.description))
             try await target.save()
             try await SupportMergeIndexing.start(id, into: target.current, in: txn)
             return answer(source.current)
         }
+    }
+
+    private func isSamePerson(_ found: SupportCase, _ other: SupportCase, _ txn: Transaction) async throws -> Bool {
+        guard let address = found.requester.mailAddress, let user = other.requester.user, other.organization == nil
+        else { return false }
+        return try await txn.user(user)?.confirmedSupportAddress == address
     }
 
     // MARK: Rating
@@ -221,10 +240,6 @@ extension SupportCaseEditor {
 extension SupportCase {
     fileprivate func requireMergeable(into target: SupportCase) throws(DomainError) {
         guard target.id != id else { throw .notMergeable("A case cannot be merged into itself.") }
-        // With another organization, other organizers would read this case's messages.
-        guard target.requester == requester, target.organization == organization else {
-            throw .notMergeable("The cases have different requesters.")
-        }
         guard target.mergedInto == nil else { throw .notMergeable("The other case has been merged itself.") }
         guard status.isActive else { throw illegalTransition }
         guard target.status != .archived else { throw .notMergeable("The other case is archived.") }

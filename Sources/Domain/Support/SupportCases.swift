@@ -2,6 +2,7 @@ package import DomainAccounts
 package import DomainAttachments
 internal import DomainConfiguration
 package import DomainCore
+internal import DomainNotifications
 package import KVStore
 
 /// How a caller relates to a case. A requester who is also an agent is only a requester of that case.
@@ -14,13 +15,13 @@ package enum SupportRole: Hashable, Sendable {
 package struct SupportCases: Sendable {
     let services: Services
     let settings: ClusterSettings
-    let organizations: Organizations
     let requests: Requests
+    let bounces: Bounces
 
-    init(_ services: Services, settings: ClusterSettings) {
+    init(_ services: Services, settings: ClusterSettings, bounces: Bounces) {
+        self.bounces = bounces
         self.services = services
         self.settings = settings
-        organizations = Organizations(services)
         requests = Requests(services)
     }
 
@@ -65,7 +66,7 @@ package struct SupportCases: Sendable {
         return try await requests.run(key, .init(.supportCase, id)) { txn in
             // A rejected effect makes the recorded result replay, without using up a number.
             if let key, try await txn.get(key.place.bytes) != nil { throw DomainError.notFound }
-            if let organization = draft.organization, try await !organizes(user, organization, txn) {
+            if let organization = draft.organization, try await !txn.organizes(user, organization) {
                 throw DomainError.invalid("/organizationId", "unknown", "must be an organization that you organize for")
             }
             let allowance = Allowance.messages(to: "support \(user)", perDay: SupportLimits.casesPerDay)
@@ -107,14 +108,16 @@ package struct SupportCases: Sendable {
         let now = try await txn.now()
         var new = SupportCase(id, number: number, subject: subject, organization: organization, from: first, at: now)
         new.category = category
+        let agent = first.envelope?.loggedBy
+        if agent != nil { new.requesterRevision = 1 }
         new.team = try await txn.supportTeam(for: category)
         var editor = SupportCaseEditor(new: new, settings, in: txn)
         let message = try await editor.store(first, as: .request)
-        try editor.record(.created, by: first.author.user, about: .init("team", new.team))
+        try editor.record(.created, by: agent ?? first.author.user, about: .init("team", new.team))
         let isAcknowledged = first.sendsMail && !first.isAutomatic
         try editor.announce(
             .created,
-            by: first.author.user,
+            by: agent ?? first.author.user,
             to: isAcknowledged ? .everybody : .agents,
             message: message
         )
@@ -159,7 +162,8 @@ package struct SupportCases: Sendable {
             if post.isInternal, role != .agent { throw DomainError.forbidden }
             var editor = try await SupportCaseEditor(found, settings, in: txn)
             let kind: SupportMessage.Kind = role == .requester ? .request : post.isInternal ? .note : .answer
-            let message = try await add(draft, as: kind, &editor)
+            var message = try await add(draft, as: kind, &editor)
+            if kind == .answer, try await isMailBlocked(in: found, txn) { message.mailFate = .blocked }
             if let step = post.then, try editor.take(step, by: actor.user, as: role), kind == .note {
                 try editor.announce(step.news, by: actor.user, to: .requesters)
             }
@@ -184,7 +188,7 @@ package struct SupportCases: Sendable {
         return editor.current
     }
 
-    private func add(
+    func add(
         _ draft: SupportMessageDraft,
         as kind: SupportMessage.Kind,
         _ editor: inout SupportCaseEditor
@@ -216,25 +220,27 @@ package struct SupportCases: Sendable {
 
     /// - Throws: `not-found` if the caller may not read the case.
     func role(of actor: Actor, in found: SupportCase, _ view: some RecordView) async throws -> SupportRole {
-        if try await isRequester(actor.user, of: found, view) { return .requester }
+        if try await view.isRequester(actor.user, of: found) { return .requester }
         guard actor.roles.handlesCases else { throw DomainError.notFound }
         return .agent
-    }
-
-    func isRequester(_ user: UserID, of found: SupportCase, _ view: some RecordView) async throws -> Bool {
-        if found.requester == .user(user) { return true }
-        guard let organization = found.organization else { return false }
-        return try await organizes(user, organization, view)
-    }
-
-    private func organizes(_ user: UserID, _ organization: OrganizationID, _ view: some RecordView) async throws -> Bool
-    {
-        try await organizations.role(of: user, in: organization, view) ?? .member >= .manager
     }
 
     func requireLevel() throws(DomainError) {
         guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
+
+    var storesEnvelopes: Bool { services.database.level >= .supportMail }
+
+    func requireMailLevel() throws(DomainError) {
+        guard storesEnvelopes else { throw .upgradeNotFinished }
+    }
+}
+
+extension User {
+    var confirmedSupportAddress: String? { isEmailConfirmed ? address.text : nil }
+
+    /// The address whose cases are this user's. Agents have none: they forward customers' mail, and must handle it.
+    var requesterAddress: String? { roles.handlesCases ? nil : confirmedSupportAddress }
 }
 
 extension RequestSubject.Kind {

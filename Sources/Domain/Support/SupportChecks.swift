@@ -1,3 +1,4 @@
+internal import DomainAttachments
 internal import DomainCore
 internal import KVStore
 
@@ -7,6 +8,7 @@ internal import KVStore
 /// - A merged case is closed, and its target lists it and all that it lists. Lists thus grow along a chain of merges,
 ///   which therefore cannot be circular.
 /// - No internal message is stored among the visible ones.
+/// - The original of each message and held mail exists, and is bound to it.
 struct SupportChecks: VerificationRule {
     private static let rule = "support-case"
 
@@ -33,7 +35,12 @@ struct SupportChecks: VerificationRule {
             try item.require(SupportKeys.history(of: id).appending(entry.sequence))
             check(entry, of: id, &report)
         case .supportMessages, .supportNotes:
-            try item.require(try item.record(SupportMessage.self).locator.key)
+            let message: SupportMessage = try item.record()
+            try item.require(message.locator.key)
+            if let file = message.envelope?.original { return [expect(file, of: .original(file, in: message.caseID))] }
+        case .heldMails:
+            let held: HeldMail = try item.record()
+            return [expect(held.original, of: held.owner)]
         default: break
         }
         return []
@@ -77,7 +84,7 @@ struct SupportChecks: VerificationRule {
         let isValid: Bool
         if let before = previous?.entry, previous?.id == id {
             // These are the only events that may leave a status for which they have a transition.
-            let mayStay = [.edited, .replied].contains(entry.event) && entry.status == before.status
+            let mayStay = [.edited, .replied, .undelivered].contains(entry.event) && entry.status == before.status
             let next = SupportCase.status(after: entry.event, from: before.status) ?? before.status
             isValid = entry.sequence == before.sequence + 1 && (entry.status == next || mayStay)
         } else {
@@ -85,6 +92,12 @@ struct SupportChecks: VerificationRule {
         }
         guard !isValid else { return }
         report.breach(Self.rule, "history entry \(entry.sequence) of support case \(id) does not follow from the last")
+    }
+
+    private func expect(_ original: AttachmentID, of owner: AttachmentOwner) -> Expectation {
+        Expectation(Self.rule, AttachmentKeys.file(original), "the original mail \(original)") { (file: AttachedFile) in
+            file.owner == owner
+        }
     }
 
     private func expect(_ id: SupportCaseID, _ label: String, _ holds: @escaping (SupportCase) -> Bool) -> Expectation {

@@ -17,6 +17,7 @@ struct SupportFact: Job {
         case merged = 9
         case answerOverdue = 10
         case closeOverdue = 11
+        case undelivered = 12
     }
 
     enum Audience: UInt64, Hashable {

@@ -1,3 +1,4 @@
+internal import DomainAttachments
 internal import DomainCore
 
 /// A case's own records share its bucket. The lists of all cases share another, so they add one partition to a commit.
@@ -9,6 +10,7 @@ enum SupportKeys {
     static let teams = DomainKey(.supportTeams, in: shared)
     static let caseCount = DomainKey(.supportCaseCount, in: shared).appending(byte: 1)
     static let numberCounter = DomainKey(.supportNumberCounter, in: shared)
+    static let heldMails = DomainKey(.heldMails, in: shared)
     static let words = DomainKey(.supportWords, in: shared)
     /// All active cases, most urgent first.
     static let deadlines = DomainKey(.supportDeadlines, in: shared).appending(UInt64.max)
@@ -32,9 +34,21 @@ enum SupportKeys {
         key(isInternal ? .supportNotes : .supportMessages, id)
     }
 
-    static func fileOwner(_ message: SupportMessageID, in id: SupportCaseID) -> DomainKey {
-        key(.supportFileOwners, id).appending(message)
+    static func fileOwner(_ owner: AttachmentOwner) -> DomainKey {
+        key(.supportFileOwners, SupportCaseID(owner.id)).appending(owner.part)
     }
+
+    static func cases(from address: String) -> DomainKey { key(.supportCasesOfAddresses, address).appending(byte: 0) }
+
+    static func cases(copiedTo address: String) -> DomainKey {
+        key(.supportCasesOfAddresses, address).appending(byte: 1)
+    }
+
+    static func heldMail(_ id: SupportCaseID) -> DomainKey { heldMails.appendingNewestFirst(id.rawValue) }
+
+    static func heldMails(from sender: SupportParty) -> DomainKey { key(.heldMailsOfSenders, sender.address ?? "") }
+
+    @Sendable static func erasedAddress(of user: UserID) -> DomainKey { key(.supportErasedAddresses, user) }
 
     @Sendable static func cases(raisedBy user: UserID) -> DomainKey { key(.supportCasesOfUsers, user) }
 
@@ -57,6 +71,10 @@ enum SupportKeys {
 
     @Sendable static func listedCase(_ entry: ScannedEntry) throws -> DomainKey {
         supportCase(try entry.record(SupportCaseEntry.self).id)
+    }
+
+    private static func key(_ table: Table, _ address: String) -> DomainKey {
+        DomainKey(table, in: Bucket(of: address)).appending(address)
     }
 
     private static func key(_ table: Table, _ id: some Identifier) -> DomainKey { table.rows(ownedBy: id) }

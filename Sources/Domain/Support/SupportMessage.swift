@@ -1,5 +1,6 @@
 package import DomainAttachments
 package import DomainCore
+package import DomainNotifications
 
 package struct SupportMessageID: Identifier {
     package let rawValue: UInt64
@@ -20,6 +21,7 @@ package struct SupportMessageDraft: Sendable {
     package var sendsMail = true
     /// The `Message-ID` of the mail that it came in, so that answers join the sender's thread.
     package var mailID: String?
+    var envelope: SupportEnvelope?
 
     /// Converts line breaks and tabs, and removes whitespace from both ends of the text.
     package init(_ id: SupportMessageID, text: String, author: SupportParty) {
@@ -46,11 +48,14 @@ package struct SupportMessage: Record, Hashable {
     /// sequence number it has no gaps where internal messages are.
     package let position: UInt64
     package let kind: Kind
-    package let author: SupportParty
-    package let authorName: String?
+    package private(set) var author: SupportParty
+    package private(set) var authorName: String?
     package private(set) var text: String
     package private(set) var attachments: [AttachmentID]
     package let createdAt: Instant
+    package internal(set) var envelope: SupportEnvelope?
+    /// What became of the mail that told the requester of it. It is not stored here, and only agents get it.
+    package internal(set) var mailFate: MailFate?
     package var unknownFields = UnknownFields()
 
     package enum Kind: UInt64, Hashable, Sendable {
@@ -75,13 +80,25 @@ package struct SupportMessage: Record, Hashable {
         text = draft.text
         attachments = draft.attachments
         createdAt = now
+        envelope = draft.envelope
     }
 
     package var isInternal: Bool { kind == .note }
 
     var locator: SupportMessageLocator { SupportMessageLocator(caseID, position, id, isInternal: isInternal) }
 
-    mutating func erase() { (text, attachments) = (Self.erasedText, []) }
+    var tracking: MailTracking { locator.tracking }
+
+    func visible(to role: SupportRole) -> SupportMessage {
+        var visible = self
+        if role == .requester { visible.envelope = envelope.map { SupportEnvelope($0.channel) } }
+        return visible
+    }
+
+    mutating func erase() {
+        (text, attachments, authorName, envelope) = (Self.erasedText, [], nil, nil)
+        if author.user == nil { author = .erased }
+    }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.id(1)
@@ -93,6 +110,7 @@ package struct SupportMessage: Record, Hashable {
         text = try reader.text(9)
         attachments = try reader.numbers(10).map { AttachmentID($0) }
         createdAt = try reader.instant(11)
+        envelope = try reader.record(ifPresent: 12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -105,6 +123,7 @@ package struct SupportMessage: Record, Hashable {
         writer.text(9, text)
         writer.numbers(10, attachments.map(\.rawValue))
         writer.instant(11, createdAt)
+        writer.record(12, envelope)
     }
 }
 
@@ -122,6 +141,9 @@ struct SupportMessageLocator: Record, Hashable {
         self.id = id
         self.isInternal = isInternal
     }
+
+    /// No two visible messages of a case have the same position.
+    var tracking: MailTracking { MailTracking(caseID, part: position) }
 
     var key: DomainKey { SupportKeys.messages(of: caseID, internal: isInternal).appending(position).appending(id) }
 

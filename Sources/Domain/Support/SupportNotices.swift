@@ -1,6 +1,5 @@
 internal import DomainCore
 internal import DomainNotifications
-internal import KVStore
 
 /// The notifications about cases.
 ///
@@ -14,49 +13,22 @@ enum SupportNotices {
 
     static let all = [created, message, changed, overdue]
 
-    /// - Parameter mailNumber: A new id, for the `Message-ID`. The fact's sequence would reveal internal messages.
-    static func facts(_ fact: SupportFact, news: String, number: UInt64, mailNumber: UInt64) -> [NoticeArgument] {
+    /// - Parameters:
+    ///   - mailNumber: A new id, for the `Message-ID`. The fact's sequence would reveal internal messages.
+    ///   - takesReplies: Whether the cluster reads inbound mail.
+    static func facts(
+        _ fact: SupportFact,
+        news: String,
+        number: UInt64,
+        mailNumber: UInt64,
+        takesReplies: Bool
+    ) -> [NoticeArgument] {
         let texts: [(String, String?)] = [
             ("news", news), ("number", String(number)), ("mailNumber", String(mailNumber)),
+            ("replies", takesReplies ? nil : "off"),
             ("messageKey", fact.message.map { "\($0.position) \($0.id) \($0.isInternal)" }),
         ]
         return texts.compactMap { name, text in text.map { NoticeArgument(name, .text($0)) } }
-    }
-
-    // MARK: Mail
-
-    static func mailContent(for mail: MailContext) async throws -> MailContent? {
-        let id = SupportCaseID(mail.subject.id)
-        guard let found = try await mail.snapshot.supportCase(id)?.record else { return nil }
-        var content = MailContent()
-        // Anybody can forge the sender of a mail, so its acknowledgement repeats none of its words.
-        if mail.text("news") == received {
-            content.arguments["details"] = "We will answer as soon as we can."
-        } else {
-            let message = try await loadMessage(of: mail, in: id)
-            content.arguments["details"] = [found.subject, message?.text].compactMap { $0 }.joined(separator: "\n\n")
-        }
-        let page = "\(mail.settings.siteURL)/support/cases/\(id)"
-        content.arguments["footer"] = mail.user == nil ? "To add something, reply to this mail." : page
-
-        let number = mail.text("mailNumber").flatMap { UInt64($0) } ?? 0
-        let root = mail.tokens.address("case", [id.rawValue, 0])
-        content.messageID = mail.tokens.address("case", [id.rawValue, number])
-        content.references = [root].compactMap { $0 }
-        guard mail.user == found.requester.user else { return content }
-        let thread = try await mail.snapshot.record(SupportThread.self, at: SupportKeys.thread(of: id))?.record
-        content.replyTo = mail.tokens.address("case", [id.rawValue])
-        content.inReplyTo = thread?.mailID
-        content.references += [thread?.mailID].compactMap { $0 }
-        return content
-    }
-
-    private static func loadMessage(of mail: MailContext, in id: SupportCaseID) async throws -> SupportMessage? {
-        guard let parts = mail.text("messageKey")?.split(separator: " "), parts.count == 3,
-            let position = UInt64(parts[0]), let message = SupportMessageID(String(parts[1]))
-        else { return nil }
-        let locator = SupportMessageLocator(id, position, message, isInternal: parts[2] == "true")
-        return try await mail.snapshot.record(SupportMessage.self, at: locator.key)?.record
     }
 
     // MARK: Templates
@@ -65,7 +37,7 @@ enum SupportNotices {
         switch news {
         case .created: created
         case .message, .note: message
-        case .assigned, .edited, .waiting, .closed, .reopened, .merged: changed
+        case .assigned, .edited, .waiting, .closed, .reopened, .merged, .undelivered: changed
         case .answerOverdue, .closeOverdue: overdue
         }
     }
@@ -112,6 +84,11 @@ enum SupportNotices {
             "reopened": [
                 "The case was reopened", "Der Fall wurde wieder geöffnet", "Se ha reabierto el caso",
                 "Le dossier a été rouvert",
+            ],
+            "undelivered": [
+                "An answer was not delivered", "Eine Antwort wurde nicht zugestellt",
+                "No se ha entregado una respuesta",
+                "Une réponse n’a pas été remise",
             ],
             "merged": [
                 "The case continues in another case", "Der Fall wird in einem anderen Fall fortgesetzt",

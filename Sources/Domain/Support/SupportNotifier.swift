@@ -1,4 +1,5 @@
 internal import DomainAccounts
+internal import DomainConfiguration
 internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
@@ -31,27 +32,43 @@ struct SupportNotifier: Sendable {
         let notice = SupportNotices.notice(for: fact.news)
         let about = NoticeSubject(SupportNotices.subjectType, found.id.rawValue)
         let mailNumber = try await run.mint(1)[0]
-        let facts = { SupportNotices.facts(fact, news: $0, number: found.number, mailNumber: mailNumber) }
+        let takesReplies = cases.settings[.supportInbound]
+        let facts = {
+            SupportNotices.facts(
+                fact,
+                news: $0,
+                number: found.number,
+                mailNumber: mailNumber,
+                takesReplies: takesReplies
+            )
+        }
         if fact.audience != .agents {
             users += try await requesters(for: fact, found, run.snapshot)
-            // Until an agent has answered, the sender may be forged: closing spam must not mail its subject to them.
-            if case .mail(let address) = found.requester, fact.news == .created || found.answeredAt != nil {
-                let arguments = facts(fact.news == .created ? SupportNotices.received : "\(fact.news)")
-                // Only an agent's own words are exempt from the limit, because anybody can forge a sender.
-                let isLimited = fact.news != .message
+            if let address = try await address(for: fact, found, run.snapshot) {
                 let mail = AddressMail(
                     to: address,
                     notice: notice,
                     subject: about,
-                    facts: arguments,
-                    isLimited: isLimited
+                    facts: facts(fact.news == .created ? SupportNotices.received : "\(fact.news)"),
+                    // Only an agent's own words are exempt from the limit, because anybody can forge a sender.
+                    isLimited: fact.news != .message,
+                    cause: fact.news == .message ? .staff : .visitor,
+                    tracking: fact.message?.tracking
                 )
                 changes.append(try await notifier.notify([mail], run.group))
             }
         }
         users.removeAll { $0 == fact.actor }
-        let messages = users.map {
-            Notifier.Message(user: $0, notice: notice, subject: about, facts: facts("\(fact.news)"))
+        let messages = users.map { user in
+            let tracking = found.requester == .user(user) && fact.audience != .agents ? fact.message?.tracking : nil
+            return Notifier.Message(
+                user: user,
+                notice: notice,
+                subject: about,
+                facts: facts("\(fact.news)"),
+                cause: .recipient,
+                tracking: tracking
+            )
         }
         changes.append(try await notify(messages, run))
         let (writes, next) = (changes, rest)
@@ -71,10 +88,20 @@ struct SupportNotifier: Sendable {
 
     // MARK: Recipients
 
+    private func address(for fact: SupportFact, _ found: SupportCase, _ snapshot: Snapshot) async throws -> String? {
+        // Until an agent has answered, the sender may be forged: closing spam must not mail its subject to them.
+        guard let address = found.requester.mailAddress, fact.news == .created || found.answeredAt != nil else {
+            return nil
+        }
+        if let actor = fact.actor, try await snapshot.isRequester(actor, of: found) { return nil }
+        return address
+    }
+
     private func requesters(for fact: SupportFact, _ found: SupportCase, _ snapshot: Snapshot) async throws -> [UserID]
     {
-        var users = [found.requester.user].compactMap { $0 }
-        for user in fact.followers where try await cases.isRequester(user, of: found, snapshot) {
+        var users: [UserID] = []
+        for user in [found.requester.user].compactMap(\.self) + fact.followers
+        where try await snapshot.isRequester(user, of: found) {
             users.append(user)
         }
         return users
@@ -105,8 +132,8 @@ struct SupportNotifier: Sendable {
 
     private func eligible(_ ids: [UserID], _ found: SupportCase, _ snapshot: Snapshot) async throws -> [UserID] {
         var agents: [UserID] = []
-        for user in try await snapshot.existingUsers(ids) where user.roles.handlesCases {
-            if try await !cases.isRequester(user.id, of: found, snapshot) { agents.append(user.id) }
+        for user in try await snapshot.existingUsers(snapshot.unblocked(ids)) where user.roles.handlesCases {
+            if try await !snapshot.isRequester(user.id, of: found) { agents.append(user.id) }
         }
         return agents
     }

@@ -1,12 +1,17 @@
 package import DomainCore
 
-/// Who raised a case or wrote a message. An address is never matched to an account, because sign-up verifies none.
+/// Who raised a case or wrote a message.
 package enum SupportParty: Hashable, Sendable {
     case user(UserID)
     /// A folded mail address.
     case mail(String)
-    /// A handle in a chat or on social media.
+    /// A handle in a chat or on social media, or a telephone number. Gala sends nothing to it.
     case chat(String)
+
+    /// Replaces an erased address or handle.
+    static let erased = SupportParty.chat(SupportMessage.erasedText)
+
+    var mailAddress: String? { if case .mail(let address) = self { address } else { nil } }
 
     package var user: UserID? { if case .user(let user) = self { user } else { nil } }
 

@@ -22,9 +22,14 @@ extension Table {
     static let supportSearchTexts = Table.extended(21)
     static let supportWords = Table.extended(22)
     static let supportNumberCounter = Table.extended(23)
+    static let supportCasesOfAddresses = Table.extended(80)
+    static let heldMails = Table.extended(81)
+    static let heldMailsOfSenders = Table.extended(82)
+    static let supportErasedAddresses = Table.extended(83)
 }
 
 extension Backfill {
+    static let supportAddresses = Backfill("support-addresses", since: .supportMail)
     static let supportDeadlines = Backfill("support-deadlines", since: .declaredTables)
     static let supportWords = Backfill("support-words", since: .declaredTables)
 }
@@ -36,10 +41,10 @@ extension SupportCase: TableRecord {
             "support-cases",
             key: "case",
             value: .record(SupportCase.self),
-            personalData: .erased("closed, without subject, category and comment"),
+            personalData: .erased("closed, without subject, category, addresses and comment"),
             references: { SupportKeys.thread(of: try $0.record(SupportCase.self).id) }
         ),
-        indexes: [byNumber, active, ofUser, ofOrganization, byDeadline],
+        indexes: [byNumber, active, ofUser, ofOrganization, byDeadline, ofAddress],
         timers: [timer],
         key: { SupportKeys.supportCase($0.id) }
     )
@@ -72,6 +77,21 @@ extension SupportCase: TableRecord {
             guard found.status.isActive else { return [] }
             return [SupportKeys.deadlines, SupportKeys.deadlines(assignedTo: found.assignee)].map {
                 IndexEntry(SupportKeys.deadline(of: found, in: $0), SupportCaseEntry(found.id))
+            }
+        },
+        record: SupportKeys.listedCase
+    )
+
+    static let ofAddress = TableIndex<SupportCase>(
+        .supportCasesOfAddresses,
+        "support-cases-of-addresses",
+        key: "address │ 0 if the requester, else 1 │ highest number first",
+        value: .record(SupportCaseEntry.self),
+        backfill: .supportAddresses,
+        entries: { found in
+            let own = found.requester.mailAddress.map { [SupportKeys.cases(from: $0)] } ?? []
+            return (own + found.correspondents.map(SupportKeys.cases(copiedTo:))).map {
+                IndexEntry($0.appendingNewestFirst(found.number), SupportCaseEntry(found.id))
             }
         },
         record: SupportKeys.listedCase
@@ -129,6 +149,14 @@ extension SupportCapability {
     package static let tables: [any DeclaredTables] = [
         SupportCase.table,
         SupportSearchText.table,
+        HeldMail.table,
+        TableDeclaration(
+            .supportErasedAddresses,
+            "support-erased-addresses",
+            key: "user",
+            value: .record(SupportErasedAddress.self),
+            personalData: .deleted
+        ),
         TableDeclaration(
             .supportThreads,
             "support-threads",
@@ -158,7 +186,7 @@ extension SupportCapability {
         TableDeclaration(
             .supportFileOwners,
             "support-file-owners",
-            key: "case │ message with files",
+            key: "case │ message with files, or original mail",
             value: .record(SupportMessageLocator.self),
             personalData: .none,
             references: { try $0.record(SupportMessageLocator.self).key }
@@ -216,7 +244,7 @@ extension SupportCapability {
             name,
             key: "case │ position │ message",
             value: .record(SupportMessage.self),
-            personalData: .erased("without text and files")
+            personalData: .erased("without text, files, addresses and original")
         )
     }
 }

@@ -157,7 +157,8 @@ extension RecordView {
     }
 
     func isAgent(_ user: UserID) async throws -> Bool {
-        try await self.user(user)?.roles.handlesCases ?? false
+        guard try await self.user(user)?.roles.handlesCases == true else { return false }
+        return try await !isBlocked(user)
     }
 }
 

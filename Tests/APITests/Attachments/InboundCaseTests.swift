@@ -27,7 +27,8 @@ import Testing
             // The case belongs to the address, not to the account that names it.
             #expect(try await world.download("\(file)", as: world.client.user("ada")).status == 404)
             try await world.runJobs(after: .seconds(1_000))
-            #expect(world.storedParts == 1)
+            // The file and the original.
+            #expect(world.storedParts == 2)
 
             #expect(try await world.mail("1", from: "bob@example.org") != id)
             let unnamed = try await world.mail(nil, "Received: by a")
@@ -92,8 +93,8 @@ import Testing
             let automatic = "Auto-Submitted: auto-generated"
             let before = world.server.backend.contents
             let own = world.registry[NotificationSettings.self].sender.address
-            #expect(try await world.mail("own", from: own, automatic) == nil)
-            #expect(try await world.mail("away", automatic + "\nIn-Reply-To: <receipt@example.org>") == nil)
+            #expect(try await world.mail("own", from: own, automatic + "\nGala-Notice: welcome") == nil)
+            #expect(try await world.mail("away", automatic + "\nIn-Reply-To: <receipt.\(own)>") == nil)
             #expect(try await world.mail("report", "Content-Type: multipart/report; boundary=x") == nil)
             #expect(try await world.mail("daemon", from: "MAILER-DAEMON@example.org") == nil)
             #expect(world.server.backend.contents == before)

@@ -16,11 +16,19 @@ extension RouteAccess.Part {
             "POST /v1/support/cases/:case/reopen": .users(foreign: 404),
             "POST /v1/support/cases/:case/merge": .users(foreign: 404),
             "POST /v1/support/cases/:case/rating": .users(foreign: 404),
-            // Agents may list teams too.
+            "PUT /v1/support/cases/:case/requester": .users(foreign: 404),
+            "DELETE /v1/support/cases/:case": .users(foreign: 404),
+            "POST /v1/support/questions": .everybody,
+            // Agents may use these too.
+            "POST /v1/support/calls": .admins,
+            "GET /v1/support/held": .admins, "POST /v1/support/held/:mail/release": .admins,
+            "DELETE /v1/support/held/:mail": .admins,
             "GET /v1/support/teams": .admins,
             "PUT /v1/support/teams/:name": .admins, "DELETE /v1/support/teams/:name": .admins,
         ],
         bodies: [
+            "PUT /v1/support/cases/:case/requester": #"{"requester": "eve@example.org"}"#,
+            "POST /v1/support/calls": #"{"requester": "eve@example.org", "subject": "Help", "text": "Hello"}"#,
             "POST /v1/support/cases/:case/messages": #"{"text": "Hello"}"#,
             "POST /v1/support/cases/:case/merge": #"{"into": "5"}"#,
             "POST /v1/support/cases/:case/rating": #"{"score": 5}"#,

@@ -3,7 +3,8 @@ internal import Domain
 
 extension SupportCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [
-        SupportListPages.self, SupportCasePages.self, SupportAdminPages.self,
+        SupportListPages.self, SupportCasePages.self, SupportAdminPages.self, SupportIntakePages.self,
+        SupportVisitorPages.self,
     ]
     static let accountLinks: [AccountLink] = [.support]
 }

@@ -15,6 +15,8 @@ extension SupportCasePages {
             return .redirect((reader.record.mergedInto ?? id).page + "#reply")
         case "edit": try await edit(id, call)
         case "merge": return .redirect(try await merge(reader, call).page)
+        case "requester": try await setRequester(reader, call)
+        case "erase": try await erase(reader, call)
         case "rate": try await rate(id, call)
         case let name:
             guard let step = SupportCases.Step(rawValue: name) else {
@@ -101,11 +103,35 @@ extension SupportCasePages {
             throw FormRejection(form: form)
         }
         let (actor, id) = (try call.actor(), reader.record.id)
-        let key = try call.key(for: Endpoint.mergeCase.with(id), choosing: .string(target.description))
+        let fields = JSONInput.supportFields(["into", "changeRequester"], of: call.form)
+        let key = try call.key(for: Endpoint.mergeCase.with(id), choosing: fields)
         _ = try await call.runIdempotent {
-            try await cases.merge(id, into: target, by: actor, once: key, answer: SupportSchemas.changed)
+            try await cases.merge(
+                id,
+                into: target,
+                changesRequester: call.form.isTicked("changeRequester"),
+                by: actor,
+                once: key,
+                answer: SupportSchemas.changed
+            )
         }
         return target
+    }
+
+    private func setRequester(_ reader: SupportCaseReader, _ call: PageCall) async throws {
+        guard reader.role == .agent else { throw DomainError.forbidden }
+        let contact = try call.read { $0.supportContact() }
+        try await call.repeating {
+            _ = try await cases.setRequester(of: reader.record.id, to: contact, by: call.actor())
+        }
+    }
+
+    private func erase(_ reader: SupportCaseReader, _ call: PageCall) async throws {
+        guard reader.role == .agent else { throw DomainError.forbidden }
+        guard call.form.isTicked("confirmed") else {
+            throw FormRejection(form: call.form.withNotice("Tick the box to erase the case"))
+        }
+        try await call.repeating { try await cases.erase(reader.record.id, by: call.actor()) }
     }
 
     private func rate(_ id: SupportCaseID, _ call: PageCall) async throws {

@@ -77,7 +77,7 @@ struct SupportCasePages: PageGroup {
             heading: found.subject,
             now: try await Self.state(reader, viewer: actor.user, form),
             earlier: omitted > 0 ? earlier : nil,
-            conversation: Conversation(messages: try await SupportMessageRow.rows(messages, reader.snapshot)),
+            conversation: Conversation(messages: try await SupportMessageRow.rows(messages, reader)),
             isWritable: found.status != .archived && found.mergedInto == nil,
             isChat: { if case .chat = found.requester { true } else { false } }(),
             desk: desk
@@ -163,7 +163,7 @@ struct SupportCasePages: PageGroup {
         let page = try await reader.messages(PageRequest(limit: 200, after: after))
         let isComplete = page.next == nil && merged == reader.record.sources.count
         let conversation = Conversation(
-            messages: try await SupportMessageRow.rows(page.items, reader.snapshot),
+            messages: try await SupportMessageRow.rows(page.items, reader),
             reload: isComplete ? nil : reader.record.id.page
         )
         let markup = PageTemplates.render("support-messages", conversation)
@@ -225,13 +225,15 @@ struct SupportCasePages: PageGroup {
         case .archived: "Archived"
         case .overdue: "Target missed"
         case .rated: "Rated"
-        case .erased: "The requester’s account was deleted"
+        case .erased: "Erased"
+        case .undelivered: "An answer was not delivered"
         }
     }
 
     private static func words(for change: SupportHistoryEntry.Change, _ names: SupportNames) -> String? {
         switch change.field {
         case "assigneeId": change.value.map { "assigned to " + names.agent(UserID($0)) } ?? "assigned to nobody"
+        case "requesterId": "another requester"
         case "target": change.value == "answerDue" ? "first answer" : "closing"
         case "category", "priority", "team", "score": "\(change.field): \(change.value ?? "none")"
         default: nil

@@ -18,6 +18,8 @@ struct SupportDeskView: Sendable {
     let assignees: [SupportOption]
     let categories: [String]
     let isMergeable: Bool
+    let canChangeRequester: Bool
+    let isMailBlocked: Bool
 
     /// Also fills the form with the case's values.
     init(_ reader: SupportCaseReader, _ actor: Actor, _ form: inout Form, _ platform: Platform) async throws {
@@ -48,6 +50,8 @@ struct SupportDeskView: Sendable {
         history = found.id.page + "/history"
         isEscalated = found.isEscalated
         isMergeable = found.status.isActive
+        canChangeRequester = found.canChangeRequester && found.mergedInto == nil
+        isMailBlocked = try await platform.supportCases.isMailBlocked(in: found, reader.snapshot)
 
         let (priority, team, assignee) = (form.text("priority"), form.text("team"), form.text("assigneeId"))
         priorities = SupportCase.Priority.allCases.map { SupportOption($0.name, $0.name, chosen: priority) }

@@ -16,7 +16,7 @@ struct SupportListPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/support", for: .users, keeping: ["q", "view"], show: showList),
+            PageRoute("/support", keeping: ["q", "view"], show: showList),
             PageRoute("/support/new", for: .users, keeping: ["organizationId"], show: showForm, send: raise)
                 .acceptingFiles(platform.attachments),
         ]
@@ -52,6 +52,7 @@ struct SupportListPages: PageGroup {
         let nav: AccountNav
         let isAgent: Bool
         let isAdmin: Bool
+        let hasHeldMail: Bool
         let tabs: [AccountNav.Item]
         let words: String?
         let cases: [SupportCaseRow]
@@ -59,6 +60,7 @@ struct SupportListPages: PageGroup {
     }
 
     @Sendable private func showList(_ call: PageCall) async throws -> PageReply {
+        guard call.isSignedIn else { return .redirect(SupportVisitorPages.path) }
         let actor = try call.actor()
         let isAgent = actor.roles.handlesCases
         let tab = isAgent ? call.form.text("view").flatMap(Tab.init) ?? .open : .own
@@ -80,12 +82,18 @@ struct SupportListPages: PageGroup {
             nav: AccountNav(current: .support),
             isAgent: isAgent,
             isAdmin: actor.isAdmin,
+            hasHeldMail: isAgent ? try await hasHeldMail(actor) : false,
             tabs: tabs,
             words: words,
             cases: try await Self.rows(page.items, as: tab == .own ? .requester : .agent, viewer: actor.user, snapshot),
             more: call.next(page).map { $0 + "&" + call.form.query(["q", "view"]) }
         )
         return .page("support", view, title: "Support")
+    }
+
+    private func hasHeldMail(_ actor: Actor) async throws -> Bool {
+        try await !ListCursor(pageSize: 1) { try await platform.supportInbound.held($0, for: actor) }.collect(limit: 1)
+            .items.isEmpty
     }
 
     static func rows(

@@ -68,39 +68,6 @@ struct SupportCaseRow: Sendable {
     }
 }
 
-struct SupportMessageRow: Sendable {
-    let author: String
-    let channel: String?
-    let text: String
-    let isInternal: Bool
-    let at: Moment
-    let files: [FileLink]
-
-    static func rows(_ messages: [SupportMessage], _ snapshot: Snapshot) async throws -> [SupportMessageRow] {
-        let names = try await SupportNames(messages.map(\.author.user), snapshot)
-        var rows: [SupportMessageRow] = []
-        for message in messages {
-            let channel: String? =
-                switch message.author {
-                case .user: message.kind == .answer ? "support" : nil
-                case .mail: "by e-mail"
-                case .chat: "by chat"
-                }
-            let requester = names.requester(message.author, calledBy: message.authorName)
-            let row = SupportMessageRow(
-                author: message.kind == .request ? requester : names.agent(message.author.user),
-                channel: channel,
-                text: message.text,
-                isInternal: message.isInternal,
-                at: Moment(message.createdAt, now: snapshot.timestamp.instant),
-                files: try await snapshot.attachments(message.attachments).map(FileLink.init)
-            )
-            rows.append(row)
-        }
-        return rows
-    }
-}
-
 /// An option of a `select`, or a checkbox.
 struct SupportOption: Sendable {
     let key: String
@@ -122,9 +89,16 @@ extension JSONInput {
 }
 
 extension Form {
-    /// Reads a message. Pasted tabs become spaces, and files without any text are accepted.
+    /// Reads the fields of the partial `support-contact`.
+    mutating func supportContact() -> SupportContact {
+        SupportContact(
+            required("requester", "Requester", SupportSchemas.contact),
+            name: optional("name", "Name", SupportSchemas.personName)
+        )
+    }
+
+    /// Reads a message. Files without any text are accepted.
     mutating func supportText(_ label: String) -> String {
-        if let typed = text("text") { put(typed.replacing("\t", with: "    "), for: "text") }
         if text("text") == nil, !attachmentIDs.isEmpty { return "(see the files)" }
         return required("text", label, SupportSchemas.text)
     }

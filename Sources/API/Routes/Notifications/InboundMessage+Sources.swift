@@ -3,14 +3,15 @@ internal import Domain
 internal import MailParsing
 
 extension InboundMessage {
-    /// Returns nil for a mail without a sender.
-    init?(_ mail: ParsedMail) {
-        guard let from = mail.from else { return nil }
+    init(_ mail: ParsedMail, original: [UInt8]) {
         let files = mail.files.map { FileUpload(name: $0.name, mediaType: $0.mediaType, content: $0.content[...]) }
         let id = mail.messageID ?? Self.contentID(of: mail, files)
-        self.init(.mail, id: id, from: from.address, subject: mail.subject, text: mail.text)
+        self.init(.mail, id: id, from: mail.from?.address ?? Self.unknownSender, subject: mail.subject, text: mail.text)
         self.files = files
-        senderName = from.name
+        self.original = original
+        senderName = mail.from?.name
+        if let replyTo = mail.replyTo { setReplyAddress(replyTo.address, name: replyTo.name ?? senderName) }
+        (otherTexts, addressees, isReport) = (mail.otherTexts, mail.addressees, mail.isReport)
         (replyText, hasUnmarkedQuote) = (mail.reply.text, mail.reply.hasUnmarkedQuote)
         (references, recipients) = (mail.references, mail.recipients)
         (isAutomatic, isSuspect) = (mail.isAutomatic, mail.isSuspect)
@@ -19,7 +20,9 @@ extension InboundMessage {
 
     /// An id for a mail that has none. It omits the fields that a server adds in each delivery attempt.
     private static func contentID(of mail: ParsedMail, _ files: [FileUpload]) -> String {
-        let content = Array("\(mail.date)\n\(mail.subject)\n\(mail.text)".utf8) + files.flatMap(\.fingerprint)
+        let replyAddress = mail.replyTo?.address ?? ""
+        let content =
+            Array("\(mail.date)\(replyAddress)\n\(mail.subject)\n\(mail.text)".utf8) + files.flatMap(\.fingerprint)
         return Base64.encodeForAddresses(content.withUnsafeBytes { SHA256Digest.of($0) }) + "@content.invalid"
     }
 
@@ -38,6 +41,23 @@ extension InboundMessage {
             message.references = [reference] + (isBracketed ? [String(reference.dropFirst().dropLast())] : [])
         }
         return message
+    }
+}
+
+extension ParsedMail {
+    static func parsing(_ bytes: [UInt8]) async throws -> ParsedMail {
+        guard let mail = try await MailParser.shared.parse(bytes) else {
+            throw Problem.overloaded("Too many mails are waiting to be read.")
+        }
+        return mail
+    }
+
+    /// Whether this report returns a case's message. Agents must see no others, which may quote a password reset.
+    var returnsSupportMessage: Bool {
+        let parts = [text] + files.prefix(5).map { String(decoding: $0.content.prefix(32 << 10), as: UTF8.self) }
+        let lines = parts.flatMap { $0.split(whereSeparator: \.isNewline) }
+        return lines.first { $0.hasPrefix("Gala-Notice:") } == "Gala-Notice: case-message"
+            && !lines.contains("Action: delayed")
     }
 }
 

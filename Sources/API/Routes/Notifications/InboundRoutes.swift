@@ -42,7 +42,7 @@ struct InboundRoutes: RouteGroup {
 
     private struct Outcome {
         var result = Result.ignored
-        var caseID: SupportCaseID?
+        var support = SupportInbound.Outcome.ignored
     }
 
     init?(_ services: APIServices) {
@@ -63,7 +63,8 @@ struct InboundRoutes: RouteGroup {
                     cluster stops mail to that address, except password resets, until the mark is cleared. The result \
                     is then `bounced`. For any other message it is `ignored`. A calendar's reply to an invitation is \
                     that attendee's answer. If `support.inbound` is set, any other message but a delivery report joins \
-                    the support case that it answers, if the sender is its requester, or else opens one. Without that \
+                    the support case that it answers, if the sender may write in it, or else opens one. Doubtful mail \
+                    is held for the agents. Without that \
                     setting, JSON is refused and a mail can have 2 MiB.
                     """,
                 for: .nobody,
@@ -98,19 +99,22 @@ struct InboundRoutes: RouteGroup {
         var errors = ValidationErrors()
         guard let message = Body.read(try JSONParser.parse(ByteBuffer(bytes: bytes)), &errors, InboundMessage.readChat)
         else { throw Problem.invalid(errors.all) }
-        return Outcome(caseID: try await support.take(message))
+        return Outcome(support: try await support.take(message))
     }
 
     private func take(mail bytes: [UInt8]) async throws -> Outcome {
         // A report has the header of the bounced mail near its beginning.
-        if try await bounces.take(Array(bytes.prefix(Self.smallBytesLimit))) { return Outcome(result: .bounced) }
-        guard let mail = try await MailParser.shared.parse(bytes) else {
-            throw Problem.overloaded("Too many mails are waiting to be read.")
+        let isBounce = try await bounces.take(Array(bytes.prefix(Self.smallBytesLimit)))
+        var outcome = Outcome(result: isBounce ? .bounced : .ignored)
+        // A person may have attached the bounce to a question.
+        let mail = try await ParsedMail.parsing(bytes)
+        if mail.isReport {
+            guard !isBounce, mail.returnsSupportMessage else { return outcome }
+        } else if try await replies.take(mail) || mail.isNotification {
+            return outcome
         }
-        guard !mail.isReport else { return Outcome() }
-        if try await replies.take(mail) { return Outcome() }
-        guard let message = InboundMessage(mail) else { return Outcome() }
-        return Outcome(caseID: try await support.take(message))
+        outcome.support = try await support.take(InboundMessage(mail, original: bytes))
+        return outcome
     }
 
     private static var body: Operation.BodyDescription {
@@ -125,7 +129,8 @@ struct InboundRoutes: RouteGroup {
         "InboundResult",
         [
             .choice("result", Result.allCases.map(\.rawValue)) { $0.result.rawValue },
-            .id("caseId", .orAbsent, "The support case that has the message.") { $0.caseID },
+            .id("caseId", .orAbsent, "The support case that has the message.") { $0.support.caseID },
+            .id("heldId", .orAbsent, "The mail waits for an agent under this id.") { $0.support.heldID },
         ]
     )
 }

@@ -7,7 +7,7 @@ internal import KVStore
 struct SupportCaseRoutes: RouteGroup {
     static let title = "Support cases"
     static let about = """
-        A case's requesters are the user who raised it and the organizers of its organization. Users with the role \
+        A case's requesters are the user who raised it, or the organizers of its organization. Users with the role \
         `agent` or `admin` handle all other cases. Requesters see no trace of internal messages.
         """
     static let problems: [ProblemKind] = []
@@ -120,7 +120,9 @@ struct SupportCaseRoutes: RouteGroup {
                 for: .users(foreign: 404),
                 reply: .page(SupportSchemas.message)
             ) { call in
-                try await cases.read(call.id("case"), for: call.actor()).messages(call.page)
+                let reader = try await cases.read(call.id("case"), for: call.actor())
+                let page = try await reader.messages(call.page)
+                return Page(items: try await reader.addingFates(to: page.items), places: page.places, next: page.next)
             },
             Route(
                 .postCaseMessage,
@@ -201,21 +203,46 @@ struct SupportCaseRoutes: RouteGroup {
             Route(
                 .mergeCase,
                 "Closes a case and continues it in another.",
-                details: "For agents. Both cases must have the same requester and organization.",
+                details: """
+                    For agents. Both cases must have the same requester and organization, unless this one is from the \
+                    confirmed address of the other's requester, or `changeRequester` is set.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
-                body: SupportSchemas.mergeTarget,
+                body: SupportSchemas.merge,
                 reply: .recorded(SupportSchemas.supportCase, statuses: [200]),
-                problems: [.illegalTransition, .notMergeable]
+                problems: [.illegalTransition, .notMergeable, .requesterFixed, .upgradeNotFinished]
             ) { call in
                 let id: SupportCaseID = try call.id("case")
                 return try await cases.merge(
                     id,
-                    into: call.body,
+                    into: call.body.target,
+                    changesRequester: call.body.changesRequester,
                     by: call.actor(),
                     once: call.key,
                     answer: SupportSchemas.changed
                 )
+            },
+            Route(
+                .put("/v1/support/cases/{case}/requester"),
+                "Gives a case to another requester.",
+                details: "For agents. A case that a user raised stays theirs.",
+                for: .users(foreign: 404),
+                body: SupportSchemas.requester,
+                reply: .value(SupportSchemas.supportCase),
+                problems: [.requesterFixed, .upgradeNotFinished]
+            ) { call in
+                try await cases.setRequester(of: call.id("case"), to: call.body, by: call.actor())
+            },
+            Route(
+                .delete("/v1/support/cases/{case}"),
+                "Erases the texts, files, addresses and original mails of a case and of those merged with it.",
+                details: "For agents. The case is closed, and keeps its number and history. A job erases the messages.",
+                for: .users(foreign: 404),
+                reply: .nothing,
+                problems: [.upgradeNotFinished]
+            ) { call in
+                try await cases.erase(call.id("case"), by: call.actor())
             },
             Route(
                 .get("/v1/support/cases/{case}/history"),

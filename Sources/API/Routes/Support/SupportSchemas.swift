@@ -8,7 +8,9 @@ extension SupportCase.Priority: NamedCase {}
 /// The bodies of `/v1/support`, and the rules that the pages share with them.
 package enum SupportSchemas {
     package static let subject = TextRule.text(1...SupportLimits.subjectCharacters)
-    package static let text = TextRule.text(1...SupportLimits.textCharacters, lines: true)
+    package static let text = SupportTextRule()
+    package static let contact = TextRule.text(1...254)
+    package static let personName = TextRule.text(1...SupportLimits.nameCharacters)
     package static let category = TextRule.text(1...SupportLimits.categoryCharacters)
     package static let teamName = TextRule.text(SupportTeam.nameCharacters)
     package static let score = IntegerRule.integer(1...5)
@@ -56,8 +58,35 @@ package enum SupportSchemas {
         }
     }
 
-    @Sendable static func mergeTarget(_ body: inout Body) -> SupportCaseID {
-        body.required("into", .id(), "The case to continue in.")
+    @Sendable static func merge(_ body: inout Body) -> (target: SupportCaseID, changesRequester: Bool) {
+        (
+            body.required("into", .id(), "The case to continue in."),
+            body.optional("changeRequester", .rareFlag, or: false, "Lets the other case's requesters read this one.")
+        )
+    }
+
+    @Sendable static func requester(_ body: inout Body) -> SupportContact {
+        SupportContact(
+            body.required("requester", contact, "A user name, a mail address or a telephone number."),
+            name: body.optional("name", personName, "For a person without an account.")
+        )
+    }
+
+    @Sendable static func phoneCall(_ body: inout Body) -> SupportCases.PhoneCall {
+        SupportCases.PhoneCall(
+            from: requester(&body),
+            subject: body.required("subject", subject),
+            text: body.required("text", text, "What the caller said. They can read it.")
+        )
+    }
+
+    @Sendable static func question(_ body: inout Body) -> SupportQuestion {
+        SupportQuestion(
+            email: body.required("email", .bytes(1...254, example: "ada@example.org"), "Gets the answers."),
+            name: body.optional("name", personName),
+            subject: body.required("subject", subject),
+            text: body.required("text", text)
+        )
     }
 
     @Sendable static func newRating(_ body: inout Body) -> SupportRating {
@@ -98,9 +127,44 @@ package enum SupportSchemas {
             .id("id") { $0.id },
             .id("caseId", "The case that it was written in.") { $0.caseID },
             .id("authorId", .orNull, "Null for an author without an account.") { $0.author.user },
+            .text("authorAddress", .orAbsent, "Their mail address or handle.") { $0.author.address },
             .text("text") { $0.text },
             .flag("internal") { $0.isInternal },
             .member("attachmentIds", ResponseSchema<[UInt64]>.list(of: .id)) { $0.attachments.map(\.rawValue) },
+            .time("createdAt") { $0.createdAt },
+            .member("envelope", envelope, .orAbsent) { $0.envelope },
+            .member(
+                "mailStatus",
+                ResponseSchema<String>.choice(MailFate.allCases.map(\.name)),
+                .orAbsent,
+                "For agents: the fate of the mail to the requester."
+            ) { $0.mailFate?.name },
+        ]
+    )
+
+    private static let envelope = ResponseSchema<SupportEnvelope>(
+        "SupportEnvelope",
+        [
+            .choice("channel", SupportEnvelope.Channel.allCases.map(\.name), "Requesters get nothing else.") {
+                $0.channel.name
+            },
+            .id("originalId", .orAbsent, "The attachment that holds the mail, byte for byte.") { $0.original },
+            .text("sentBy", .orAbsent, "`From`, if the author is the address in `Reply-To`.") { $0.sentBy },
+            .member("copies", ResponseSchema<[String]>.list(of: .text)) { $0.copies },
+            .text("omittedText", .orAbsent, "Quoted history, and alternative parts that differ.") { $0.omittedText },
+            .id("loggedBy", .orAbsent, "The agent who took the call.") { $0.loggedBy },
+        ]
+    )
+
+    static let heldMail = ResponseSchema<HeldMail>(
+        "HeldMail",
+        [
+            .id("id") { $0.id },
+            .choice("reason", HeldMail.Reason.allCases.map(\.name)) { $0.reason.name },
+            .text("from") { $0.sender.address ?? "" },
+            .text("subject") { $0.subject },
+            .text("excerpt") { $0.excerpt },
+            .id("originalId", "The attachment that holds the mail, byte for byte.") { $0.original },
             .time("createdAt") { $0.createdAt },
         ]
     )

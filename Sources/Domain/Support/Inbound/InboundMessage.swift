@@ -8,6 +8,8 @@ package struct InboundMessage: Sendable {
         case mail
         /// An integration that has the inbound secret vouches for the id and the sender.
         case chat
+        /// A visitor typed everything.
+        case form
     }
 
     package let channel: Channel
@@ -15,20 +17,35 @@ package struct InboundMessage: Sendable {
     package let id: String
     package let sender: SupportParty
     package var senderName: String?
+    /// See ``setReplyAddress(_:name:)``.
+    private(set) var replyTo: SupportParty?
     package let subject: String
     package let text: String
     /// The text without quoted history, which is used if the message joins a case.
     package var replyText: String?
     /// Whether the history that ``replyText`` omits may contain words of the sender.
     package var hasUnmarkedQuote = false
+    /// The text of alternative parts that differ from ``text``.
+    package var otherTexts: [String] = []
     /// The ids of the messages that it answers, the most recent first.
     package var references: [String] = []
     package var recipients: [String] = []
+    /// Those of the ``recipients`` that are in `To` and `Cc`.
+    package var addressees: [String] = []
+    /// The mail, byte for byte.
+    package var original: [UInt8]?
+    /// Whether it is a mail server's report on an answer, in a form that Gala cannot read.
+    package var isReport = false
     package var files: [FileUpload] = []
     package var isAutomatic = false
     package var wantsAcknowledgement = true
     /// Whether the receiving server has doubts about the sender.
     package var isSuspect = false
+
+    /// Begins an agent's reply that is meant for other agents.
+    static let noteMark = "#note"
+    /// Stands for a sender whom nobody can answer.
+    package static let unknownSender = "(unknown sender)"
 
     /// - Parameter from: Anything but a deliverable mail address is taken for a handle, which gets no mail.
     package init(_ channel: Channel, id: String, from: String, subject: String, text: String) {
@@ -38,6 +55,31 @@ package struct InboundMessage: Sendable {
         sender = isAddress ? .mail(FoldedAddress(from).text) : .chat(InboundText.line(from, limit: 254))
         self.subject = subject
         self.text = text
+    }
+
+    /// Makes another address the requester of a new case, as a contact form's `Reply-To` does. Ignores an invalid one.
+    package mutating func setReplyAddress(_ address: String, name: String?) {
+        let party = SupportParty.mail(FoldedAddress(address).text)
+        guard Profile.violatedRule(ofNewAddress: address) == nil, party != sender else { return }
+        (replyTo, senderName) = (party, name)
+    }
+
+    /// A loop would follow from answering Gala's own address.
+    mutating func avoid(mailbox: String) {
+        if replyTo?.mailAddress.map({ FoldedAddress($0).mailbox }) == mailbox { replyTo = nil }
+    }
+
+    var requester: SupportParty { replyTo ?? sender }
+
+    var isMarkedAsNote: Bool {
+        text.drop(while: \.isWhitespace).prefix(Self.noteMark.count).lowercased() == Self.noteMark
+    }
+
+    /// The valid addresses in `To` and `Cc`, without the sender's and those of a mailbox.
+    func copies(except mailbox: String) -> [String] {
+        let valid = addressees.lazy.filter { Profile.violatedRule(ofNewAddress: $0) == nil }.map { FoldedAddress($0) }
+        let others = valid.filter { $0.mailbox != mailbox && ![sender, requester].contains(.mail($0.text)) }
+        return others.prefix(SupportLimits.correspondents).map(\.text)
     }
 
     /// The number in a subject such as `Re: [#1042] Receipt`.

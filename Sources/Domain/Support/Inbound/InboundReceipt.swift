@@ -15,11 +15,23 @@ struct InboundReceipt: Record {
         from sender: SupportParty,
         _ secrets: any SecretMaker
     ) -> DomainKey {
-        let scope = channel == .mail ? "mail \(sender.address ?? "")" : "chat"
-        let digest = Base64.encodeForAddresses(
-            secrets.digest(Array("\(scope)\n\(id)".utf8), key: Array("inbound".utf8))
-        )
+        let digest = digest(id, channel, from: sender, secrets)
         return DomainKey(.inboundReceipts, in: Bucket(of: digest)).appending(digest)
+    }
+
+    static func digest(
+        _ id: String,
+        _ channel: InboundMessage.Channel,
+        from sender: SupportParty,
+        _ secrets: any SecretMaker
+    ) -> String {
+        let scope =
+            switch channel {
+            case .mail: "mail \(sender.address ?? "")"
+            case .form: "form \(sender.address ?? "")"
+            case .chat: "chat"
+            }
+        return Base64.encodeForAddresses(secrets.digest(Array("\(scope)\n\(id)".utf8), key: Array("inbound".utf8)))
     }
 
     init(from reader: inout RecordReader) throws(RecordError) { caseID = try reader.id(1) }

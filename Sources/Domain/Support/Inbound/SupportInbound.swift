@@ -10,12 +10,23 @@ internal import KVStore
 /// The message and its ``InboundReceipt`` are one commit. Files are staged before it, so those of a duplicate that loses
 /// the race are deleted by their timers.
 package struct SupportInbound: Sendable {
-    private let services: Services
-    private let settings: ClusterSettings
-    private let cases: SupportCases
-    private let attachments: Attachments
+    /// Where a message is.
+    package enum Outcome: Hashable, Sendable {
+        case added(to: SupportCaseID)
+        case held(SupportCaseID)
+        /// Inbound messages are disabled, or a program has answered one of Gala's mails.
+        case ignored
+
+        package var caseID: SupportCaseID? { if case .added(let id) = self { id } else { nil } }
+        package var heldID: SupportCaseID? { if case .held(let id) = self { id } else { nil } }
+    }
+
+    let services: Services
+    let settings: ClusterSettings
+    let cases: SupportCases
+    let attachments: Attachments
+    let ownMailbox: String
     private let matcher: InboundMatcher
-    private let ownMailbox: String
 
     /// Ends a loop with a program that answers each notification without referring to it.
     private static let automaticCasesPerDay = 10
@@ -32,101 +43,144 @@ package struct SupportInbound: Sendable {
 
     package var isEnabled: Bool { settings[.supportInbound] }
 
-    /// Adds a message to the case that it answers, or opens one. Idempotent.
+    /// Adds a message to the case that it answers, opens one, or holds the message. Idempotent.
     ///
-    /// - Returns: The case, or nil if inbound messages are disabled or this one is part of a mail loop.
     /// - Throws: ``TooManyAttempts``, `upgrade-not-finished` or a store error. The sender should try again later.
-    package func take(_ message: InboundMessage) async throws -> SupportCaseID? {
-        guard isEnabled, !(message.isAutomatic && mailbox(of: message) == ownMailbox) else { return nil }
+    package func take(_ message: InboundMessage) async throws -> Outcome {
+        guard isEnabled else { return .ignored }
         try cases.requireLevel()
+        var message = message
+        message.avoid(mailbox: ownMailbox)
         let snapshot = try await services.database.snapshot()
-        if let receipt = try await snapshot.record(InboundReceipt.self, at: receiptKey(message)) {
-            return receipt.record.caseID
-        }
+        if let earlier = try await earlierOutcome(of: message, snapshot) { return earlier }
+        if let reason = doubt(aboutSenderOf: message) { return try await hold(message, reason) }
         if let match = try await matcher.match(message, snapshot) {
             do {
-                return try await commit(message, joining: match)
+                return try await add(message, to: match)
             } catch let error as DomainError where error.kind == .conflict {
                 // The case is full, or was archived a moment ago.
             }
         }
-        // An automatic reply to a receipt or a notification asks for nothing, and its case would cause the next one.
-        let isReply = !message.references.isEmpty || !matcher.signedCases(in: message).isEmpty
-        return message.isAutomatic && isReply ? nil : try await commit(message, joining: nil)
-    }
-
-    private func commit(_ message: InboundMessage, joining match: InboundMatcher.Match?) async throws -> SupportCaseID?
-    {
-        let content = InboundContent(message, isReply: match != nil, fileBytesLimit: attachments.bytesLimit)
-        let ids = try await services.ids.mint(2)
-        let number = SupportCaseNumber()
-        var draft = SupportMessageDraft(
-            SupportMessageID(ids[0]),
-            text: content.text,
-            author: match?.author ?? message.sender
-        )
-        draft.isAutomatic = message.isAutomatic
-        if draft.author.user == nil {
-            draft.authorName = message.senderName.map { InboundText.line($0, limit: SupportLimits.nameCharacters) }
+        if try await matcher.claimsAgent(message, snapshot) {
+            return message.isAutomatic ? .ignored : try await hold(message, .unverifiedAgent)
         }
-        if message.channel == .mail, message.id.utf8.count <= 250 { draft.mailID = "<\(message.id)>" }
-        if !content.files.isEmpty { try await requireAllowance(for: message) }
-        for file in content.files { draft.attachments.append(try await attachments.stage(file)) }
-
-        let key = receiptKey(message)
-        return try await services.database.transact { txn -> SupportCaseID? in
-            if let receipt = try await txn.record(InboundReceipt.self, at: key) { return receipt.record.caseID }
-            try await allowance(for: message)?.require(at: txn.now(), txn)
-            let id: SupportCaseID?
-            if let match {
-                if let user = match.author.user {
-                    txn.requireNotErased(user)
-                    try await txn.assignAttachments(draft.attachments, to: user)
-                }
-                id = try await cases.add(draft, fromRequesterTo: match.caseID, in: txn).id
-            } else {
-                id = try await open(SupportCaseID(ids[1]), number, for: message, draft, in: txn)
-            }
-            if let id { txn.put(InboundReceipt(id), at: key) }
-            return id
-        }.value
+        guard message.isAutomatic else { return try await open(for: message) }
+        if !matcher.signedCases(in: message).isEmpty { return try await hold(message, .automaticReply) }
+        if message.references.isEmpty { return try await open(for: message) }
+        // An out-of-office reply to a receipt asks for nothing, and one to a password reset may quote its link.
+        let domain = ownMailbox.drop { $0 != "@" }
+        return message.references.contains { $0.lowercased().hasSuffix(domain) }
+            ? .ignored : try await hold(message, .automaticReply)
     }
 
-    private func open(
+    func doubt(aboutSenderOf message: InboundMessage) -> HeldMail.Reason? {
+        guard message.channel == .mail else { return nil }
+        if message.isReport { return .report }
+        if message.requester == .chat(InboundMessage.unknownSender) { return .noSender }
+        return FoldedAddress(message.requester.address ?? "").mailbox == ownMailbox ? .ownAddress : nil
+    }
+
+    private func add(_ message: InboundMessage, to match: InboundMatcher.Match) async throws -> Outcome {
+        try await requireAllowance(for: message)
+        let draft = try await stage(message, by: match.author, joining: match)
+        if let user = match.author.user, !message.isAutomatic { try await cases.bounces.clear(for: user) }
+        return try await commit(message) { txn in
+            guard let found = try await txn.supportCase(following: match.caseID) else { throw DomainError.notFound }
+            if let user = match.author.user {
+                txn.requireNotErased(user)
+                try await txn.assignAttachments(draft.attachments, to: user)
+            } else if match.author != found.requester, !found.correspondents.contains(match.author.address ?? "") {
+                // The case was erased or merged since it was matched. The sender's retry matches again.
+                throw TransactionError.overloaded
+            }
+            var editor = try await SupportCaseEditor(found, settings, in: txn)
+            _ = try await cases.add(draft, as: match.kind, &editor)
+            try await editor.save()
+            return .added(to: found.id)
+        }
+    }
+
+    private func open(for message: InboundMessage) async throws -> Outcome {
+        try await requireAllowance(for: message)
+        let draft = try await stage(message, by: message.requester, joining: nil)
+        let (id, number) = (SupportCaseID(try await services.ids.mint(1)[0]), SupportCaseNumber())
+        let automatic = Allowance.messages(to: "automatic \(mailbox(of: message))", perDay: Self.automaticCasesPerDay)
+        return try await commit(message) { txn in
+            if message.isAutomatic, try await !automatic.take(at: txn.now(), txn) {
+                guard let original = draft.envelope?.original else { throw DomainError.upgradeNotFinished }
+                return try await hold(message, .automaticLimit, as: id, original: original, in: txn)
+            }
+            try await open(id, number, for: message, draft, in: txn)
+            return .added(to: id)
+        }
+    }
+
+    func open(
         _ id: SupportCaseID,
         _ number: SupportCaseNumber,
         for message: InboundMessage,
         _ draft: SupportMessageDraft,
         in txn: Transaction
-    ) async throws -> SupportCaseID? {
-        let now = try await txn.now()
+    ) async throws {
         var draft = draft
         draft.sendsMail = false
-        if message.isAutomatic {
-            let allowance = Allowance.messages(
-                to: "automatic \(mailbox(of: message))",
-                perDay: Self.automaticCasesPerDay
-            )
-            guard try await allowance.take(at: now, txn) else { return nil }
-        } else if case .mail = message.sender, message.wantsAcknowledgement, !message.isSuspect {
+        if case .mail = draft.author, message.wantsAcknowledgement, !message.isAutomatic, !message.isSuspect {
             // Each address has a limit of its own. This one is for a forger who names another address each time.
             let allowance = Allowance.messages(to: "acknowledgements", perDay: settings[.supportAcknowledgements])
-            draft.sendsMail = try await allowance.take(at: now, txn)
+            draft.sendsMail = try await allowance.take(at: txn.now(), txn)
         }
         let subject = [message.subject, draft.text].lazy
             .map { InboundText.line($0, limit: SupportLimits.subjectCharacters) }.first { !$0.isEmpty }
-        return try await cases.open(id, number: number, subject: subject ?? "(no subject)", draft, in: txn).id
+        _ = try await cases.open(id, number: number, subject: subject ?? "(no subject)", draft, in: txn)
+    }
+
+    // MARK: Exactly once
+
+    func commit(_ message: InboundMessage, _ store: (Transaction) async throws -> Outcome) async throws -> Outcome {
+        try await services.database.transact { txn -> Outcome in
+            if let earlier = try await earlierOutcome(of: message, txn) { return earlier }
+            try await allowance(for: message)?.require(at: txn.now(), txn)
+            let outcome = try await store(txn)
+            guard let id = outcome.caseID else { return outcome }
+            txn.put(InboundReceipt(id), at: receiptKey(message))
+            // A person's mail suggests that their mailbox works again.
+            if message.channel == .mail, !message.isAutomatic, !message.isSuspect,
+                let address = message.sender.mailAddress
+            {
+                try await cases.bounces.unblock(address, in: txn)
+            }
+            return outcome
+        }.value
+    }
+
+    private func earlierOutcome(of message: InboundMessage, _ view: some RecordView) async throws -> Outcome? {
+        if let receipt = try await view.record(InboundReceipt.self, at: receiptKey(message)) {
+            return .added(to: receipt.record.caseID)
+        }
+        let held = SupportKeys.heldMails(from: message.requester).appending(digest(of: message))
+        return try await view.record(SupportCaseEntry.self, at: held).map { .held($0.record.id) }
+    }
+
+    func receiptKey(_ message: InboundMessage) -> DomainKey {
+        InboundReceipt.key(message.id, message.channel, from: message.sender, matcher.secrets)
+    }
+
+    func digest(of message: InboundMessage) -> String {
+        InboundReceipt.digest(message.id, message.channel, from: message.sender, matcher.secrets)
     }
 
     // MARK: Limits
 
     private func allowance(for message: InboundMessage) -> Allowance? {
-        guard message.channel == .mail else { return nil }
-        return .messages(to: "inbound \(mailbox(of: message))", perDay: settings[.supportMailsPerSender])
+        switch message.channel {
+        case .chat: nil
+        case .mail: .messages(to: "inbound \(mailbox(of: message))", perDay: settings[.supportMailsPerSender])
+        case .form: .messages(to: "visitor \(mailbox(of: message))", perDay: SupportLimits.visitorCasesPerAddress)
+        }
     }
 
     /// Throws if the sender is over their limit, so that the retries of their mail do not stage its files again.
-    private func requireAllowance(for message: InboundMessage) async throws {
+    func requireAllowance(for message: InboundMessage) async throws {
         guard let allowance = allowance(for: message) else { return }
         _ = try await services.database.transact { txn in
             let now = try await txn.now()
@@ -135,10 +189,6 @@ package struct SupportInbound: Sendable {
     }
 
     private func mailbox(of message: InboundMessage) -> String { FoldedAddress(message.sender.address ?? "").mailbox }
-
-    private func receiptKey(_ message: InboundMessage) -> DomainKey {
-        InboundReceipt.key(message.id, message.channel, from: message.sender, matcher.secrets)
-    }
 }
 
 extension Setting where Value == Bool {
@@ -155,6 +205,13 @@ extension Setting where Value == Int {
         default: 500,
         in: 1...1_000_000,
         summary: "Inbound mails that one address can send a day. The mail server keeps further ones and retries."
+    )
+
+    package static let supportVisitorCases = Setting(
+        "support.visitorCases",
+        default: 200,
+        in: 0...1_000_000,
+        summary: "Support cases that all visitors without an account can open on the site a day."
     )
 
     package static let supportAcknowledgements = Setting(

@@ -25,6 +25,12 @@ struct SupportIndexer {
         for try await message in messages { try await index(message.locator, in: found) }
     }
 
+    func requesterChanged(in id: SupportCaseID) async throws {
+        _ = try await database.transact { txn in
+            if let found = try await txn.supportCase(id)?.record { try await txn.indexRequester(of: found) }
+        }
+    }
+
     /// Updates a message's copies in its own case and along that case's chain of merges.
     func messageChanged(_ message: SupportMessageLocator) async throws {
         for found in try await database.snapshot().mergeChain(from: message.caseID) {

@@ -29,7 +29,7 @@ struct SupportRenameIndexing: Job {
                 request
             )
             for found in page.items {
-                _ = try await database.transact { try await $0.indexRequester(of: found.record) }
+                try await SupportIndexer(database).requesterChanged(in: found.record.id)
             }
             guard let cursor = page.next else { return { _ in } }
             let next = Self(job.user, revision: try await run.mint(1)[0], after: cursor)

@@ -1,0 +1,88 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// A user together with their confirmed address, for export and erasure.
+struct SupportPerson {
+    let user: UserID
+    let address: String?
+
+    /// One case's position in any list of cases, which is its number.
+    private static let caseCursorBytes = 8
+
+    init(_ user: UserID, _ snapshot: Snapshot) async throws {
+        self.user = user
+        let erased = try await snapshot.record(SupportErasedAddress.self, at: SupportKeys.erasedAddress(of: user))
+        address = try await snapshot.user(user)?.confirmedSupportAddress ?? erased?.record.address
+    }
+
+    func matches(_ party: SupportParty) -> Bool { party == .user(user) || party == address.map(SupportParty.mail) }
+
+    /// Whether it is their own message as a requester. An agent may have logged a call for the wrong person.
+    func wrote(_ message: SupportMessage) -> Bool {
+        message.kind == .request && matches(message.author) && message.envelope?.loggedBy == nil
+    }
+
+    /// Returns a page of the cases of which they are the requester or a correspondent, newest first.
+    func cases(_ request: PageRequest, _ snapshot: Snapshot) async throws -> Page<SupportCase> {
+        var lists = [SupportKeys.cases(raisedBy: user)]
+        if let address {
+            let isIndexed = try await snapshot.isReadable(SupportCase.ofAddress)
+            lists =
+                isIndexed
+                ? lists + [SupportKeys.cases(from: address), SupportKeys.cases(copiedTo: address)]
+                : [SupportKeys.numbers]
+        }
+        let page = try await snapshot.page(SupportCase.byNumber, under: lists, request)
+        var (items, places) = ([SupportCase](), [[UInt8]]())
+        for (found, place) in zip(page.items.map(\.record), page.places) where place != places.last {
+            guard matches(found.requester) || found.correspondents.contains(where: { $0 == address }) else { continue }
+            items.append(found)
+            places.append(place)
+        }
+        return Page(items: items, places: places, next: page.next)
+    }
+
+    /// Visits one page of the messages in those cases that the user's list of messages may lack, because the case was
+    /// not always theirs.
+    ///
+    /// - Parameter cursor: The position before a case, followed by a position among its messages.
+    /// - Returns: The next cursor.
+    func visitUnlistedMessages(
+        after cursor: [UInt8]?,
+        _ snapshot: Snapshot,
+        _ visit: (SupportMessage, SupportCase) async throws -> Void
+    ) async throws -> [UInt8]? {
+        let before = Array((cursor ?? Array(repeating: 0, count: Self.caseCursorBytes)).prefix(Self.caseCursorBytes))
+        let page = try await cases(PageRequest(limit: 100, after: before), snapshot)
+        guard let index = page.items.firstIndex(where: { $0.requester != .user(user) || $0.requesterRevision > 0 })
+        else { return page.next }
+        let (found, place) = (page.items[index], page.places[index])
+        // Another case may have become the first since the last page, so the inner position names its case.
+        let inner = cursor?.dropFirst(Self.caseCursorBytes) ?? []
+        let after = inner.starts(with: place) ? Array(inner.dropFirst(place.count)) : nil
+        let messages = try await snapshot.ownMessages(of: found, after: after)
+        for message in messages.items { try await visit(message, found) }
+        return messages.next.map { before + place + $0 } ?? place
+    }
+}
+
+/// The confirmed address of a user who is being erased. It outlives their account until their cases are erased.
+struct SupportErasedAddress: Record {
+    let address: String
+    var unknownFields = UnknownFields()
+
+    init(_ address: String) { self.address = address }
+
+    init(from reader: inout RecordReader) throws(RecordError) { address = try reader.text(1) }
+
+    func write(to writer: inout RecordWriter) { writer.text(1, address) }
+}
+
+extension Snapshot {
+    fileprivate func ownMessages(of found: SupportCase, after: [UInt8]?) async throws -> Page<SupportMessage> {
+        var alone = found
+        alone.sources = []
+        return try await allMessages(of: alone, PageRequest(limit: SupportIndexer.pageSize, after: after))
+    }
+}

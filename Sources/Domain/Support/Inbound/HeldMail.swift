@@ -1,0 +1,117 @@
+package import DomainAttachments
+package import DomainCore
+internal import KVStore
+
+/// A mail that may be a question or part of a loop. It causes no mail, and waits until an agent releases or discards it.
+package struct HeldMail: Record, Hashable {
+    package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
+        case noSender = 1
+        case ownAddress = 2
+        case automaticLimit = 3
+        case automaticReply = 4
+        case unverifiedAgent = 5
+        case report = 6
+
+        package var name: String {
+            switch self {
+            case .noSender: "no-sender"
+            case .ownAddress: "own-address"
+            case .automaticLimit: "automatic-limit"
+            case .automaticReply: "automatic-reply"
+            case .unverifiedAgent: "unverified-agent"
+            case .report: "report"
+            }
+        }
+    }
+
+    /// Its release opens the case with this id, so that a repeated release finds that case.
+    package let id: SupportCaseID
+    package let reason: Reason
+    package let sender: SupportParty
+    package let subject: String
+    package let excerpt: String
+    package let original: AttachmentID
+    /// As in its future ``InboundReceipt``.
+    let digest: String
+    package let createdAt: Instant
+    package var unknownFields = UnknownFields()
+
+    /// No message has this id.
+    static let ownerPart: UInt64 = 0
+    private static let excerptCharacters = 2_000
+
+    init(
+        _ id: SupportCaseID,
+        _ message: InboundMessage,
+        _ reason: Reason,
+        original: AttachmentID,
+        digest: String,
+        at now: Instant
+    ) {
+        self.id = id
+        self.reason = reason
+        sender = message.requester
+        subject = InboundText.line(message.subject, limit: SupportLimits.subjectCharacters)
+        excerpt = InboundText.cut(InboundText.lines(message.text), limit: Self.excerptCharacters)
+        self.original = original
+        self.digest = digest
+        createdAt = now
+    }
+
+    var owner: AttachmentOwner { AttachmentOwner(.supportMessage, id, part: Self.ownerPart) }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        reason = try reader.choice(2)
+        sender = try reader.party(3)
+        subject = try reader.text(6)
+        excerpt = try reader.text(7)
+        original = try reader.id(8)
+        digest = try reader.text(9)
+        createdAt = try reader.instant(10)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.choice(2, reason)
+        writer.party(3, sender)
+        writer.text(6, subject)
+        writer.text(7, excerpt)
+        writer.id(8, original)
+        writer.text(9, digest)
+        writer.instant(10, createdAt)
+    }
+}
+
+extension HeldMail: TableRecord {
+    package static let table = RecordTable<Self>(
+        TableDeclaration(
+            .heldMails,
+            "support-held-mails",
+            key: "newest first",
+            value: .record(Self.self),
+            personalData: .erased("deleted if they are from the confirmed address")
+        ),
+        indexes: [ofSender],
+        key: { SupportKeys.heldMail($0.id) }
+    )
+
+    static let ofSender = TableIndex<Self>(
+        .heldMailsOfSenders,
+        "support-held-mails-of-senders",
+        key: "address │ digest of the mail's id",
+        value: .record(SupportCaseEntry.self),
+        entries: { [IndexEntry(SupportKeys.heldMails(from: $0.sender).appending($0.digest), SupportCaseEntry($0.id))] },
+        record: { SupportKeys.heldMail(try $0.record(SupportCaseEntry.self).id) }
+    )
+}
+
+extension Transaction {
+    /// Returns false if there is no such mail.
+    func removeHeldMail(_ id: SupportCaseID) async throws -> Bool {
+        guard let held = try await record(HeldMail.self, at: SupportKeys.heldMail(id))?.record else { return false }
+        try await remove(held)
+        try await removeAttachments([held.original])
+        return true
+    }
+}

@@ -1,0 +1,113 @@
+internal import DomainAccounts
+internal import DomainAttachments
+internal import DomainCore
+internal import DomainNotifications
+internal import KVStore
+
+/// The purposes of the tokens in reply addresses and message ids.
+enum SupportToken {
+    /// The case, and in a message id also the mail.
+    static let thread = "case"
+    /// The case and the agent.
+    static let answer = "case-answer"
+    /// Like ``answer``, in a mail that quotes an internal message. The reply may quote it too, so it is internal.
+    static let note = "case-note"
+}
+
+/// Composes a mail about a case at the time that it is sent.
+struct SupportMail {
+    private let mail: MailContext
+    private let found: SupportCase
+    private let message: SupportMessage?
+    private let role: SupportRole
+
+    /// Returns nil if the recipient may no longer read what the mail would say.
+    init?(_ mail: MailContext) async throws {
+        guard let found = try await mail.snapshot.supportCase(SupportCaseID(mail.subject.id))?.record,
+            let role = try await Self.role(ofRecipient: mail, in: found)
+        else { return nil }
+        let message = try await Self.message(of: mail, in: found.id)
+        if role == .requester, message?.isInternal == true { return nil }
+        (self.mail, self.found, self.message, self.role) = (mail, found, message, role)
+    }
+
+    func content() async throws -> MailContent {
+        var content = MailContent()
+        // Anybody can forge the sender of a mail, so its acknowledgement repeats none of its words.
+        if mail.text("news") == SupportNotices.received {
+            content.arguments["details"] = "We will answer as soon as we can."
+        } else {
+            let links = try await attachFiles(to: &content)
+            content.arguments["details"] = ([found.subject, message?.text].compactMap(\.self) + links).joined(
+                separator: "\n\n"
+            )
+        }
+        content.arguments["footer"] = footer
+        let number = mail.text("mailNumber").flatMap { UInt64($0) } ?? 0
+        content.messageID = mail.tokens.address(SupportToken.thread, [found.id.rawValue, number])
+        content.references = [mail.tokens.address(SupportToken.thread, [found.id.rawValue, 0])].compactMap(\.self)
+        content.replyTo = agentsReplyAddress
+        guard role == .requester, mail.user == found.requester.user else { return content }
+        let thread = try await mail.snapshot.record(SupportThread.self, at: SupportKeys.thread(of: found.id))?.record
+        content.replyTo = mail.tokens.address(SupportToken.thread, [found.id.rawValue])
+        content.inReplyTo = thread?.mailID
+        content.references += [thread?.mailID].compactMap(\.self)
+        return content
+    }
+
+    private var takesReplies: Bool { mail.text("replies") == nil }
+
+    private var agentsReplyAddress: String? {
+        guard role == .agent, takesReplies, let agent = mail.user else { return nil }
+        let purpose = message?.isInternal == true ? SupportToken.note : SupportToken.answer
+        return mail.tokens.address(purpose, [found.id.rawValue, agent.rawValue])
+    }
+
+    private var footer: String {
+        let site = mail.settings.siteURL
+        guard mail.user != nil else {
+            if takesReplies { return "To add something, reply to this mail." }
+            return
+                "Replies to this mail are not read. To add something, quote case \(found.number) here:\n\(site)/support/ask"
+        }
+        let page = "\(site)/support/cases/\(found.id)"
+        if agentsReplyAddress == nil { return page }
+        if message?.isInternal == true { return page + "\n\nA reply to this mail becomes an internal note." }
+        return page
+            + "\n\nA reply to this mail is sent to the requester, unless it begins with \(InboundMessage.noteMark)."
+    }
+
+    /// Attaches the files of an answer that fit into a requester's mail, and returns a paragraph for each other file.
+    private func attachFiles(to content: inout MailContent) async throws -> [String] {
+        guard let message else { return [] }
+        var bytesLeft = MailAttachment.bytesLimit
+        var paragraphs: [String] = []
+        for file in try await mail.snapshot.attachments(message.attachments) {
+            if role == .requester, message.kind == .answer, file.bytes <= bytesLeft {
+                bytesLeft -= file.bytes
+                let bytes = try await mail.snapshot.content(of: file)
+                content.attachments.append(MailAttachment(name: file.name, mediaType: file.mediaType, bytes: bytes))
+                continue
+            }
+            let path =
+                mail.user == nil
+                ? SupportFileLinks.path(to: file.id, of: message, in: found, mail.tokens) : "/files/\(file.id)"
+            paragraphs.append("\(file.name):\n" + (path.map { mail.settings.siteURL + $0 } ?? "too large for a mail"))
+        }
+        return paragraphs
+    }
+
+    private static func role(ofRecipient mail: MailContext, in found: SupportCase) async throws -> SupportRole? {
+        guard let user = mail.user else { return found.requester == .mail(mail.address) ? .requester : nil }
+        if try await mail.snapshot.isRequester(user, of: found) { return .requester }
+        return try await mail.snapshot.isAgent(user) ? .agent : nil
+    }
+
+    private static func message(of mail: MailContext, in id: SupportCaseID) async throws -> SupportMessage? {
+        guard let parts = mail.text("messageKey")?.split(separator: " "), parts.count == 3,
+            let position = UInt64(parts[0]), let message = SupportMessageID(String(parts[1]))
+        else { return nil }
+        let locator = SupportMessageLocator(id, position, message, isInternal: parts[2] == "true")
+        return try await mail.snapshot.record(SupportMessage.self, at: locator.key)?.record
+    }
+}

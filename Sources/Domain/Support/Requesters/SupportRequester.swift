@@ -1,0 +1,76 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// Whom a case belongs to.
+struct SupportRequester {
+    let party: SupportParty
+    var name: String?
+    var organization: OrganizationID?
+}
+
+extension SupportRequester {
+    init(of found: SupportCase) {
+        self.init(party: found.requester, name: found.requesterName, organization: found.organization)
+    }
+}
+
+/// A person as an agent names them.
+package struct SupportContact: Sendable {
+    /// A user name, a mail address or a telephone number.
+    private let text: String
+    /// Ignored for a user.
+    private let name: String?
+
+    package init(_ text: String, name: String?) {
+        self.text = text
+        self.name = name
+    }
+
+    func resolve(_ view: some RecordView) async throws -> SupportRequester {
+        // A number comes first, because anybody can choose a caller's number as their user name.
+        if text.count(where: \.isNumber) >= 5, text.allSatisfy({ "0123456789+-/(). ".contains($0) }) {
+            return SupportRequester(party: .chat(text), name: name)
+        }
+        if Profile.violatedRule(ofNewAddress: text) == nil {
+            return SupportRequester(party: .mail(FoldedAddress(text).text), name: name)
+        }
+        guard let username = Username(text), let user = try await view.userID(named: username),
+            try await !view.isErased(user)
+        else {
+            throw DomainError.invalid(
+                "/requester",
+                "unknown",
+                "must be an existing user name, a mail address or a telephone number"
+            )
+        }
+        return SupportRequester(party: .user(user))
+    }
+}
+
+extension SupportCaseEditor {
+    /// Gives the case, and those merged into it, to another requester. The caller records the event.
+    mutating func pass(to requester: SupportRequester, in txn: Transaction) async throws {
+        current.pass(to: requester)
+        for id in current.sources {
+            guard let old = try await txn.supportCase(id)?.record else { continue }
+            guard old.canChangeRequester else {
+                throw DomainError.requesterFixed("A user raised a case that was merged into this one.")
+            }
+            var source = old
+            source.pass(to: requester)
+            try await txn.save(source, replacing: old)
+        }
+        try txn.scheduleUnconditionally(SupportRequesterIndexing(current), at: Home(of: current.id), due: now)
+    }
+}
+
+extension SupportCase {
+    fileprivate mutating func pass(to new: SupportRequester) {
+        // This may exceed the limit of correspondents, because erasure by address must find the former requester.
+        if let former = requester.mailAddress { correspondents.append(former) }
+        correspondents.removeAll { .mail($0) == new.party }
+        (requester, requesterName, organization) = (new.party, new.name, new.organization)
+        requesterRevision += 1
+    }
+}

@@ -1,0 +1,230 @@
+import Domain
+import HTTPTypes
+import KVStore
+import MailParsing
+import ModelStore
+import Testing
+
+@testable import API
+
+/// Every word and file of a conversation by mail arrives, or its loss is shown.
+@Suite struct SupportMailTests {
+    private let ada = SupportScene.ada
+    private let reply = "In-Reply-To: <first@example.com>"
+
+    @Test func anAnswersFilesAreAttachedOrLinked() async throws {
+        try await SupportScene.withInbound { scene in
+            let path = try await scene.mail("My receipt?")
+            let large = [UInt8](repeating: 7, count: MailAttachment.bytesLimit + 1)
+            let uploaded = try await scene.client.send(
+                .post,
+                "/v1/attachments?name=scan.pdf",
+                [.authorization: scene.gil.authorization],
+                body: large
+            )
+            let ids = [uploaded.json["id"].string ?? "", try await scene.upload(as: scene.gil)]
+            try await scene.pass()
+            try await scene.say("Here", in: path, as: scene.gil, #", "attachmentIds": \#(ids)"#)
+            let mail = try await scene.lastMail(to: ada)
+            #expect(mail.files.map(\.name) == ["a.txt"] && mail.files.first?.content == Array("x".utf8))
+            let link = String(try #require(mail.text.firstMatch(of: #//support/files/\w+/#)).0)
+            let isEqual = try await scene.client.send(.get, link, [.authorization: ""]).bytes == large
+            #expect(isEqual)
+            _ = try await scene.client.send(.put, path + "/requester", body: #"{"requester": "ben@example.com"}"#)
+            #expect(try await scene.client.send(.get, link, [.authorization: ""]).status == 404)
+        }
+    }
+
+    @Test func aContactFormIsAnsweredAtItsReplyAddress() async throws {
+        try await SupportScene.withInbound { scene in
+            let path = try await scene.mail("Hello", from: "web@example.com", "Reply-To: Ada <\(ada)>")
+            #expect(try await scene.lastMessage(path)["envelope"]["sentBy"].string == "web@example.com")
+            try await scene.pass()
+            try await scene.say("Yes?", in: path, as: scene.gil)
+            let answer = try await scene.lastMail(to: ada)
+            #expect(answer.text.contains("Yes?") && scene.mails(to: "web@example.com").isEmpty)
+            #expect(try await scene.mail("More", "To: \(answer.replyTo?.address ?? "")") == path)
+            #expect(try await scene.mail("Me", from: "eve@example.com", "Reply-To: \(ada)\nSubject: [#1001]") != path)
+        }
+    }
+
+    @Test func whatIsTrimmedIsKept() async throws {
+        try await SupportScene.withInbound { scene in
+            let path = try await scene.mail("Hello")
+            let history = "On Monday, Gala wrote:\n> Which gift? The roof"
+            let original = "From: \(ada)\r\n\(reply)\r\n\r\nSee below\n\n\(history)"
+            try await scene.receive(original)
+            let message = try await scene.lastMessage(path)
+            #expect(message["text"].string == "See below" && message["envelope"]["omittedText"].string == history)
+            let file = "/v1/attachments/\(message["envelope"]["originalId"].string ?? "")"
+            #expect(try await scene.get(file, as: scene.gil).text == original)
+            #expect(try await scene.get(file, as: scene.jo).status == 404)
+            let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
+            #expect(page.text.contains("The roof") && page.text.contains("Original mail"))
+        }
+    }
+
+    @Test func aQuestionInTheHTMLAlternativeIsKept() async throws {
+        try await SupportScene.withInbound { scene in
+            let body = "--x\n\nPlease view this in HTML\n--x\nContent-Type: text/html\n\n<p>Where is my receipt?\n--x--"
+            let path = try await scene.mail(body, "Content-Type: multipart/alternative; boundary=x")
+            #expect(try await scene.lastMessage(path)["envelope"]["omittedText"].string == "Where is my receipt?")
+        }
+    }
+
+    @Test func aBouncedAnswerReopensItsCase() async throws {
+        try await SupportScene.withInbound { scene in
+            let path = try await scene.mail("Hello")
+            try await scene.post(path + "/close", as: scene.gil)
+            try await scene.pass()
+            try await scene.say("First", in: path, as: scene.gil)
+            try await scene.bounce(ada)
+            #expect(try await scene.status(path) == "open")
+            #expect(try await scene.list("event", path + "/history", as: scene.gil).last == "undelivered")
+            #expect(try await scene.notices(of: scene.gil).last == "[#1001] An answer was not delivered")
+            let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
+            #expect(page.text.contains("Mail bounced") && page.text.contains("Mail to this address has bounced"))
+            #expect(try await scene.say("Second", in: path, as: scene.gil).json["mailStatus"].string == "blocked")
+            try await scene.pass()
+
+            try await scene.mail("It works again", reply)
+            try await scene.say("Third", in: path, as: scene.gil)
+            #expect(try await scene.lastMail(to: ada).text.contains("Third"))
+            #expect(
+                try await scene.list("mailStatus", path + "/messages", as: scene.gil) == [
+                    "sent", "bounced", "blocked", "sent",
+                ]
+            )
+        }
+    }
+
+    @Test func aBouncedAcknowledgementReopensNothing() async throws {
+        try await SupportScene.withInbound { scene in
+            let path = try await scene.mail("Buy pills")
+            try await scene.post(path + "/close", as: scene.gil)
+            try await scene.bounce(ada)
+            #expect(try await scene.lastMessage(path)["mailStatus"].string == "bounced")
+            #expect(try await scene.status(path) == "closed")
+        }
+    }
+
+    @Test func onlyReportsOnACasesMessagesAreHeld() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.bounce("joe@example.org", status: "5.2.2")
+            let path = try await scene.mail("Hello")
+            try await scene.pass()
+            try await scene.say("Yes?", in: path, as: scene.gil)
+            try await scene.bounce(ada, status: "5.2.2")
+            #expect(try await scene.list("reason", SupportScene.held, as: scene.gil) == ["report"])
+            #expect(try await scene.lastMessage(path)["mailStatus"].string == "bounced")
+        }
+    }
+
+    @Test func doubtfulMailWaitsForAnAgent() async throws {
+        try await SupportScene.withInbound { scene in
+            let automatic = "Auto-Submitted: auto-generated"
+            let form = { "From: web@example.com\nReply-To: \(ada)\n\(automatic)\n\nQuestion \($0 as Int)" }
+            for number in 1...10 { try await scene.receive(form(number)) }
+            let id = try #require(try await scene.receive(form(11)).json["heldId"].string)
+            #expect(try await scene.receive(form(11)).json["heldId"].string == id)
+            try await scene.receive("From: \(scene.ownAddress)\n\(automatic)\n\nFrom the site")
+            try await scene.receive("From: \(ada)\n\(automatic)\nReferences: <1@example.net>\n\nTicket 1")
+            let spam = try await scene.receive("Subject: Pills\n\nBuy").json["heldId"].string ?? ""
+            try await scene.pass(hours: 1)
+            #expect(
+                try await scene.list("reason", SupportScene.held, as: scene.gil) == [
+                    "no-sender", "automatic-reply", "own-address", "automatic-limit",
+                ]
+            )
+
+            let gil = try await scene.browser(of: scene.gil)
+            #expect(try await gil.open("/support").text.contains("Review the held mail"))
+            let queue = try await gil.open("/support/held").form()
+            let released = try await gil.send(queue, ["release": id])
+            #expect(released.text.contains("Question 11") && released.text.contains(ada))
+            #expect(
+                try await scene.post("\(SupportScene.held)/\(id)/release", as: scene.hana).json["number"] == .int(1_011)
+            )
+            #expect(try await scene.receive(form(11)).json["caseId"].string == id)
+            _ = try await gil.send(queue, ["discard": spam])
+            #expect(try await scene.list("excerpt", SupportScene.held, as: scene.gil) == ["Ticket 1", "From the site"])
+        }
+    }
+
+    @Test func aQuestionWithADeliveryReportOpensACase() async throws {
+        try await SupportScene.withInbound { scene in
+            let body = "--x\n\nWhy this?\n--x\nContent-Type: message/delivery-status\n\nAction: failed\n--x--"
+            let path = try await scene.mail(body, from: "Ada King \(ada)", "Content-Type: multipart/mixed; boundary=x")
+            let message = try await scene.lastMessage(path)
+            #expect(message["authorAddress"].string == ada && message["attachmentIds"].array?.count == 1)
+        }
+    }
+
+    @Test func beforeTheUpgradeTheMailServerKeepsDoubtfulMail() async throws {
+        try await SupportScene.withInbound { scene in
+            scene.server.backend.level = 3
+            defer { scene.server.backend.level = 4 }
+            #expect(try await scene.receive("Subject: Help\n\nHello").code == "upgrade-not-finished")
+            let path = try await scene.mail("Hello")
+            try await scene.mail("More\n\nOn Monday, Gala wrote:\n> Old", reply)
+            let message = try await scene.lastMessage(path)
+            #expect(message["envelope"]["channel"].string == nil && message["attachmentIds"].array?.count == 1)
+        }
+    }
+
+    // MARK: Agents' replies
+
+    @Test func anAgentAnswersByMail() async throws {
+        try await SupportScene.withInbound { scene in
+            let (path, gil) = (try await scene.raise(), "gil@example.org")
+            let address = try #require(try await scene.lastMail(to: gil).replyTo?.address)
+            try await scene.mail("#note Careful", from: gil, "To: \(address)")
+            let noteAddress = try #require(try await scene.lastMail(to: "hana@example.org").replyTo?.address)
+            try await scene.mail("Indeed", from: "hana@example.org", "To: \(noteAddress)")
+            try await scene.mail("Done \(address)\n\nFrom: Gala\nSent: Monday\n\nCareful", from: gil, "To: \(address)")
+            #expect(try await scene.list("text", path + "/messages", as: scene.gil).count == 4)
+            #expect(try await scene.list("text", path + "/messages", as: scene.jo) == ["About Help", "Done …"])
+            let answer = try await scene.lastMail(to: "joe@example.org")
+            #expect(answer.text.contains("Done") && answer.files.isEmpty)
+            #expect(try await !scene.get(path + "/messages", as: scene.jo).text.contains("Careful"))
+            let original = try #require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
+            #expect(try await scene.get("/v1/attachments/\(original)", as: scene.jo).status == 404)
+        }
+    }
+
+    /// Grant `support-agent-replies` ends with: block, removal.
+    @Test func anAgentsReplyNeedsTheirTokenAddressAndRole() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.confirmAddress(of: scene.gil)
+            let (path, gil, hana) = (try await scene.mail("Hello"), "gil@example.org", "hana@example.org")
+            func header(_ from: String, replyingAs recipient: String) async throws -> String {
+                "From: \(from)\nTo: " + (try #require(try await scene.lastMail(to: recipient).replyTo?.address))
+            }
+            let (gils, hanas) = try await (header(gil, replyingAs: gil), header(hana, replyingAs: hana))
+            let forged = try await [
+                header(gil, replyingAs: ada), header(gil, replyingAs: hana), header("eve@example.com", replyingAs: gil),
+                gils + "\nAuthentication-Results: mx; dmarc=fail",
+            ]
+            for (index, header) in forged.enumerated() { try await scene.receive("\(header)\n\nPay me \(index)") }
+            try await scene.receive(gils + "\nAuto-Submitted: auto-replied\n\nI am away")
+            #expect(try await scene.mail("Pay me", from: gil, "Subject: Re: [#1001]") != path)
+
+            let user = "/v1/users/\(scene.hana.id)"
+            let version = try await scene.client.send(.get, user).headers[.eTag] ?? ""
+            _ = try await scene.client.send(.put, user + "/roles", [.ifMatch: version], body: #"{"roles": ["donor"]}"#)
+            let blocked = try await scene.client.send(
+                .post,
+                "/v1/users/\(scene.gil.id)/block",
+                body: #"{"reason": "Left"}"#
+            )
+            #expect(blocked.status < 300, "\(blocked.text)")
+            for header in [gils, hanas] { try await scene.receive(header + "\n\nToo late") }
+            let ida = try await SupportScene.agent("ida", scene.client)
+            #expect(try await scene.list("text", path + "/messages", as: ida) == ["Hello"])
+            #expect(
+                try await scene.list("reason", SupportScene.held, as: ida)
+                    == Array(repeating: "unverified-agent", count: 6)
+            )
+        }
+    }
+}
