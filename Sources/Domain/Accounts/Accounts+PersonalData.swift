@@ -2,7 +2,8 @@ package import DomainCore
 package import KVStore
 
 extension AccountsCapability: PersonalDataProvider {
-    package static let personalData: [PersonalDataPart] = account + addressesAndSecondFactor + organizations
+    package static let personalData: [PersonalDataPart] =
+        account + addressesAndSecondFactor + organizations + PrivateProfiles.personalData
 
     private static let account: [PersonalDataPart] = [
         .export("profile", at: DomainKey.user) { (user: User) in
@@ -103,13 +104,6 @@ extension Transaction {
 extension Accounts {
     /// The placeholder for an erased user.
     package static let erasedName = "Deleted account"
-
-    /// Returns the name of a user whom a record refers to, and who may have been erased since.
-    package func displayName(of id: UserID) async throws -> String {
-        let snapshot = try await services.database.snapshot()
-        if let user = try await snapshot.record(User.self, at: .user(id)) { return user.record.profile.name }
-        return try await snapshot.isErased(id) ? Self.erasedName : "Operator"
-    }
 
     /// Deletes a user's record, credentials and sessions, and releases their user name.
     ///

@@ -2,6 +2,12 @@ package import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
 internal import DomainPositions
+internal import KVStore
+
+extension FeatureLevel {
+    /// Reassigned and corrected orders, cash guarantors, further rounds of offers, managers' alerts and hidden services.
+    static let managedOrders: FeatureLevel = 4
+}
 
 /// Associates who come to a person or an event.
 ///
@@ -15,7 +21,8 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
         let notifier = Notifier(settings: registry[NotificationSettings.self])
         let facts = OrderFact.handler(notifier, registry[OrderWebhookEncoder.self], ids: registry.services.ids)
         let orders = Orders(context, positions: registry[Positions.self])
-        registry.add(orders, jobHandlers: [Order.timerHandler(context), facts])
+        let timers = Order.timerHandler(context, orders.positions)
+        registry.add(orders, jobHandlers: [timers, facts, ManagerAlert.handler(notifier)])
         registry.add(OrderFeedbacks(context: context))
         registry.add(SocialPosts(services: registry.services))
         BillingPart.register(in: &registry)
@@ -23,6 +30,8 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
     }
 
     package static let tables = MatchingPart.tables + Orders.tables + OrderFeedbacks.tables + BillingPart.tables
+
+    package static let backfillScans = [EarlierOrders.scan]
 
     package static func verificationRules() -> [any VerificationRule] {
         MatchingPart.verificationRules() + [OrderRule(), FeedbackRule()] + BillingPart.verificationRules()
@@ -35,10 +44,24 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
 
     package static let settings: [any AnySetting] = MatchingPart.settings + BillingPart.settings
 
-    package static let templates = MatchingPart.templates + OrderNotices.all + BillingPart.templates
+    package static let templates =
+        MatchingPart.templates + OrderNotices.all + ManagerNotices.all + BillingPart.templates
 
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
-        mail.subject.type == "order" ? OrderNotices.mailContent(for: mail) : MailContent()
+        var content = MailContent()
+        content.arguments["link"] = page(of: mail.subject).map { mail.settings.siteURL + $0 }
+        return content
+    }
+
+    /// Returns the path of the page that a notification is about, or nil if it is not one of this capability.
+    package static func page(of subject: NoticeSubject) -> String? {
+        switch subject.type {
+        case "order": "/orders/\(subject.id)"
+        case "dispatch-request": "/helpers/requests/\(subject.id)"
+        case "dispatch-services": "/dispatch/\(subject.id)/services"
+        case "offer", "engagement": "/associate"
+        default: nil
+        }
     }
 
     package static let personalData = Orders.personalData + MatchingPart.personalData + BillingPart.personalData

@@ -97,7 +97,8 @@ struct DebtCommands: AsyncParsableCommand {
                     $0.userId == user && $0.eventId == event && $0.currency == (currency?.uppercased() ?? $0.currency)
                 }
                 guard let debt = debts.first else { return "\(debtor) has no such debt; nothing was booked" }
-                guard debts.count == 1 else {
+                // A user can owe in their wallet and as an associate. The wallet is listed, and settled, first.
+                guard debts.allSatisfy({ $0.currency == debt.currency }) else {
                     throw Failure.usage("\(debtor) owes in several currencies; add --currency")
                 }
                 let order = Order(

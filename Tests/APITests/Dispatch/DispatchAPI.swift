@@ -90,6 +90,15 @@ struct DispatchAPI: Sendable {
         return try await list("kind", "/v1/notifications", as: user).filter { $0.hasPrefix("order-") }.reversed()
     }
 
+    /// Runs the jobs, and returns the templates of the alerts that a manager has got, oldest first.
+    func alerts(of user: TestUser) async throws -> [String] {
+        try await pass()
+        return try await list("kind", "/v1/notifications", as: user).filter { $0.hasPrefix("dispatch-") }.reversed()
+    }
+
+    /// Returns the status of one of Rita's requests or orders.
+    func status(of path: String) async throws -> String? { try await get(path, as: rita).json["status"].string }
+
     // MARK: Associates
 
     /// Puts a user so far north of the place of requests.
@@ -151,12 +160,15 @@ struct DispatchAPI: Sendable {
         return (request, "/v1/orders/" + (try #require(answer.json["id"].string, "\(answer.text)")))
     }
 
+    func start(_ order: String) async throws {
+        try await post(order + "/arrive", as: alan, "{}")
+        try #require(try await post(order + "/start", as: alan, code(of: order)).status == 200)
+    }
+
     /// Returns the path of an order on which Alan has worked for so many minutes, and which is now to be paid.
     func finishedOrder(_ service: String, minutes: Int = 10, _ members: String = "") async throws -> String {
         let path = try await order(service, members).order
-        let code = try #require(try await get(path, as: rita).json["code"].string)
-        try await post(path + "/arrive", as: alan, "{}")
-        try await post(path + "/start", as: alan, #"{"code": "\#(code)"}"#)
+        try await start(path)
         // The model's clock also advances a little with every call.
         try await pass(seconds: minutes * 60 - 30)
         let stopped = try await post(path + "/stop", as: alan)

@@ -40,7 +40,7 @@ extension DispatchAPI {
             }
             #expect(try await api.client.send(.get, order).status == 404)
 
-            let refused = [(api.rita, "arrive"), (api.rita, "cancel"), (api.mia, "arrive"), (api.mia, "stop")]
+            let refused = [(api.rita, "arrive"), (api.rita, "cancel"), (api.mia, "arrive"), (api.alan, "reassign")]
             for (user, step) in refused { #expect(try await api.post("\(order)/\(step)", as: user).status == 403) }
             #expect(try await api.post(order + "/waive", as: api.alan, #"{"reason": "Mine"}"#).status == 403)
             #expect(try await api.get(order + "/feed", as: api.mia).status == 403)
@@ -201,6 +201,7 @@ extension DispatchAPI {
             let export = try await api.get("/v1/users/me/export", as: api.rita).json
             #expect(export["orders"].array?.first?["address"].string == "Zebra Street")
             #expect(export["orderFeedback"].array?.map { $0["comment"].string } == ["Zebra says"])
+            #expect(export["orderFeedbackReceived"].array?.map { $0["comment"].string } == ["Okapi"])
             #expect(
                 try await api.get("/v1/users/me/export", as: api.alan).json["orders"].array?.first?["note"] == .null
             )

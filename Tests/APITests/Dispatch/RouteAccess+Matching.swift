@@ -8,7 +8,8 @@ import Testing
 extension RouteAccess.Part {
     static let matching = Self(
         table: [
-            "GET /v1/services": .ownData,
+            "GET /v1/services": .ownData, "GET /v1/dispatch/services": .admins,
+            "POST /v1/services/:service/hide": .admins, "POST /v1/services/:service/show": .admins,
             "GET /v1/organizations/:id/services": .everybody, "GET /v1/organizations/:id/services/:service": .everybody,
             "POST /v1/organizations/:id/services": .users(foreign: 404),
             "PATCH /v1/organizations/:id/services/:service": .users(foreign: 404),

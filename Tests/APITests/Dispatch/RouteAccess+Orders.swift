@@ -11,6 +11,9 @@ extension RouteAccess.Part {
             "POST /v1/orders/:order/stop": .users(foreign: 404), "POST /v1/orders/:order/cancel": .users(foreign: 404),
             "POST /v1/orders/:order/no-show": .users(foreign: 404),
             "POST /v1/orders/:order/waive": .users(foreign: 404),
+            "POST /v1/orders/:order/reassign": .users(foreign: 404),
+            "POST /v1/orders/:order/correct": .users(foreign: 404),
+            "GET /v1/users/:id/unpaid-orders": .admins,
             "GET /v1/orders/:order/feedback": .users(foreign: 404),
             "POST /v1/orders/:order/feedback": .users(foreign: 404),
             // Its signature identifies the sender.
@@ -20,6 +23,7 @@ extension RouteAccess.Part {
         bodies: [
             "POST /v1/orders/:order/arrive": #"{"code": "0000"}"#, "POST /v1/orders/:order/start": #"{"code": "0000"}"#,
             "POST /v1/orders/:order/waive": #"{"reason": "Mine now"}"#,
+            "POST /v1/orders/:order/correct": #"{"price": 0, "reason": "Mine now"}"#,
             "POST /v1/orders/:order/feedback": #"{"rating": 1}"#,
         ]
     ) { user, client, ids in

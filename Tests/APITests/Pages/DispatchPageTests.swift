@@ -179,6 +179,59 @@ extension Browser.Window {
         }
     }
 
+    @Test func aManagerStopsLowersAndReassigns() async throws {
+        try await DispatchAPI.run { api in
+            let (service, mia) = (try await api.service(), try await api.browser("mia"))
+            #expect(try await mia.open(api.scene).address == api.scene + "/services")
+            let order = try await api.order(service).order
+            let page = String(order.dropFirst(3))
+            try await api.start(order)
+            try await api.pass(seconds: 570)
+            try await mia.take("stop", on: page).shows("To pay $15.00", "$2.25 of commission")
+            try await mia.take("correct", on: page, ["price": "16", "why": "Slow"]).shows("a lower price")
+            try await mia.take("correct", on: page, ["minutes": "11", "why": "Slow"]).shows("from 0 to 10")
+            try await mia.take("correct", on: page, ["minutes": "4", "why": "Slow"]).shows("To pay $12.00", "Slow")
+            try await mia.take("correct", on: page, ["price": "0", "why": "Slow"]).shows("nothing to pay")
+
+            let second = String(try await api.order(service).order.dropFirst(3))
+            let bea = try await api.client.user("bea")
+            try await api.engage(bea)
+            try await mia.open(second).shows("Name of bea")
+            try await mia.take("reassign", on: second, ["associateId": bea.id]).shows("is not coming")
+            #expect(try await api.me(bea)["offer"] != .null)
+        }
+    }
+
+    @Test func aPriceThatHasChangedIsShownBeforeItBinds() async throws {
+        try await DispatchAPI.run { api in
+            let (service, rita) = (try await api.service(), try await api.browser("rita"))
+            let form = try await rita.open("/helpers/services/\(service)?place=47,8").form()
+            let path = "\(api.organization)/services/\(service)"
+            let version = try await api.get(path, as: api.mia).headers[.eTag]
+            try await api.pass(seconds: 1)
+            _ = try await api.client.send(.patch, path, as: api.mia, ifMatch: version, body: #"{"baseFee": 90000}"#)
+            let warned = try await rita.send(form)
+            warned.shows("has changed meanwhile", "$930.00")
+            try await rita.send(warned.form()).shows("A helper is being asked now")
+        }
+    }
+
+    @Test func anAdminHidesAServiceWaivesABillAndWritesOffADebt() async throws {
+        try await DispatchAPI.run { api in
+            let admin = try await api.browser("admin", password: "secret")
+            _ = try await api.browser("alan").take("cash-received", on: api.billPage())
+            let reason = "reason" + (try await api.billPage()).dropFirst("/orders/".count)
+            try await admin.take("waive", on: "/console/dispatch/orders?user=rita", [reason: "Abuse"]).shows(
+                "no unpaid order"
+            )
+            try await admin.take("hide", on: "/console/dispatch/services").shows("Helping Hands", "Hidden")
+            try await api.browser("mia").open(api.scene).shows("Hidden by an admin")
+            #expect(try await !admin.take("show", on: "/console/dispatch/services").text.contains("Hidden"))
+            let debt = try await admin.open("/console/debts/associates/\(api.alan.id)/USD")
+            try await admin.send(debt.form(), ["reason": "Hardship", "kind": "write-off"]).shows("Written off", "$2.25")
+        }
+    }
+
     @Test func aManagerKeepsServicesAndHelpers() async throws {
         try await DispatchAPI.run { api in
             let mia = try await api.browser("mia")
@@ -200,6 +253,9 @@ extension Browser.Window {
             try await mia.send(adding, ["person": "rita", "skills": "lift; drive", "zone-2": "Lake"]).shows(
                 "lift, drive; Lake"
             )
+            for path in ["/helpers", "/helpers/\(api.rita.id)"] {
+                #expect(try await !mia.open(api.scene + path).text.contains("rita"))
+            }
             let removed = try await mia.take("remove", on: "\(api.scene)/helpers/\(api.rita.id)")
             #expect(!removed.text.contains("Lake") && removed.text.contains("Online"))
         }

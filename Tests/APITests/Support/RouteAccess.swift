@@ -166,6 +166,7 @@ enum RouteAccess: Sendable {
         "GET /v1/users/me/second-factor": .ownData, "POST /v1/users/me/second-factor": .ownData,
         "POST /v1/users/me/second-factor/activate": .ownData, "POST /v1/users/me/second-factor/remove": .ownData,
         "POST /v1/users/me/second-factor/recovery-codes": .ownData,
+        "GET /v1/users/me/private-profile": .ownData, "PUT /v1/users/me/private-profile": .ownData,
         "POST /v1/users/me/email/confirmation": .ownData, "POST /v1/users/me/email/confirm": .ownData,
         "POST /v1/users/me/phone/confirmation": .ownData, "POST /v1/users/me/phone/confirm": .ownData,
         "POST /v1/email-confirmations": .everybody, "POST /v1/email-changes/undo": .everybody,

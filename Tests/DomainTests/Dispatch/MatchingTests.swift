@@ -207,6 +207,23 @@ import Testing
         }
     }
 
+    @Test(arguments: [3, 4] as [FeatureLevel])
+    func missedOffersGoRoundAgainAfterEverybodyElse(level: FeatureLevel) async throws {
+        try await DispatchWorld.run { world in
+            world.model.level = level
+            let service = try await world.service { $0.terms.offerSeconds = 5 }
+            let (alan, berta) = (try await world.associate("alan"), try await world.associate("berta", at: 900))
+            let carl = try await world.associate("carl", at: 2_000)
+            let request = try await world.request(service)
+            var asked: [UserID] = []
+            while let user = try await world.asked(request) {
+                asked.append(user)
+                if user == carl { try await world.decline(user) } else { try await world.pass(seconds: 6) }
+            }
+            #expect(asked == [alan, berta, carl] + (level == 3 ? [] : [alan, berta, alan, berta]))
+        }
+    }
+
     @Test func aSearchEndsOnlyWithoutAnOpenOfferAndThenNothingRuns() async throws {
         try await DispatchWorld.run { world in
             let service = try await world.service { $0.terms.searchSeconds = 10 }

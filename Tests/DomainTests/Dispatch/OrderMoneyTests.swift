@@ -306,6 +306,22 @@ import Testing
         }
     }
 
+    @Test func aWonDisputeReversesTheWriteOffOfItsDebt() async throws {
+        try await BillingWorld.run { world in
+            let order = try await world.maker.pay(world.unpaid(), BillingWorld.card(.ok))
+            try await world.maker.confirmCash(world.unpaid().id)
+            let dispute = try await world.chargeBack(order)
+            let writeOff = DebtSettlement.Order(.writeOff, currency: TestPlatform.usd, reason: "Lost", by: UserID(1))
+            let settled: DebtSettlement = try await world.maker.result {
+                try await Debts(world.services).settle(.associate(world.associate), writeOff, once: nil, answer: $0)
+            }
+            #expect(settled.money.amount == 375)
+            try await world.decide(dispute, isWon: true)
+            #expect(try await world.earnings() == 900)
+            #expect(try await world.balance(.disputeLoss) == 0)
+        }
+    }
+
     @Test(arguments: [("İZMİR", "izmir"), ("φιλος", "ΦΙΛΟΣ"), ("straße", "STRASSE")])
     func aPromoCodeMatchesHoweverItIsTyped(stored: String, typed: String) async throws {
         try await BillingWorld.run { world in

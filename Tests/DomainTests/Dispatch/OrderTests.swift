@@ -60,21 +60,26 @@ private struct OrderScene {
             let (code, mia) = (scene.accepted.code, scene.world.mia)
             let all: [OrderStep] = [
                 .arrive(code: code), .start(code: code), .stop, .cancel, .noShow, .waive(reason: "A"),
+                .reassign(to: nil), .correct(.init(price: 1, reason: "A")),
             ]
             let path: [(last: OrderStep?, legal: [OrderStep.Kind])] = [
-                (nil, [.arrive, .cancel]), (all[0], [.start, .cancel, .noShow]), (all[1], [.stop]), (.stop, [.waive]),
+                (nil, [.arrive, .cancel, .reassign]), (all[0], [.start, .cancel, .noShow, .reassign]),
+                (all[1], [.stop, .reassign]), (.stop, [.waive, .correct]),
                 (all[5], []),
             ]
+            let ofManagers: [OrderStep.Kind] = [.waive, .reassign, .correct]
             for (last, legal) in path {
                 if let last { try await scene.take(last, by: last.kind == .waive ? mia : nil) }
                 let before = try await scene.read()
                 for step in all where !legal.contains(step.kind) {
-                    let user = step.kind == .waive ? mia : scene.alan
+                    let user = ofManagers.contains(step.kind) ? mia : scene.alan
                     do {
                         try await scene.take(step, by: user)
                         #expect(step == last)
                     } catch let error as DomainError {
-                        let own = legal.filter { ($0 == .waive) == (user == mia) }.map(\.rawValue)
+                        let own = legal.filter { $0 == .stop || ofManagers.contains($0) == (user == mia) }.map(
+                            \.rawValue
+                        )
                         #expect(step != last && error.code == "illegal-transition" && error.possible == own)
                     }
                     #expect(try await scene.read() == before)
@@ -150,13 +155,32 @@ private struct OrderScene {
             #expect(try await scene.refusal(.noShow) == "too-early")
             if isReported {
                 try await scene.world.pass(seconds: 10)
+                try scene.world.move(scene.alan, to: 100)
                 try await scene.take(.noShow)
             } else {
                 #expect(try await scene.after(3_600).status == .arrived)
+                try scene.world.move(scene.alan, to: 100)
             }
             let order = try await scene.after(10)
             #expect(order.status == .unpaid && order.outcome == .noShow && order.bill.total == 500)
             #expect(try await scene.isFree())
+        }
+    }
+
+    @Test func arrivalAndNoShowNeedAnAccuratePositionAtThePlace() async throws {
+        try await OrderScene.run { scene async throws in
+            let (world, place) = (scene.world, try DispatchWorld.point())
+            try await world.pass(seconds: 1)
+            try world.registry[Positions.self].report(place, accuracyMeters: 5_000, at: world.now, of: scene.alan)
+            #expect(try await scene.refusal(.arrive(code: nil)) == "too-far")
+            try await scene.take(.arrive(code: scene.accepted.code))
+            try await world.pass(seconds: 301)
+            #expect(try await scene.refusal(.noShow) == "too-far")
+            try world.move(scene.alan, to: 4_000)
+            #expect(try await scene.refusal(.noShow) == "too-far")
+            let abandoned = try await scene.after(3_600)
+            #expect(abandoned.status == .cancelled && abandoned.bill.total == 0)
+            #expect(try await world.read(abandoned.request).status == .cancelled)
         }
     }
 

@@ -79,7 +79,8 @@ import Testing
 
         /// - Parameter minutes: Nil for a no-show.
         func bill(minutes: Int64?, hasPromo: Bool) -> Sums {
-            let gross = Int128(minutes.map { baseFee + minuteFee * min(max($0, minimum), 60) + surcharge } ?? cancelFee)
+            let fee = min(cancelFee, baseFee + minuteFee * minimum + surcharge)
+            let gross = Int128(minutes.map { baseFee + minuteFee * min(max($0, minimum), 60) + surcharge } ?? fee)
             var sums = Sums()
             if hasPromo, minutes != nil {
                 sums.discount = min(

@@ -185,7 +185,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         mia.follow("Add a helper")
         fill(mia, {"Email address or user name": "Ivo <DeskIvo@example.org>"})
         mia.press("Add the helper")
-        mia.sees("Ivo", "Offline")
+        mia.sees("Invited")
         go_online(ivo)
 
         def ask():
@@ -223,6 +223,9 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         mia.sees("The cash was not received", "Money was refunded")
         mia.follow("Back to the order")
 
+        ivo.follow("Your shift")
+        work()
+        ivo.press("I have received the cash")
         ivo.follow("Your shift")
         ivo.follow("Balance")
         ivo.press("Repay from my wallet")

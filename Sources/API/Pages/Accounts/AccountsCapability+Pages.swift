@@ -4,7 +4,8 @@ internal import Domain
 
 extension AccountsCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [
-        SignInPages.self, AccountPages.self, AddressPages.self, SecondFactorPages.self, ConsentPages.self,
+        SignInPages.self, AccountPages.self, AddressPages.self, PrivateProfilePages.self, SecondFactorPages.self,
+        ConsentPages.self,
     ]
     static let accountLinks: [AccountLink] = [.overview, .invitations, .settings, .personalData]
 }

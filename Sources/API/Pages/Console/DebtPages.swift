@@ -87,6 +87,7 @@ struct DebtPages: PageGroup {
         guard let currency = Currency(call.part("currency")) else { throw .notFound() }
         switch call.part("kind") {
         case "users": return (.user(try call.id("id")), currency)
+        case "associates": return (.associate(try call.id("id")), currency)
         case "events": return (.event(try call.id("id")), currency)
         default: throw .notFound()
         }
@@ -98,6 +99,8 @@ struct DebtPages: PageGroup {
         let owed: Money?
         switch debtor {
         case .user(let user): owed = try await snapshot.debts(of: user).first { $0.currency == currency }
+        case .associate(let user):
+            owed = Money(-(try await snapshot.associateBalance(of: user, in: currency)), currency)
         case .event(let id):
             guard let event = try await snapshot.record(Event.self, at: EventKeys.event(id))?.record,
                 event.currency == currency
@@ -149,6 +152,7 @@ extension Debtor {
     fileprivate var path: String {
         switch self {
         case .user(let id): "users/\(id)"
+        case .associate(let id): "associates/\(id)"
         case .event(let id): "events/\(id)"
         }
     }
@@ -156,6 +160,7 @@ extension Debtor {
     fileprivate var text: String {
         switch self {
         case .user(let id): "user \(id)"
+        case .associate(let id): "helper \(id)"
         case .event(let id): "event \(id)"
         }
     }

@@ -129,12 +129,12 @@ struct AskPages: PageGroup {
         let areExtrasOpen: Bool
         let estimate: FactList
         let cancellation: String?
+        /// The time of the prices that the page shows.
+        let seen: String
     }
 
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
-        guard let service = try await database.snapshot().dispatchService(call.id("service"))?.record else {
-            throw Problem.notFound()
-        }
+        let service = try await platform.dispatchServices.publicService(call.id("service")).record
         var form = call.form
         var unchecked = form
         let minutes = Self.minutes(&unchecked)
@@ -145,8 +145,9 @@ struct AskPages: PageGroup {
             return ResultView(.off, "Not offered at this place", lead, [.init(back, "See the services there")]).page()
         }
         form.suggest("now", for: "when")
-        let terms = service.details.terms
-        let estimate = RequestTerms(service, in: zone, commissionBasisPoints: 0).prices.bill(minutes: minutes)
+        let offered = RequestTerms(service, in: zone, commissionBasisPoints: 0)
+        let estimate = offered.prices.bill(minutes: minutes)
+        let terms = offered.limitingFee(to: estimate).rules
         let extras = [
             DispatchField("promoCode", "Promo code", in: form),
             DispatchField("recipient", "Who needs the help, if not you?", in: form),
@@ -175,7 +176,8 @@ struct AskPages: PageGroup {
             },
             areExtrasOpen: form.text("eventId") != nil || extras.contains { !$0.value.isEmpty },
             estimate: FactList(estimate, minutes: minutes, terms, total: "About"),
-            cancellation: DispatchText.cancellation(terms)
+            cancellation: DispatchText.cancellation(terms),
+            seen: service.updatedAt.description
         )
         return .page("helpers-ask", view, title: service.details.name, form: form)
     }
@@ -195,9 +197,10 @@ struct AskPages: PageGroup {
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {
         let (service, user): (DispatchServiceID, UserID) = (try call.id("service"), try call.user())
         guard let details = try call.read({ details(&$0) }) else { return .redirect(Self.path) }
+        let seen = try call.read { $0.optional("seen", "Prices", .time) }
         do {
             return try await call.submit(.createDispatchRequest) { key in
-                try await creation.create(.init(service: service, details: details), by: user, once: key)
+                try await creation.create(.init(service: service, details: details, seen: seen), by: user, once: key)
             } then: {
                 try $0.made(DispatchRequestID.self).page
             }
@@ -214,6 +217,8 @@ struct AskPages: PageGroup {
                 "This code is used up. Remove it to ask without it.",
                 status: 409
             )
+        } catch let error as DomainError where error.matches(.termsChanged) {
+            throw call.form.rejecting("The service has changed meanwhile. Please check the price, and ask again")
         } catch let error as DomainError where error.matches(.unpaidOrder) {
             let lead = "An earlier order is not paid yet. Please pay it, then come back and send this form again."
             let links = [ResultView.Link(AccountLink.orders.address, "See your orders")]

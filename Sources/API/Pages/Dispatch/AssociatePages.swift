@@ -45,6 +45,7 @@ struct AssociatePages: DispatchPageGroup {
             let id: String
             let name: String
             let hasLeft: Bool
+            let isInvitation: Bool
         }
 
         let tabs = AssociatePages.tabs(current: AssociatePages.path)
@@ -110,7 +111,8 @@ struct AssociatePages: DispatchPageGroup {
             return View.Employer(
                 id: "\(ids[index])",
                 name: organizations[index]?.name ?? "A private person (\(ids[index]))",
-                hasLeft: hasLeft
+                hasLeft: hasLeft,
+                isInvitation: status.invitations.contains(ids[index])
             )
         }
     }

@@ -7,7 +7,7 @@ extension DispatchCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [
         AskPages.self, DispatchRequestPages.self, OrderPages.self, OrderListPages.self, InvoicePages.self,
         AssociatePages.self, AssociateMoneyPages.self, PositionPages.self, ServicePages.self, EngagementPages.self,
-        DispatchConsolePages.self,
+        DispatchConsolePages.self, DispatchModerationPages.self,
     ]
     static let accountLinks: [AccountLink] = [.orders]
 }
@@ -23,14 +23,7 @@ extension DispatchCapability: OrganizerLinkProvider {
 }
 
 extension DispatchCapability: NoticeLinkProvider {
-    static func link(to subject: NoticeSubject, kind: String) -> String? {
-        switch subject.type {
-        case "order": "/orders/\(subject.id)"
-        case "dispatch-request": "/helpers/requests/\(subject.id)"
-        case "offer", "engagement": AssociatePages.path
-        default: nil
-        }
-    }
+    static func link(to subject: NoticeSubject, kind: String) -> String? { page(of: subject) }
 }
 
 extension OrderID {

@@ -19,9 +19,12 @@ struct DispatchConsolePages: DispatchPageGroup {
         ]
     }
 
-    private static func tabs(current: Int) -> [DispatchTab] {
-        [(path, "Promo codes"), (postsPath, "Quarantined posts"), (postsPath + "?status=matched", "Matched posts")]
-            .enumerated().map { DispatchTab(href: $1.0, text: $1.1, isCurrent: $0 == current) }
+    static func tabs(current: Int) -> [DispatchTab] {
+        [
+            (path, "Promo codes"), (postsPath, "Quarantined posts"), (postsPath + "?status=matched", "Matched posts"),
+            (DispatchModerationPages.servicesPath, "Services"), (DispatchModerationPages.ordersPath, "Unpaid orders"),
+        ]
+        .enumerated().map { DispatchTab(href: $1.0, text: $1.1, isCurrent: $0 == current) }
     }
 
     // MARK: Promo codes

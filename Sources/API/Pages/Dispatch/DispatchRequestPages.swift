@@ -41,7 +41,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         let (headline, lead) = Self.texts(of: request, isForManager: found.isForManager)
         var facts = FactList()
         if found.isForManager {
-            facts.add("Asked by", try await database.snapshot().existingUsers([request.requester]).first?.profile.name)
+            facts.add("Asked by", try await database.snapshot().disclose(.acting(request.requester)).name)
         }
         facts.add("Asked", at: request.createdAt, now: now)
         if request.status == .searching { facts.add("We search until", at: request.searchUntil, now: now) }
@@ -80,7 +80,7 @@ struct DispatchRequestPages: DispatchPageGroup {
                 "No helper is free right now",
                 request.offers == 0
                     ? "Nobody was free within \(DispatchText.distance(Double(request.terms.rules.searchMeters))). \(free)"
-                    : "We asked \(CountText.of(Int64(request.offers), "helper")). \(free)"
+                    : "We asked \(CountText.of(Int64(request.askedCount), "helper")). \(free)"
             )
         case .cancelled: ("The request is cancelled", free)
         }
@@ -89,7 +89,7 @@ struct DispatchRequestPages: DispatchPageGroup {
     private static func progress(of request: DispatchRequest) -> String {
         let asked =
             request.offers == 0
-            ? "" : " \(CountText.capital(CountText.of(Int64(request.offers), "helper"))) asked so far."
+            ? "" : " \(CountText.capital(CountText.of(Int64(request.askedCount), "helper"))) asked so far."
         return (request.openOffer == nil ? "Waiting for a helper to become free." : "A helper is being asked now.")
             + asked
     }
@@ -122,19 +122,19 @@ struct DispatchRequestPages: DispatchPageGroup {
 
     // MARK: Cancelling
 
-    /// Returns the fee that a cancellation would cost now.
-    private func fee(of request: DispatchRequest) async throws -> Money? {
-        guard let id = request.order, let order = try await database.snapshot().order(id)?.record,
+    /// Returns the fee that a cancellation would cost now. That of a manager is free.
+    private func fee(of view: DispatchRequestView) async throws -> Money? {
+        guard !view.isForManager, let id = view.request.order,
+            let order = try await database.snapshot().order(id)?.record,
             order.chargesCancellation(at: now)
         else { return nil }
-        return request.terms.prices.feeBill.money
+        return order.terms.prices.feeBill.money
     }
 
     private struct Cancellation: Sendable {
         let name: String
         let back: String
         let fee: String?
-        let isForManager: Bool
     }
 
     @Sendable private func showCancellation(_ call: PageCall) async throws -> PageReply {
@@ -144,16 +144,16 @@ struct DispatchRequestPages: DispatchPageGroup {
         let view = Cancellation(
             name: request.terms.serviceName,
             back: request.id.page,
-            fee: try await fee(of: request).map(MoneyText.exact),
-            isForManager: found.isForManager
+            fee: try await fee(of: found).map(MoneyText.exact)
         )
         return .page("helpers-cancel", view, title: "Cancel the request")
     }
 
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
-        let (request, user) = (try await find(call).request, try call.user())
+        let (found, user) = (try await find(call), try call.user())
+        let request = found.request
         // A fee may have become due since the page was shown.
-        if !call.form.isTicked("fee"), try await fee(of: request) != nil {
+        if !call.form.isTicked("fee"), try await fee(of: found) != nil {
             throw call.form.rejecting("Cancelling is no longer free. Nothing was cancelled")
         }
         do {

@@ -30,15 +30,16 @@ struct EngagementPages: PageGroup {
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let desk = try await DispatchDesk(.helpers, call, platform)
         let page = try await platform.associates.list(of: desk.organization, for: call.user(), call.page(limit: 50))
-        let names = try await SupportNames(page.items.map(\.engagement.user), database.snapshot())
-        let rows = page.items.map { item in
+        let names = try await database.snapshot().disclose(page.items.map(\.engagement.namedUser))
+        let rows = zip(page.items, names).map { item, user in
+            let shift = item.isReachable ? "Online" : item.isOnline ? "No position" : "Offline"
             let engagement = item.engagement
             let skills = engagement.skills.isEmpty ? "No skills named" : engagement.skills.joined(separator: ", ")
             return DispatchRow(
                 href: "\(desk.path)/\(engagement.user)",
-                name: names[engagement.user]?.profile.name ?? "A former user",
+                name: user.label,
                 detail: skills + "; " + (engagement.zones?.joined(separator: ", ") ?? "all zones"),
-                state: item.isReachable ? "Online" : item.isOnline ? "No position" : "Offline",
+                state: user.consent == .invited ? "Invited" : shift,
                 tone: item.isReachable ? "good" : item.isOnline ? "warn" : ""
             )
         }
@@ -79,7 +80,7 @@ struct EngagementPages: PageGroup {
             guard let engagement = try await snapshot.engagement(of: id, in: desk.organization) else {
                 throw Problem.notFound()
             }
-            name = try await snapshot.existingUsers([id]).first?.profile.name ?? "A former user"
+            name = try await snapshot.disclose(engagement.namedUser).label
             form.suggest(engagement.skills.joined(separator: ", "), for: "skills")
             if call.request.isRead { chosen = engagement.zones ?? [] }
         }

@@ -82,11 +82,11 @@ struct OrderListPages: DispatchPageGroup {
             call.page(limit: Self.pageSize)
         )
         let requests = page.items.map(\.request)
-        let names = try await SupportNames(requests.map(\.requester), database.snapshot())
+        let names = try await database.snapshot().disclose(requests.map { NamedUser.acting($0.requester) })
         return DispatchListView(
             desk: desk,
             heading: "Requests",
-            rows: requests.map { DispatchRow($0, by: names[$0.requester]?.profile.name ?? "A former user", now: now) },
+            rows: zip(requests, names).map { DispatchRow($0, by: $1.label, now: now) },
             none: "Nobody has asked for a helper yet.",
             more: call.next(page)
         ).reply

@@ -30,6 +30,8 @@ struct OrderPageView: Sendable {
     struct CashForm: Sendable {
         let tip: DispatchField
         let total: String
+        /// The commission and tax that confirming costs.
+        let dues: String
         let confirm: String
         /// Nil unless somebody claims that cash was paid.
         let deny: String?
@@ -46,7 +48,12 @@ struct OrderPageView: Sendable {
         let comment: String?
     }
 
-    struct RefundForm: Sendable {
+    struct ReassignmentForm: Sendable {
+        let helpers: [SupportOption]
+        let isOpen: Bool
+    }
+
+    struct FoldedForm: Sendable {
         let fields: [DispatchField]
         let isOpen: Bool
     }
@@ -70,7 +77,9 @@ struct OrderPageView: Sendable {
     var payment: PaymentForm?
     var cash: CashForm?
     var waiver: DispatchField?
-    var refund: RefundForm?
+    var refund: FoldedForm?
+    var correction: FoldedForm?
+    var reassignment: ReassignmentForm?
     var earnings: FactList?
     var documents: [DispatchRow] = []
     var rating: RatingForm?
@@ -100,9 +109,11 @@ struct OrderPageView: Sendable {
             }
         links = [back, .init(order.id.page + "/history", "History")]
         isLive = !order.status.isFinal
-        canStop = order.status == .started && view.role != .manager
+        canStop = order.status == .started
         if searchesAgain, view.role != .associate { search = order.request.page }
-        if isBeforeWork, view.role != .associate { cancellation = order.request.page + "/cancel" }
+        if isBeforeWork && view.role == .requester || isEstimate && view.role == .manager {
+            cancellation = order.request.page + "/cancel"
+        }
         if view.role == .requester, isEstimate { sharing = .optional }
         if view.role == .associate { addAssociateParts(order, form, now: now) }
         if view.role != .requester, order.status != .cancelled, order.billing.payment?.status != .waived {
@@ -154,7 +165,7 @@ struct OrderPageView: Sendable {
                 DispatchField("amount", "Amount", hint: hint, mode: "decimal", in: form),
                 DispatchField("reason", "Reason (optional)", in: form),
             ]
-            refund = RefundForm(fields: fields, isOpen: form.text("step") == "refund")
+            refund = FoldedForm(fields: fields, isOpen: form.text("step") == "refund")
         }
         guard order.status == .unpaid else { return }
         if view.isManager { waiver = DispatchField("reason", "Reason", hint: "Both parties see it", in: form) }
@@ -172,6 +183,7 @@ struct OrderPageView: Sendable {
         cash = CashForm(
             tip: DispatchField("cashTip", "Tip in cash", hint: "Optional", mode: "decimal", in: form),
             total: money(order.bill.total - order.bill.tip),
+            dues: money(order.bill.commission + order.bill.tax),
             confirm: isOwn ? "I have received the cash" : "The cash was paid",
             deny: isDisputed && !isOwn ? "No cash was paid" : claim == .awaitingCash && isOwn ? "I did not get it" : nil
         )
@@ -209,6 +221,7 @@ struct OrderPageView: Sendable {
         facts.add("Started", at: order.startedAt, now: now)
         if order.status == .started { facts.add("Stops at the latest", at: order.stopAt, now: now) }
         facts.add("Ended", at: order.endedAt, now: now)
+        facts.add("Why the bill was lowered", order.billing.correctionReason)
         facts.add("Order", "\(order.id)")
         return facts
     }

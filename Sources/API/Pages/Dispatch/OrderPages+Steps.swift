@@ -44,6 +44,10 @@ extension OrderPages {
         case "too-early": form.rejecting("Please wait a little longer before you report that nobody is there")
         case "wrong-code":
             form.rejecting("code", "Code", "This is not the code. It has four digits, and is on the requester’s page.")
+        case "associate-unavailable":
+            form.rejecting("This helper is busy, too far away or not qualified, so nothing was changed")
+        case "too-far" where form.text("step") == "no-show":
+            form.rejecting("We do not see you at the place. Share an accurate position there, or cancel the order")
         case "too-far":
             form.rejecting(
                 "code",
@@ -72,6 +76,8 @@ extension OrderPages {
             case .cancel: .cancel
             case .noShow: .noShow
             case .waive: .waive(reason: form.required("reason", "Reason", OrderSchemas.reason))
+            case .reassign: .reassign(to: form.optional("associateId", "Ask first", IdentifierRule<UserID>()))
+            case .correct: .correct(Self.correction(of: order, in: &form))
             }
         }
         return try await call.submit(Endpoint.orderStep(kind).with(order.id)) { key in

@@ -51,6 +51,7 @@ struct OrderPages: DispatchPageGroup {
         var form = call.form
         var view = OrderPageView(found, searchesAgain: searchesAgain, form, platform.positions, now: now)
         if found.role == .requester, order.status == .unpaid { view.payment = try await paymentForm(found, &form) }
+        if found.isManager { try await addManagerForms(order, call, to: &view) }
         if order.status == .closed { try await addDocumentsAndFeedback(found, call, to: &view) }
         var feed = view.isLive ? RecordWatch.url(of: order.id.page, in: Self.state(of: found)) : nil
         // A released associate gets offers again, and must not miss them while they are still on this page.
@@ -132,11 +133,11 @@ struct OrderPages: DispatchPageGroup {
     @Sendable private func showHistory(_ call: PageCall) async throws -> PageReply {
         let order = try await find(call).order
         let page = try await platform.orders.history(of: order.id, for: call.actor(), call.page(limit: 100))
-        let names = try await SupportNames(page.items.map(\.actor), database.snapshot())
+        let names = try await database.snapshot().disclose(page.items.compactMap(\.actor).map(NamedUser.acting))
         let entries = page.items.map { entry in
             History.Entry(
                 what: OrderStatusText.text(of: entry.event),
-                who: entry.actor.map { names[$0]?.profile.name ?? "A former user" } ?? "Automatic",
+                who: names.first { $0.id == entry.actor }?.label ?? "Automatic",
                 at: Moment(entry.at, now: now)
             )
         }

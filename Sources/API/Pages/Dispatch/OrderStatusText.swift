@@ -38,7 +38,7 @@ struct OrderStatusText: Sendable {
         case (.arrived, .manager): ("\(helper) has arrived", "The work starts when \(requester) gives the code.")
         case (_, .associate): ("You are at work", "Stop when it is done. Each minute that has begun is billed.")
         case (_, .requester): ("\(helper) is at work", "Either of you stops it when it is done.")
-        case (_, .manager): ("\(helper) is at work", "Either of the two stops it when it is done.")
+        case (_, .manager): ("\(helper) is at work", "Either of the two stops it when it is done. You can too.")
         }
     }
 
@@ -124,6 +124,8 @@ struct OrderStatusText: Sendable {
         case .refunded: "Money was refunded"
         case .disputeChanged: "A chargeback began or ended"
         case .released: "The helper became free for other orders"
+        case .reassigned: "The order was taken from the helper"
+        case .corrected: "The bill was lowered"
         case .archived: "The order was archived"
         }
     }

@@ -11,7 +11,8 @@ struct OrderWhereabouts: Sendable {
     init?(_ view: OrderView, _ positions: Positions) {
         let order = view.order
         guard view.role != .manager, order.endedAt == nil, let place = order.details.place else { return nil }
-        let (helper, requester) = (positions.position(of: order.associate), positions.position(of: order.requester))
+        let helper = NamedUser.acting(order.associate).disclose(positions.position(of:))
+        let requester = NamedUser.acting(order.requester).disclose(positions.position(of:))
         let isHelper = view.role == .associate
         map = OrderMap(
             place,

@@ -22,7 +22,12 @@ enum ServiceForm {
     private static let fees = [
         Fee(name: "baseFee", label: "Base fee", hint: "Once for each order", path: \.baseFee),
         Fee(name: "minuteFee", label: "Fee per minute", hint: "0.40 makes 24 an hour", path: \.minuteFee),
-        Fee(name: "cancelFee", label: "Cancellation fee", hint: "Also if nobody is there", path: \.cancelFee),
+        Fee(
+            name: "cancelFee",
+            label: "Cancellation fee",
+            hint: "Also if nobody is there; at most the estimate",
+            path: \.cancelFee
+        ),
     ]
     private static let tax = Number(
         name: "taxBasisPoints",

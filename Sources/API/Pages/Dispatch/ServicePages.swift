@@ -12,10 +12,15 @@ struct ServicePages: DispatchPageGroup {
     var routes: [PageRoute] {
         let path = DispatchDesk.Tab.services.pattern
         return [
+            PageRoute("/dispatch/{organization}", for: .users, show: showDesk),
             PageRoute(path, for: .users, show: showAll),
             PageRoute(path + "/new", for: .users, show: showNew, send: create),
             PageRoute(path + "/{service}", for: .users, show: showEditor, send: change),
         ]
+    }
+
+    @Sendable private func showDesk(_ call: PageCall) async throws -> PageReply {
+        .redirect(try await DispatchDesk(.services, call, platform).path)
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
@@ -24,7 +29,13 @@ struct ServicePages: DispatchPageGroup {
         let rows = page.items.map(\.record).map { service in
             let zones = CountText.of(Int64(service.details.zones.count), "zone")
             let detail = "\(DispatchText.price(service.details.terms)), \(zones)"
-            return DispatchRow(href: "\(desk.path)/\(service.id)", name: service.details.name, detail: detail)
+            return DispatchRow(
+                href: "\(desk.path)/\(service.id)",
+                name: service.details.name,
+                detail: detail,
+                state: service.isHidden ? "Hidden by an admin" : nil,
+                tone: "bad"
+            )
         }
         return DispatchListView(
             desk: desk,

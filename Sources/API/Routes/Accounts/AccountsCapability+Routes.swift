@@ -4,6 +4,6 @@ internal import Domain
 extension AccountsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         UserRoutes.self, SessionRoutes.self, AddressRoutes.self, SecondFactorRoutes.self, OrganizationRoutes.self,
-        ConsentRoutes.self, PersonalDataRoutes.self,
+        ConsentRoutes.self, PrivateProfileRoutes.self, PersonalDataRoutes.self,
     ]
 }

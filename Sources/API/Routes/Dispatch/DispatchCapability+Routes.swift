@@ -3,11 +3,13 @@ package import Domain
 
 extension DispatchCapability: RouteProvider, ProblemProvider {
     package static let routeGroups: [any RouteGroup.Type] =
-        MatchingRoutes.groups + [OrderRoutes.self] + BillingRoutes.groups + [FeedbackRoutes.self]
+        MatchingRoutes.groups + [OrderRoutes.self] + BillingRoutes.groups + [
+            FeedbackRoutes.self, DispatchAdminRoutes.self,
+        ]
 
     package static let problems: [ProblemKind] =
         MatchingRoutes.problems + BillingRoutes.problems
-        + [.tooFar, .tooEarly, .orderOver, .openOrders, .feedbackClosed]
+        + [.tooFar, .tooEarly, .orderOver, .openOrders, .feedbackClosed, .associateUnavailable]
 }
 
 extension Platform {

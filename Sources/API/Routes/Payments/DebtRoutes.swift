@@ -25,7 +25,7 @@ package struct DebtRoutes: RouteGroup {
         [
             Route(
                 .get("/v1/debts"),
-                "Lists the current debts: those of users, then those of events.",
+                "Lists the current debts: those of wallets, then of events, then of associates.",
                 details: "A page may be short or empty and still have a `nextCursor`.",
                 for: .admins,
                 reply: .page(Self.debt)
@@ -58,7 +58,7 @@ package struct DebtRoutes: RouteGroup {
             reply: .recorded(Self.settlement),
             problems: [Self.noDebt, .upgradeNotFinished]
         ) { call in
-            let debtor: Debtor = ofUser ? .user(try call.id("id")) : .event(try call.id("event"))
+            let debtor: Debtor = ofUser ? try await account(of: call.id("id"), call.body) : .event(try call.id("event"))
             let order = DebtSettlement.Order(
                 kind,
                 currency: call.body.currency,
@@ -70,13 +70,24 @@ package struct DebtRoutes: RouteGroup {
         }
     }
 
+    private func account(of user: UserID, _ draft: Draft) async throws -> Debtor {
+        guard let isEarnings = draft.isEarnings else { return try await debts.debtor(user, in: draft.currency) }
+        return isEarnings ? .associate(user) : .user(user)
+    }
+
     private struct Draft: Sendable {
+        let isEarnings: Bool?
         let currency: Currency?
         let amount: Int64?
         let reason: String
 
         @Sendable static func read(_ body: inout Body) -> Self {
             Self(
+                isEarnings: body.alternative(
+                    "earnings",
+                    .flag,
+                    "Whether a user's debt as an associate is meant. By default, only if their wallet has none."
+                ),
                 currency: body.optional("currency", .currency, "Required for a user's debt."),
                 amount: body.optional("amount", .amount, "Minor units. Defaults to the whole debt."),
                 reason: body.required(
@@ -96,6 +107,7 @@ package struct DebtRoutes: RouteGroup {
         "Debt",
         [
             .id("userId", .orAbsent) { $0.debt.debtor.user }, .id("eventId", .orAbsent) { $0.debt.debtor.event },
+            .flag("earnings", "Whether the user owes it as an associate.") { $0.debt.debtor.isAssociate },
             .text("name", .orAbsent, "The user name or the event's name.") { $0.name },
             .integer("amount") { $0.debt.money.amount }, .currency("currency") { $0.debt.money.currency },
         ]
@@ -107,6 +119,7 @@ package struct DebtRoutes: RouteGroup {
             .id("id", "The transaction.") { $0.id },
             .choice("type", DebtSettlement.Kind.allCases.map(\.name)) { $0.kind.name },
             .id("userId", .orAbsent) { $0.debtor.user }, .id("eventId", .orAbsent) { $0.debtor.event },
+            .flag("earnings", "Whether the user owed it as an associate.") { $0.debtor.isAssociate },
             .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
             .text("reason", .orAbsent) { $0.reason },
             .id("createdBy", .orAbsent, "The administrator. Absent for a reversal.") { $0.author },

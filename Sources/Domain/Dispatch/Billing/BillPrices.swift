@@ -68,6 +68,16 @@ package struct BillPrices: Hashable, Sendable {
         return completed(bill)
     }
 
+    /// Returns a bill whose gross is at most `price`. The time gives way first, then the surcharge and the base fee.
+    func lowering(_ bill: OrderBill, to price: Int64, promo: PromoTerms?) -> OrderBill {
+        var lowered = bill
+        lowered.baseFee = min(bill.baseFee, price)
+        lowered.surcharge = min(bill.surcharge, price - lowered.baseFee)
+        lowered.time = min(bill.time, price - lowered.baseFee - lowered.surcharge)
+        lowered.discount = promo?.discount(on: lowered.gross) ?? 0
+        return completed(lowered)
+    }
+
     private func limited(_ minutes: Int) -> Int { min(max(minutes, minimumMinutes), maximumMinutes) }
 
     private func completed(_ bill: OrderBill) -> OrderBill {

@@ -21,10 +21,11 @@ extension BillingPart {
         .each("waiver-reasons", under: OrderKeys.orders(ofParty:)) { (entry: Stored<OrderEntry>, context) in
             guard let stored = try await context.snapshot.order(entry.record.id),
                 stored.record.requester == context.user,
-                stored.record.billing.payment?.reason != nil
+                stored.record.billing.payment?.reason != nil || stored.record.billing.correctionReason != nil
             else { return }
             var order = stored.record
             order.billing.payment?.reason = nil
+            order.billing.correctionReason = nil
             context.replace(stored, with: order)
         },
     ]

@@ -25,6 +25,8 @@ package struct Invoice: Record, Hashable {
     package let correction: Correction?
     /// The transfers that book ``bill``, in the order of ``OrderBooking/legs``.
     let transfers: [TransferID]
+    /// See ``OrderBilling/cashGuarantor``.
+    let cashGuarantor: UserID?
     package var unknownFields = UnknownFields()
 
     /// The invoice that a credit note corrects, and the refund that it documents.
@@ -65,6 +67,7 @@ package struct Invoice: Record, Hashable {
         taxBasisPoints = order.terms.rules.taxBasisPoints
         self.correction = correction
         self.transfers = transfers
+        cashGuarantor = order.billing.cashGuarantor
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -89,6 +92,7 @@ package struct Invoice: Record, Hashable {
             correction = nil
         }
         transfers = try reader.numbers(19).map { TransferID($0) }
+        cashGuarantor = try reader.id(ifPresent: 20)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -111,6 +115,7 @@ package struct Invoice: Record, Hashable {
         writer.record(17, correction?.number)
         writer.id(18, correction?.refund)
         writer.numbers(19, transfers.map(\.rawValue))
+        writer.id(20, cashGuarantor)
     }
 }
 

@@ -82,6 +82,7 @@ struct InvoiceRule: GlobalVerificationRule {
             Expectation(rule, OrderKeys.order(invoice.order), "the order of invoice \(invoice.id)") { (order: Order) in
                 order.billing.invoice == invoice.correction?.invoice ?? invoice.id
                     && order.billing.payment?.method == invoice.paidBy
+                    && order.billing.cashGuarantor == invoice.cashGuarantor
                     && (invoice.correction != nil || order.bill == invoice.bill)
             }
         ]

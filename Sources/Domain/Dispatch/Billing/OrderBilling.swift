@@ -19,6 +19,11 @@ package struct OrderBilling: Record, Hashable {
     package internal(set) var credited: OrderBill
     /// The part of the bill that chargebacks currently reverse.
     package internal(set) var chargedBack: OrderBill
+    /// The gross to which a manager has lowered the bill.
+    package internal(set) var correctedPrice: Int64?
+    package internal(set) var correctionReason: String?
+    /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax.
+    package internal(set) var cashGuarantor: UserID?
     package var unknownFields = UnknownFields()
 
     /// Creates the estimate of a request.
@@ -40,6 +45,9 @@ package struct OrderBilling: Record, Hashable {
         invoice = try reader.id(ifPresent: 4)
         credited = try reader.record(ifPresent: 5) ?? OrderBill(bill.currency)
         chargedBack = try reader.record(ifPresent: 6) ?? OrderBill(bill.currency)
+        correctedPrice = try reader.signed(ifPresent: 7)
+        correctionReason = try reader.text(ifPresent: 8)
+        cashGuarantor = try reader.id(ifPresent: 9)
         guard credited.currency == bill.currency, chargedBack.currency == bill.currency else {
             throw RecordError("an order's amounts have different currencies")
         }
@@ -53,6 +61,9 @@ package struct OrderBilling: Record, Hashable {
         writer.id(4, invoice)
         writer.record(5, credited == zero ? nil : credited)
         writer.record(6, chargedBack == zero ? nil : chargedBack)
+        writer.signed(7, correctedPrice)
+        writer.text(8, correctionReason)
+        writer.id(9, cashGuarantor)
     }
 }
 

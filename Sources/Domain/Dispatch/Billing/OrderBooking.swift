@@ -8,7 +8,8 @@ internal import DomainLedger
 ///     order-discount     promo → associate                          discount
 ///     order-commission   associate → commission                     commission
 ///
-/// The associate's account therefore grows by the earnings, less the total if they hold it in cash.
+/// The associate's account therefore grows by the earnings, less the total if they hold it in cash. If a manager has
+/// confirmed the cash, the manager's account pays tax and commission instead.
 struct OrderBooking {
     struct Leg {
         let label: Transfer.Label
@@ -21,8 +22,15 @@ struct OrderBooking {
     let legs: [Leg]
 
     /// - Parameter bill: A negative amount moves in the opposite direction.
-    init(_ bill: OrderBill, of order: OrderID, buyer: UserID, associate: UserID, paidBy method: OrderPayment.Method) {
-        let (home, account) = (Home(namedBy: order), LedgerAccount.associate(associate))
+    init(
+        _ bill: OrderBill,
+        of order: OrderID,
+        buyer: UserID,
+        associate: UserID,
+        guarantor: UserID?,
+        paidBy method: OrderPayment.Method
+    ) {
+        let (home, account) = (Home(namedBy: order), LedgerAccount.associate(guarantor ?? associate))
         let source: LedgerAccount =
             switch method {
             case .wallet: .wallet(buyer)
@@ -42,19 +50,38 @@ struct OrderBooking {
         legs = [
             leg(.order, source, account, bill.total - bill.tax),
             leg(.orderTax, source, .platform(.tax, home), bill.tax),
-            leg(.orderDiscount, .platform(.promo, home), account, bill.discount),
+            leg(.orderDiscount, .platform(.promo, home), .associate(associate), bill.discount),
             leg(.orderCommission, account, .platform(.commission, home), bill.commission),
         ].compactMap(\.self)
     }
 
     init(_ bill: OrderBill, of order: Order) {
         let method = order.billing.payment?.method ?? .nothing
-        self.init(bill, of: order.id, buyer: order.requester, associate: order.associate, paidBy: method)
+        self.init(
+            bill,
+            of: order.id,
+            buyer: order.requester,
+            associate: order.associate,
+            guarantor: order.billing.cashGuarantor,
+            paidBy: method
+        )
     }
 
     init(of invoice: Invoice) {
         let bill = invoice.correction == nil ? invoice.bill : -invoice.bill
-        self.init(bill, of: invoice.order, buyer: invoice.buyer, associate: invoice.associate, paidBy: invoice.paidBy)
+        self.init(
+            bill,
+            of: invoice.order,
+            buyer: invoice.buyer,
+            associate: invoice.associate,
+            guarantor: invoice.cashGuarantor,
+            paidBy: invoice.paidBy
+        )
+    }
+
+    /// Returns the amount by which the legs change an account's balance.
+    func change(of account: LedgerAccount) -> Int64 {
+        legs.reduce(0) { $0 + ($1.credit == account ? $1.money.amount : $1.debit == account ? -$1.money.amount : 0) }
     }
 
     /// - Parameter ids: At least one for each leg.

@@ -12,14 +12,7 @@ internal import KVStore
 extension OrderEditor {
     /// Replaces the estimate with the bill, and closes the order if that leaves nothing to pay.
     mutating func settleEnd() async throws {
-        let prices = order.terms.prices
-        if order.isFeeDue {
-            order.billing.bill = prices.feeBill
-        } else if let minutes = order.minutes {
-            order.billing.bill = prices.bill(minutes: minutes, promo: order.billing.promo)
-        } else {
-            order.billing.bill = OrderBill(prices.currency)
-        }
+        order.billing.bill = order.computedBill
         try await txn.keepPromo(order.billing.promo, of: order.request.rawValue, amount: order.bill.discount)
         guard order.status == .unpaid, order.bill.total == 0 else { return }
         try await close(paidBy: .nothing, .paid, by: nil)
@@ -45,11 +38,12 @@ extension OrderEditor {
             reference: order.id.rawValue
         )
         for transfer in transfers { try Ledger.post(transfer, in: txn) }
+        try await updateDebts(after: booking, takenAt: nil)
         let (promo, request) = (order.billing.promo, order.request.rawValue)
         try await txn.keepPromo(promo, of: request, amount: order.bill.discount, usedBy: order.id.rawValue)
         let names = (
             seller: try await txn.displayName(of: order.organization) ?? Notification.erasedName,
-            buyer: try await txn.user(order.requester)?.profile.name ?? Notification.erasedName
+            buyer: try await txn.disclose(.acting(order.requester)).name ?? Notification.erasedName
         )
         try await issue(InvoiceID(ids[0]), order.bill, names: names, correction: nil, transfers)
         order.billing.invoice = InvoiceID(ids[0])
@@ -81,11 +75,12 @@ extension OrderEditor {
                 try Ledger.post(transfer, in: txn)
             }
         }
+        try await updateDebts(after: booking, takenAt: order.closedAt)
         return toRequester
     }
 
     /// Changes the amount that is charged back, and moves the difference of each part.
-    mutating func changeChargeback(of payment: PaymentID, by amount: Int64) async throws {
+    mutating func changeChargeback(of payment: Payment, by amount: Int64) async throws {
         let (before, rest) = (order.billing.chargedBack, order.bill - order.billing.credited)
         let total = before.total + amount
         guard (0...order.bill.total).contains(total) else {
@@ -95,11 +90,27 @@ extension OrderEditor {
         order.billing.chargedBack = (total <= rest.total ? rest : order.bill).portion(total)
         let booking = OrderBooking(before - order.billing.chargedBack, of: order)
         let ids = try await mint(booking.legs.count)
-        for transfer in booking.transfers(ids, amount > 0 ? .dispute : .disputeWon, reference: payment.rawValue) {
+        for transfer in booking.transfers(ids, amount > 0 ? .dispute : .disputeWon, reference: payment.id.rawValue) {
             try Ledger.post(transfer, in: txn)
         }
+        try await updateDebts(after: booking, takenAt: payment.firstTakenBack)
         try take(.disputeChanged, by: nil)
         if amount > 0 { try await Payouts.voidUncovered(ofAssociate: order.associate, order.bill.currency, in: txn) }
+    }
+
+    /// Lists the accounts that a booking may overdraw. Money that it returns first reverses the write-offs since
+    /// `takenAt`, or a forgiven debt would turn into earnings.
+    private func updateDebts(after booking: OrderBooking, takenAt: Instant?) async throws {
+        if txn.level < .associateDebts, try await !txn.maintains(EarlierOrders.backfill) { return }
+        for user in [order.associate, order.billing.cashGuarantor].compactMap(\.self) {
+            let change = Money(booking.change(of: .associate(user)), order.bill.currency)
+            if change.amount < 0 {
+                try await txn.listDebtor(associate: user, change.currency)
+            } else if change.amount > 0, let takenAt {
+                let id = TransferID(try await mint(1)[0])
+                try await txn.reverseWriteOffs(ofAssociate: user, returned: change, as: id, since: takenAt)
+            }
+        }
     }
 
     // MARK: Invoices

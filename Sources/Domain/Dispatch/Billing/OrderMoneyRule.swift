@@ -4,7 +4,7 @@ internal import DomainPayments
 
 /// Verifies that bills equal transfers:
 ///
-/// - The bill of an order that has ended follows from its prices, its minutes and its promo code.
+/// - The bill of an order that has ended follows from its prices, its minutes, its promo code and its correction.
 /// - For each associate, currency and part, the transfers add up to the invoiced bills less their credit notes and
 ///   chargebacks. ``InvoiceRule`` checks each invoice's own transfers, so this finds any further ones.
 /// - An order and its card payment agree in status and amounts.
@@ -44,14 +44,12 @@ struct OrderMoneyRule: GlobalVerificationRule {
     }
 
     private mutating func check(_ order: Order, _ report: inout VerificationReport) -> [Expectation] {
-        let (billing, prices) = (order.billing, order.terms.prices)
-        if order.endedAt != nil {
-            let work = order.minutes.map { prices.bill(minutes: $0, promo: billing.promo) }
-            var expected = order.isFeeDue ? prices.feeBill : work ?? OrderBill(prices.currency)
-            expected.tip = order.bill.tip
-            if order.bill != expected {
-                report.breach(Self.rule, "the bill of order \(order.id) does not follow from its prices")
-            }
+        let billing = order.billing
+        if order.endedAt != nil, order.bill != order.computedBill {
+            report.breach(Self.rule, "the bill of order \(order.id) does not follow from its prices")
+        }
+        if billing.cashGuarantor != nil, billing.payment?.method != .cash || billing.invoice == nil {
+            report.breach(Self.rule, "order \(order.id) has a guarantor, and was not paid in cash")
         }
         let isPaid = billing.payment?.status == .succeeded
         if isPaid != (billing.invoice != nil) || isPaid && order.status != .closed
@@ -80,7 +78,8 @@ struct OrderMoneyRule: GlobalVerificationRule {
         let isCash = order.billing.payment?.method == .cash
         let amounts = [isCash ? 0 : net.total - net.tax, net.tax, net.discount, net.commission]
         for (label, amount) in zip(Transfer.Label.orderParts, amounts) where amount != 0 {
-            let part = Part(label: label, associate: label == .orderTax ? nil : order.associate, currency: net.currency)
+            let user = label == .orderCommission ? order.billing.cashGuarantor ?? order.associate : order.associate
+            let part = Part(label: label, associate: label == .orderTax ? nil : user, currency: net.currency)
             differences[part, default: 0] += Int128(amount)
         }
     }

@@ -27,7 +27,7 @@ package struct OrderPayments: Sendable {
     /// - Parameter answer: Builds the response. The order is closed, unless the gateway or the associate has yet to
     ///   confirm the payment.
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`,
-    ///   `insufficient-funds`, and those of a card payment.
+    ///   `insufficient-funds`, `bill-changed`, and those of a card payment.
     /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`; ``GatewayUnavailable``; or a store error.
     package func pay(
         _ id: OrderID,
@@ -83,6 +83,7 @@ package struct OrderPayments: Sendable {
             var editor = try await OrderEditor(try await ownOrder(id, actor, txn), context, in: txn)
             // The amount is final and checked only if the order was already unpaid in the snapshot.
             try Self.requirePayable(known.status == .unpaid ? editor.order : known, isCash: false, at: editor.now)
+            guard editor.order.bill.gross == bill.gross else { throw DomainError.billChanged }
             try editor.take(.paymentBegan, by: actor.user)
             editor.order.billing.bill.tip = tip
             editor.order.billing.payment = OrderPayment(.card, .processing, at: editor.now, id: payment.id)
@@ -97,7 +98,7 @@ package struct OrderPayments: Sendable {
     }
 
     /// Records whether cash was received. For the associate or a manager; once the associate has denied it, only for a
-    /// manager, whose denial leaves the order to be paid anew.
+    /// manager, whose denial leaves the order to be paid anew. Commission and tax are owed by the one who confirms.
     ///
     /// - Parameter tip: Nil for the tip that the requester has announced, if any.
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`.
@@ -124,6 +125,7 @@ package struct OrderPayments: Sendable {
             var editor = try await OrderEditor(found.record, context, in: txn)
             if received {
                 editor.order.billing.bill.tip = tip ?? editor.order.bill.tip
+                if role == .manager, txn.level >= .managedOrders { editor.order.billing.cashGuarantor = actor.user }
                 try await editor.close(paidBy: .cash, .paid, by: actor.user)
             } else if editor.order.billing.payment?.status != .disputed {
                 editor.order.billing.payment = OrderPayment(.cash, .disputed, at: editor.now)
@@ -215,6 +217,8 @@ extension Order {
 
 extension DomainError {
     static let walletTooLow = DomainError(.conflict, "insufficient-funds", "The wallet balance is too low.")
+
+    static let billChanged = DomainError(.conflict, "bill-changed", "The bill was just lowered. Nothing was paid.")
 
     static let orderBalanceLimit = DomainError(
         .conflict,

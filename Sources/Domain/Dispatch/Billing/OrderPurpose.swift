@@ -51,7 +51,7 @@ struct OrderPurpose: SellerPurpose {
 
     func changeChargeback(of payment: Payment, by amount: Int64, in txn: Transaction) async throws {
         var editor = try await OrderEditor(try await txn.order(paidBy: payment.purpose), context, in: txn)
-        try await editor.changeChargeback(of: payment.id, by: amount)
+        try await editor.changeChargeback(of: payment, by: amount)
         try await editor.save()
     }
 

@@ -57,6 +57,9 @@ package struct Engagement: Record, Hashable {
     /// Names of zones, or nil for all.
     package let zones: [String]?
     package let createdAt: Instant
+    var isAccepted = false
+    /// The manager whose mail quota pays until the user accepts. Nil if they were engaged below feature level 4.
+    var invitedBy: UserID?
     package var unknownFields = UnknownFields()
 
     init(_ user: UserID, in organization: OrganizationID, skills: [String], zones: [String]?, since: Instant) {
@@ -74,6 +77,8 @@ package struct Engagement: Record, Hashable {
         let names = try reader.texts(4)
         zones = names.isEmpty ? nil : names
         createdAt = try reader.instant(5)
+        isAccepted = try reader.flag(ifPresent: 6) ?? false
+        invitedBy = try reader.id(ifPresent: 7)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -82,5 +87,7 @@ package struct Engagement: Record, Hashable {
         writer.texts(3, skills)
         writer.texts(4, zones ?? [])
         writer.instant(5, createdAt)
+        writer.flag(6, isAccepted ? true : nil)
+        writer.id(7, invitedBy)
     }
 }

@@ -17,6 +17,8 @@ struct AssociateSearch: Record, Hashable {
     let zone: String
     let skills: [String]
     let skipped: [UserID]
+    /// See ``DispatchRequest/missed``.
+    private(set) var missed: [UserID] = []
     var unknownFields = UnknownFields()
 
     /// Returns nil unless the request is searching.
@@ -32,6 +34,7 @@ struct AssociateSearch: Record, Hashable {
         zone = request.terms.zone.searchable
         skills = request.requiredSkills.map(\.searchable)
         skipped = [request.requester] + request.excluded + request.asked
+        missed = request.missed
     }
 
     /// The search that a request for a service would begin.
@@ -50,7 +53,14 @@ struct AssociateSearch: Record, Hashable {
 
     func isWaiting(at now: Instant) -> Bool { needsOffer && now < until }
 
-    func mayAsk(_ user: UserID) -> Bool { !skipped.contains(user) }
+    func mayAsk(_ user: UserID) -> Bool { !skipped.contains(user) || missed.contains(user) }
+
+    /// The search among the associates who have had no offer yet.
+    var firstRound: AssociateSearch {
+        var search = self
+        search.missed = []
+        return search
+    }
 
     func isOlder(than other: AssociateSearch) -> Bool { (createdAt, request) < (other.createdAt, other.request) }
 
@@ -65,6 +75,7 @@ struct AssociateSearch: Record, Hashable {
         zone = try reader.text(8)
         skills = try reader.texts(9)
         skipped = try reader.numbers(10).map { UserID($0) }
+        missed = try reader.numbers(11).map { UserID($0) }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -78,6 +89,7 @@ struct AssociateSearch: Record, Hashable {
         writer.text(8, zone)
         writer.texts(9, skills)
         writer.numbers(10, skipped.map(\.rawValue))
+        writer.numbers(11, missed.map(\.rawValue))
     }
 }
 

@@ -6,9 +6,13 @@ package import KVStore
 /// Engages associates, and keeps their shifts.
 package struct Associates: Sendable {
     private let matcher: Matcher
+    private let context: DispatchContext
     private var services: Services { matcher.services }
 
-    init(_ matcher: Matcher) { self.matcher = matcher }
+    init(_ matcher: Matcher, _ context: DispatchContext) {
+        self.matcher = matcher
+        self.context = context
+    }
 
     // MARK: Engagements
 
@@ -16,7 +20,7 @@ package struct Associates: Sendable {
     ///
     /// - Parameter zones: Names of zones, or nil for all.
     /// - Throws: ``DomainError`` (`invalid`, `not-found`, `unknown-user`, `engagement-refused`,
-    ///   `upgrade-not-finished`), or a store error.
+    ///   `organization-hidden`, `upgrade-not-finished`), or a store error.
     package func engage(
         _ user: UserID,
         in organization: OrganizationID,
@@ -28,7 +32,8 @@ package struct Associates: Sendable {
         try Engagement.check(skills: skills, zones: zones)
         return try await services.database.transact { txn in
             try await services.requireManager(manager, of: organization, txn)
-            guard try await txn.userExists(user), try await !txn.isErased(user) else {
+            try await txn.requireNotHidden(organization)
+            guard try await txn.account(user) != nil, try await !txn.isErased(user) else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             let now = try await txn.now()
@@ -39,7 +44,10 @@ package struct Associates: Sendable {
             }
             let old = try await txn.engagement(of: user, in: organization)
             let since = old?.createdAt ?? now
-            let engagement = Engagement(user, in: organization, skills: skills, zones: zones, since: since)
+            var engagement = Engagement(user, in: organization, skills: skills, zones: zones, since: since)
+            let storesConsent = txn.level >= .consent
+            engagement.isAccepted = old?.isAccepted == true || storesConsent && manager == user
+            engagement.invitedBy = old?.invitedBy ?? (storesConsent ? manager : nil)
             if old == nil, manager != user {
                 let job = EngagementNotification(engagement, revision: try await txn.startTimestamp().rawValue)
                 try txn.schedule(job, at: Home(of: user), due: now)
@@ -51,7 +59,7 @@ package struct Associates: Sendable {
         }.value
     }
 
-    /// Ends an engagement, if there is one. An open offer of the organization is withdrawn, and an order goes on.
+    /// Ends an engagement, if there is one. The organization's open offer or ongoing order is withdrawn.
     ///
     /// - Parameter caller: A manager, or the associate, whom the organization then cannot engage again.
     /// - Throws: `not-found`, or a store error.
@@ -61,6 +69,11 @@ package struct Associates: Sendable {
                 try await services.requireManager(caller, of: organization, txn)
             } else if try await txn.engagement(of: user, in: organization) != nil {
                 txn.put(MatchingEntry(organization), at: MatchingKeys.refusals(by: user).appending(organization))
+            }
+            if let id = try await txn.associate(user)?.record.order, let order = try await txn.order(id)?.record,
+                order.organization == organization
+            {
+                try await OrderEditor.withdraw(order, by: caller, context, in: txn)
             }
             return try await Self.dismiss(user, from: organization, in: txn)
         }.value
@@ -115,9 +128,9 @@ package struct Associates: Sendable {
         return Page(items: items, places: found.places, next: found.next)
     }
 
-    /// Anybody can be engaged without being asked, so only a user who is on shift is shown as reachable.
+    /// Only a user who is on shift is shown as reachable.
     private func engaged(_ engagement: Engagement, _ associate: Associate) -> EngagedAssociate {
-        let isOnline = associate.isOnline
+        let isOnline = engagement.discloseAvailability(associate.isOnline, at: services.database.level) ?? false
         return EngagedAssociate(
             engagement: engagement,
             isOnline: isOnline,
@@ -141,6 +154,7 @@ package struct Associates: Sendable {
             }
             guard var associate = try await txn.associate(user)?.record else { throw DomainError.notFound }
             guard associate.isOnline != isOnline else { return declined }
+            if isOnline { try await txn.acceptOnlyEngagement(of: user) }
             (associate.isOnline, associate.expiries) = (isOnline, 0)
             txn.put(associate, at: MatchingKeys.associate(user))
             return declined
@@ -168,6 +182,7 @@ package struct Associates: Sendable {
         return AssociateStatus(
             user: user,
             organizations: engagements.map(\.record.organization),
+            invitations: engagements.filter { !$0.record.isAccepted }.map(\.record.organization),
             isOnline: associate.isOnline,
             isReachable: isReachable(user),
             rating: try await snapshot.ratings(of: [user], as: .associate)[0],
@@ -179,7 +194,7 @@ package struct Associates: Sendable {
     }
 
     /// Returns whether this node has a current position of the user. Reads no record.
-    package func isReachable(_ user: UserID) -> Bool { matcher.positions.position(of: user) != nil }
+    package func isReachable(_ user: UserID) -> Bool { matcher.isReachable(user) }
 
     /// Returns once an associate's shift, offer or order has changed since `status`, or after `wait`.
     package func waitForChange(after status: AssociateStatus, wait: Duration) async throws {
@@ -201,6 +216,8 @@ package struct AssociateStatus: Sendable {
     package let user: UserID
     /// The organizations that have engaged them.
     package let organizations: [OrganizationID]
+    /// Those among them whose engagement they have not accepted.
+    package let invitations: [OrganizationID]
     package let isOnline: Bool
     package var isReachable: Bool
     package let rating: DispatchRating

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainPositions
 internal import KVStore
@@ -16,6 +17,7 @@ struct CandidateFinder {
     /// The free associates of small organizations. The value is nil for a large one.
     private var pools: [OrganizationID: [UserID]?] = [:]
     private var isInDebt: [UserID: Bool] = [:]
+    private var isBlocked: [UserID: Bool] = [:]
     private var taken: Set<UserID> = []
 
     private static let firstBatch = 32
@@ -37,6 +39,7 @@ struct CandidateFinder {
     }
 
     private struct FreeAssociate {
+        let engagement: Engagement
         let qualification: Qualification
         let lastOrderAt: Instant?
     }
@@ -53,22 +56,27 @@ struct CandidateFinder {
     /// Keeps an associate from being found again.
     mutating func take(_ user: UserID) { taken.insert(user) }
 
-    /// Returns the associate to ask next: by distance band, rating, time without an order, and id.
+    /// Returns the associate to ask next: by distance band, rating, time without an order, and id. If all have been
+    /// asked, those who let their offer expire take turns.
     mutating func best(for search: AssociateSearch) async throws -> Candidate? {
         var walk = walk(for: search)
-        while let band = try await nextBand(of: &walk, search) {
-            for candidate in try await ranked(band) where try await !owesTooMuch(candidate.user) { return candidate }
+        while let band = try await nextBand(of: &walk, search.firstRound) {
+            for candidate in try await ranked(band) where try await mayWork(candidate.user) { return candidate }
         }
-        return nil
+        return try await first(of: search.missed, for: search)
     }
 
-    /// Returns up to `limit` free associates, nearest first.
-    mutating func nearest(for search: AssociateSearch, limit: Int) async throws -> [Candidate] {
+    /// Returns up to `limit` free associates whose availability may be shown, nearest first.
+    mutating func nearest(for search: AssociateSearch, limit: Int, at level: FeatureLevel) async throws -> [Candidate] {
         var walk = walk(for: search)
         var found: [Candidate] = []
         while let band = try await nextBand(of: &walk, search) {
-            for candidate in band where try await !owesTooMuch(candidate.user) {
-                found.append(candidate)
+            for candidate in band {
+                guard let free = known[Member(user: candidate.user, organization: search.organization)] ?? nil,
+                    let shown = free.engagement.discloseAvailability(candidate, at: level),
+                    try await mayWork(candidate.user)
+                else { continue }
+                found.append(shown)
                 if found.count == limit { return found }
             }
         }
@@ -77,10 +85,16 @@ struct CandidateFinder {
 
     /// Returns whether a search could ask an associate now.
     mutating func mayAsk(_ user: UserID, for search: AssociateSearch) async throws -> Bool {
-        guard let near = locate(user, for: search), try await !qualified([near], for: search).isEmpty else {
-            return false
+        try await first(of: [user], for: search) != nil
+    }
+
+    private mutating func first(of users: [UserID], for search: AssociateSearch) async throws -> Candidate? {
+        let near = users.compactMap { locate($0, for: search) }
+        if near.isEmpty { return nil }
+        for candidate in try await qualified(near, for: search) where try await mayWork(candidate.user) {
+            return candidate
         }
-        return try await !owesTooMuch(user)
+        return nil
     }
 
     // MARK: Walking
@@ -173,7 +187,11 @@ struct CandidateFinder {
             let associate = try Stored<Associate>(first, at: keys[index].bytes).record
             guard associate.isFree else { continue }
             let engagement = try Stored<Engagement>(second, at: keys[index + 1].bytes).record
-            known[member] = FreeAssociate(qualification: Qualification(engagement), lastOrderAt: associate.lastOrderAt)
+            known[member] = FreeAssociate(
+                engagement: engagement,
+                qualification: Qualification(engagement),
+                lastOrderAt: associate.lastOrderAt
+            )
         }
     }
 
@@ -202,6 +220,12 @@ struct CandidateFinder {
             return (key: (-mean, candidate.lastOrderAt?.milliseconds ?? 0, candidate.user), candidate: candidate)
         }
         return ranks.sorted { $0.key < $1.key }.map(\.candidate)
+    }
+
+    private mutating func mayWork(_ user: UserID) async throws -> Bool {
+        if try await owesTooMuch(user) { return false }
+        if isBlocked[user] == nil { isBlocked[user] = try await snapshot.isBlocked(user) }
+        return isBlocked[user] == false
     }
 
     /// The limit applies to each currency separately.

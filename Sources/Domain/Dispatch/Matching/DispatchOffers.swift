@@ -38,6 +38,9 @@ package struct DispatchOffers: Sendable {
             for party in [user, UserID(editor.request.terms.organization.rawValue)] {
                 if try await txn.isErased(party) { try Self.requireOpen(.withdrawn) }
             }
+            let (terms, requester) = (editor.request.terms, editor.request.requester)
+            if try await txn.isBarred(terms, for: requester, servedBy: user) { try Self.requireOpen(.withdrawn) }
+            try await txn.acceptEngagement(of: user, in: terms.organization)
             try await editor.accept(as: orderID)
             try await editor.save()
             let order = try await OrderEditor.create(orderID, from: editor.request, associate: user, context, in: txn)

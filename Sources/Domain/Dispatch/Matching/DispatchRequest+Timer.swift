@@ -15,6 +15,7 @@ extension DispatchRequest {
         var editor = try await DispatchRequestEditor(request.id, notBefore: due, in: txn)
         if request.status == .scheduled {
             try editor.beginSearch()
+            try await editor.giveUpIfBarred()
         } else if request.openOffer != nil {
             try await editor.endOffer(as: .expired)
         } else {

@@ -26,6 +26,8 @@ package struct DispatchRequest: Record, Hashable {
     package internal(set) var openOffer: OpenOffer?
     /// The associates who have had an offer in this search.
     var asked: [UserID] = []
+    /// Those among them whose latest offer expired, longest ago first. They are asked again when nobody else is left.
+    var missed: [UserID] = []
     /// The associates who accepted, and then cancelled or did not come. No later search asks them.
     var excluded: [UserID] = []
     /// The order of a matched request, or the one that was cancelled with it.
@@ -82,6 +84,9 @@ package struct DispatchRequest: Record, Hashable {
     /// No offer is made from this time on. An open one may still be accepted.
     package var searchUntil: Instant { searchFrom.advanced(by: .seconds(terms.rules.searchSeconds)) }
 
+    /// The number of different associates who were asked in the latest search, or have dropped out.
+    package var askedCount: Int { Set(asked + excluded).count }
+
     var isOpen: Bool { status == .scheduled || status == .searching }
 
     var isWaiting: Bool { status == .searching && openOffer == nil }
@@ -113,6 +118,7 @@ package struct DispatchRequest: Record, Hashable {
         excluded = try reader.numbers(15).map { UserID($0) }
         order = try reader.id(ifPresent: 16)
         revision = try reader.number(17)
+        missed = try reader.numbers(18).map { UserID($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -133,6 +139,7 @@ package struct DispatchRequest: Record, Hashable {
         writer.numbers(15, excluded.map(\.rawValue))
         writer.id(16, order)
         writer.number(17, revision)
+        writer.numbers(18, missed.map(\.rawValue))
     }
 }
 

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
@@ -54,6 +55,17 @@ struct DispatchRequestEditor {
 
     mutating func giveUpIfLate() async throws {
         guard request.isWaiting, now >= request.searchUntil else { return }
+        try await giveUp()
+    }
+
+    /// Ends a waiting search whose requester or service an admin has barred.
+    mutating func giveUpIfBarred() async throws {
+        guard request.isWaiting, try await txn.isBarred(request.terms, for: request.requester) else { return }
+        notices = []
+        try await giveUp()
+    }
+
+    private mutating func giveUp() async throws {
         try take(.giveUp)
         try await txn.returnPromo(request.billing.promo, of: request.id.rawValue)
         notices.append(.unserved)
@@ -82,6 +94,8 @@ struct DispatchRequestEditor {
             let engagement = try await txn.engagement(of: user, in: search.organization),
             Qualification(engagement).covers(search)
         else { return false }
+        if try await txn.isBlocked(user) { return false }
+        request.missed.removeAll { $0 == user }
         let offer = DispatchOffer(id, of: request, to: user, meters: meters, at: now)
         try txn.insert(offer, at: MatchingKeys.offer(id, to: user))
         associate.task = .offer(id)
@@ -97,6 +111,7 @@ struct DispatchRequestEditor {
     @discardableResult
     mutating func endOffer(as status: DispatchOffer.Status) async throws -> DispatchOffer {
         let offer = try await closeOffer(as: status)
+        if status == .expired, txn.level >= .managedOrders { request.missed.append(offer.associate) }
         try await giveUpIfLate()
         return offer
     }
@@ -104,7 +119,7 @@ struct DispatchRequestEditor {
     /// Accepts the open offer. The caller creates the order in the same transaction.
     mutating func accept(as order: OrderID) async throws {
         try take(.accept)
-        request.order = order
+        (request.order, request.missed) = (order, [])
         try await closeOffer(as: .accepted)
     }
 
@@ -139,6 +154,10 @@ struct DispatchRequestEditor {
             let due = nextPass == .now ? now : MatchingPass.tick(after: now)
             try txn.schedule(MatchingPass(for: request), at: MatchingKeys.passHome, due: due)
         }
+        if request.status != original?.status {
+            if request.status == .scheduled { try txn.alertManagers(.init(.booked, request), due: now) }
+            if request.status == .noAssociate { try txn.alertManagers(.init(.unserved, request), due: now) }
+        }
         for content in notices {
             let job = MatchingNotification(content, request)
             try txn.schedule(job, at: Home(of: job.user), due: now)
@@ -165,6 +184,7 @@ extension Transaction {
             try await editor.cancel()
         } else {
             try editor.searchAgain(without: user)
+            try await editor.giveUpIfBarred()
         }
         try await editor.save()
     }

@@ -25,11 +25,13 @@ package struct DispatchRequests: Sendable {
 
     /// Makes a request and, if an associate is free, its first offer. The response is recorded before that offer.
     ///
-    /// - Throws: ``DomainError`` (`invalid`, `unknown-service`, `outside-zones`, `unknown-promo-code`,
+    /// - Parameter seen: The service's `updatedAt` when the requester read its prices, or nil to accept any.
+    /// - Throws: ``DomainError`` (`invalid`, `unknown-service`, `terms-changed`, `outside-zones`, `unknown-promo-code`,
     ///   `promo-exhausted`, `unpaid-order`, `too-many-open-requests`, `upgrade-not-finished`), or a store error.
     package func create(
         _ details: RequestDetails,
         service: DispatchServiceID,
+        seen: Instant? = nil,
         by user: UserID,
         once key: RequestKey?,
         answer: (DispatchRequestView) -> RecordedResponse
@@ -41,7 +43,7 @@ package struct DispatchRequests: Sendable {
             .collect(limit: MatchingLimits.openRequests)
         let result = try await Requests(services).run(key, .init(.dispatchRequest, id)) { txn in
             guard open.items.count < MatchingLimits.openRequests else { throw DomainError.tooManyOpenRequests }
-            let request = try await newRequest(id, details, service: service, by: user, txn)
+            let request = try await newRequest(id, details, service: service, seen: seen, by: user, txn)
             var editor = DispatchRequestEditor(new: request, in: txn)
             if request.searchFrom <= editor.now { try editor.beginSearch() }
             try await editor.save(nextPass: .fallback)
@@ -55,6 +57,7 @@ package struct DispatchRequests: Sendable {
         _ id: DispatchRequestID,
         _ details: RequestDetails,
         service serviceID: DispatchServiceID,
+        seen: Instant?,
         by user: UserID,
         _ txn: Transaction
     ) async throws -> DispatchRequest {
@@ -63,6 +66,7 @@ package struct DispatchRequests: Sendable {
         guard let service = try await txn.dispatchService(serviceID)?.record,
             try await txn.isOffered(service, under: matcher.policy)
         else { throw DomainError.unknownService }
+        if let seen, seen != service.updatedAt { throw DomainError.termsChanged }
         guard let zone = details.place.flatMap(service.zone(around:)) else { throw DomainError.outsideZones }
         if let event = details.event, try await txn.event(event)?.isHidden != false {
             throw DomainError.invalid("/eventId", "unknown", "must be the id of an event")
@@ -78,7 +82,8 @@ package struct DispatchRequests: Sendable {
         return DispatchRequest(id, by: user, terms, details, billing, requiredSkills: skills, at: now)
     }
 
-    /// Cancels a request with its offer or order. Repeating it changes nothing.
+    /// Cancels a request with its offer or order. Repeating it changes nothing. A manager can also cancel work that
+    /// has started, which is then not billed.
     ///
     /// - Throws: ``DomainError`` (`not-found`; `illegal-transition` once the work has started or the search has ended),
     ///   or a store error.
@@ -185,6 +190,12 @@ extension DomainError {
         .conflict,
         "too-many-open-requests",
         "A user may have \(MatchingLimits.openRequests) scheduled or searching requests."
+    )
+
+    fileprivate static let termsChanged = DomainError(
+        .conflict,
+        "terms-changed",
+        "The service has changed. Read its prices again."
     )
 
     fileprivate static let unpaidOrder = DomainError(.conflict, "unpaid-order", "An earlier order must be paid first.")

@@ -13,6 +13,8 @@ package struct DispatchService: Record, Hashable {
     package internal(set) var details: Details
     package let createdAt: Instant
     package internal(set) var updatedAt: Instant
+    /// Set by an admin.
+    package internal(set) var isHidden = false
     package var unknownFields = UnknownFields()
 
     /// The part that managers write.
@@ -55,6 +57,7 @@ package struct DispatchService: Record, Hashable {
         )
         createdAt = try reader.instant(7)
         updatedAt = try reader.instant(8)
+        isHidden = try reader.flag(ifPresent: 9) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -66,6 +69,7 @@ package struct DispatchService: Record, Hashable {
         writer.record(6, details.terms)
         writer.instant(7, createdAt)
         writer.instant(8, updatedAt)
+        writer.flag(9, isHidden ? true : nil)
     }
 }
 

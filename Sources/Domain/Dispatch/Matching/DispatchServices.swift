@@ -1,14 +1,13 @@
 internal import DomainAccounts
 internal import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
 package import DomainPositions
 package import KVStore
 
 /// The services of organizations. Anyone may read them, and managers write them.
 package struct DispatchServices: Sendable {
     private let matcher: Matcher
-    private var services: Services { matcher.services }
+    var services: Services { matcher.services }
 
     init(_ matcher: Matcher) { self.matcher = matcher }
 
@@ -71,7 +70,7 @@ package struct DispatchServices: Sendable {
     package func list(
         of organization: OrganizationID,
         _ page: PageRequest
-    ) async throws -> Page<Stored<DispatchService>> {
+    ) async throws(TransactionError) -> Page<Stored<DispatchService>> {
         let snapshot = try await services.database.snapshot()
         let list = MatchingKeys.services(of: organization)
         return try await snapshot.page(DispatchService.ofOrganization, under: list, page)
@@ -118,7 +117,11 @@ package struct DispatchServices: Sendable {
                 hasMore = items.count == limit
                 if hasMore { break }
                 let search = AssociateSearch(for: service, in: zone, at: place, by: user, now: services.now)
-                let free = try await finder.nearest(for: search, limit: MatchingLimits.countedAssociates)
+                let free = try await finder.nearest(
+                    for: search,
+                    limit: MatchingLimits.countedAssociates,
+                    at: services.database.level
+                )
                 let prices = RequestTerms(service, in: zone, commissionBasisPoints: commission).prices
                 items.append(NearbyService(service, zone, free: free.map(\.meters), prices.bill(minutes: minutes)))
             }
@@ -160,16 +163,6 @@ package struct NearbyService: Sendable {
         self.free = free.count
         arrivalMinutes = free.first.map { TrackedPosition.minutes(toTravel: $0) }
         self.estimate = estimate
-    }
-}
-
-extension RecordView {
-    /// Returns whether moderation allows a service to be listed and requested.
-    func isOffered(_ service: DispatchService, under policy: SecurityPolicy) async throws -> Bool {
-        let organization = service.organization
-        if policy.listsApprovedOnly, try await !isApproved(organization) { return false }
-        // Only users are blocked, and a personal organization has its owner's id.
-        return try await !isBlocked(UserID(organization.rawValue))
     }
 }
 

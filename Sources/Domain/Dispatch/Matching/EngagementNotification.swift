@@ -1,5 +1,7 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainNotifications
+internal import KVStore
 
 /// Tells a user that an organization has engaged them. It quotes no name, because anybody can engage anybody.
 struct EngagementNotification: Job {
@@ -32,8 +34,12 @@ struct EngagementNotification: Job {
 
     static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(Self.self) { job, run in
+            guard let engagement = try await run.snapshot.engagement(of: job.user, in: job.organization),
+                try await !run.snapshot.isSuspended(job.organization)
+            else { return { _ in } }
             let about = NoticeSubject("engagement", job.organization.rawValue)
-            return try await notifier.notify(Notifier.Message(user: job.user, notice: notice, subject: about), run)
+            let cause = try await engagement.mailCause(in: run.snapshot)
+            return try await notifier.notify(.init(user: job.user, notice: notice, subject: about, cause: cause), run)
         }
     }
 
@@ -44,23 +50,23 @@ struct EngagementNotification: Job {
         [
             .english: .init(
                 "An organization has added you as a helper",
-                "While you are online, it can send you offers and tell where you are. If you do not want that, leave it "
-                    + "on your shift page."
+                "While you are online, it can send you offers. It learns your name and where you are once you accept "
+                    + "it or work for it. You can accept or leave it on your shift page."
             ),
             .german: .init(
                 "Eine Organisation hat Sie als Hilfe eingetragen",
-                "Solange Sie online sind, kann sie Ihnen Angebote senden und erkennen, wo Sie sind. Wenn Sie das nicht "
-                    + "möchten, verlassen Sie sie auf Ihrer Schichtseite."
+                "Solange Sie online sind, kann sie Ihnen Angebote senden. Namen und Standort erfährt sie, sobald Sie "
+                    + "zusagen oder für sie arbeiten. Auf Ihrer Schichtseite können Sie zusagen oder sie verlassen."
             ),
             .spanish: .init(
                 "Una organización le ha añadido como ayudante",
-                "Mientras esté en línea, puede enviarle ofertas y saber dónde está. Si no lo desea, abandónela en su "
-                    + "página de turno."
+                "Mientras esté en línea, puede enviarle ofertas. Sabrá su nombre y dónde está cuando acepte o trabaje "
+                    + "para ella. Puede aceptar o abandonarla en su página de turno."
             ),
             .french: .init(
                 "Une organisation vous a ajouté à ses intervenants",
-                "Tant que vous êtes en ligne, elle peut vous envoyer des offres et savoir où vous êtes. Si vous ne le "
-                    + "souhaitez pas, quittez-la sur votre page de service."
+                "Tant que vous êtes en ligne, elle peut vous envoyer des offres. Elle connaîtra votre nom et votre "
+                    + "position si vous acceptez ou travaillez pour elle. Répondez sur votre page de service."
             ),
         ]
     )

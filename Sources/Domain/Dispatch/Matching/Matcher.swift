@@ -39,6 +39,8 @@ struct Matcher: Sendable {
         CandidateFinder(snapshot, positions, debtLimit: settings[Setting.dispatchDebtLimit])
     }
 
+    func isReachable(_ user: UserID) -> Bool { positions.position(of: user) != nil }
+
     // MARK: After an operation
 
     /// Makes the offers that a request and an associate are due. An error is dropped: the operation has committed, and
@@ -62,7 +64,7 @@ struct Matcher: Sendable {
         {
             try await round.serve(search)
         }
-        if let associate, positions.position(of: associate) != nil { try await round.employ(associate) }
+        if let associate, isReachable(associate) { try await round.employ(associate) }
         return round.pairs
     }
 
@@ -113,9 +115,10 @@ struct Matcher: Sendable {
         do {
             return try await services.database.transact { txn in
                 var editor = try await DispatchRequestEditor(pair.request, in: txn)
-                guard try await editor.makeOffer(id, to: pair.user, meters: pair.meters) else { return false }
+                try await editor.giveUpIfBarred()
+                let isMade = try await editor.makeOffer(id, to: pair.user, meters: pair.meters)
                 try await editor.save()
-                return true
+                return isMade
             }.value
         } catch TransactionError.conflict {
             return false

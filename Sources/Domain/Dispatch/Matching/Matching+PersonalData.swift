@@ -15,6 +15,7 @@ extension MatchingPart {
             [
                 "organizationId": .init(engagement.organization), "skills": texts(engagement.skills),
                 "zones": engagement.zones.map(texts) ?? .null, "createdAt": .init(engagement.createdAt),
+                "consent": .text(engagement.namedUser.consent.rawValue),
             ]
         },
         .export("leftOrganizations", under: MatchingKeys.refusals(by:)) { (entry: MatchingEntry) in

@@ -53,9 +53,13 @@ struct MatchingNotification: Job {
 
     /// Returns nil for an offer that has ended.
     private func message(_ snapshot: Snapshot) async throws -> Notifier.Message? {
+        guard let terms = try await snapshot.dispatchRequest(request)?.record.terms else {
+            throw RecordError("request \(request) is missing")
+        }
         if let offer {
             guard let found = try await snapshot.dispatchOffer(offer, to: user),
-                found.status(at: snapshot.timestamp.instant) == .open
+                found.status(at: snapshot.timestamp.instant) == .open,
+                let cause = try await snapshot.engagement(of: user, in: terms.organization)?.mailCause(in: snapshot)
             else { return nil }
             let facts = [
                 NoticeArgument("service", .text(found.serviceName)), NoticeArgument("zone", .text(found.zone)),
@@ -64,16 +68,20 @@ struct MatchingNotification: Job {
                 NoticeArgument("expiresAt", .instant(found.expiresAt)),
             ]
             let about = NoticeSubject("offer", offer.rawValue)
-            return Notifier.Message(user: user, notice: MatchingNotices.offer, subject: about, facts: facts)
-        }
-        guard let found = try await snapshot.dispatchRequest(request)?.record else {
-            throw RecordError("request \(request) is missing")
+            return Notifier.Message(
+                user: user,
+                notice: MatchingNotices.offer,
+                subject: about,
+                facts: facts,
+                cause: cause
+            )
         }
         return Notifier.Message(
             user: user,
             notice: content == .searching ? MatchingNotices.searching : MatchingNotices.unserved,
             subject: NoticeSubject("dispatch-request", request.rawValue),
-            facts: [NoticeArgument("service", .text(found.terms.serviceName))]
+            facts: [NoticeArgument("service", .text(terms.serviceName))],
+            cause: .recipient
         )
     }
 }

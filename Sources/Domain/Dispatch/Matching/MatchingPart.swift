@@ -8,7 +8,7 @@ enum MatchingPart {
         let (matcher, context) = (Matcher(registry), DispatchContext(registry))
         let notifier = Notifier(settings: registry[NotificationSettings.self])
         registry.add(DispatchServices(matcher))
-        registry.add(Associates(matcher), jobHandlers: [EngagementNotification.handler(notifier)])
+        registry.add(Associates(matcher, context), jobHandlers: [EngagementNotification.handler(notifier)])
         registry.add(DispatchOffers(matcher, context))
         registry.add(
             DispatchRequests(matcher, context),

@@ -65,7 +65,7 @@ package struct RequestTerms: Record, Hashable {
     package let zone: String
     package let surcharge: Int64
     package let commissionBasisPoints: Int
-    package let rules: ServiceTerms
+    package private(set) var rules: ServiceTerms
     package var unknownFields = UnknownFields()
 
     package init(_ service: DispatchService, in zone: ServiceZone, commissionBasisPoints: Int) {
@@ -79,6 +79,13 @@ package struct RequestTerms: Record, Hashable {
     }
 
     package var currency: Currency { rules.currency }
+
+    /// Returns the terms with a cancellation fee of at most the estimate, which is the amount that both parties saw.
+    package func limitingFee(to estimate: OrderBill) -> RequestTerms {
+        var limited = self
+        limited.rules.cancelFee = min(rules.cancelFee, estimate.gross)
+        return limited
+    }
 
     package var prices: BillPrices {
         BillPrices(

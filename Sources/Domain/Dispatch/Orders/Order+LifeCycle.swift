@@ -64,6 +64,10 @@ extension Order {
         /// The associate was released before the order closed.
         case released = 19
         case archived = 20
+        /// A manager took the order from its associate, or a right that the order depends on has ended.
+        case reassigned = 21
+        /// A manager lowered the bill.
+        case corrected = 22
 
         /// The name used in the API, such as `no-show`.
         package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
@@ -76,6 +80,8 @@ extension Order {
         .init(.accepted, .arrived, .arrived), .init(.arrived, .started, .started), .init(.started, .stopped, .unpaid),
         .init(.accepted, .cancelled, .cancelled), .init(.arrived, .cancelled, .cancelled),
         .init(.accepted, .expired, .cancelled),
+        .init(.accepted, .reassigned, .cancelled), .init(.arrived, .reassigned, .cancelled),
+        .init(.started, .reassigned, .cancelled), .init(.started, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelled, .cancelled), .init(.arrived, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelledWithFee, .unpaid), .init(.arrived, .requestCancelledWithFee, .unpaid),
         .init(.arrived, .noShow, .unpaid),
@@ -85,6 +91,7 @@ extension Order {
 
     /// Returns the status after an event, or nil if the event is not allowed.
     static func status(after event: Event, from status: Status) -> Status? {
+        if event == .corrected, status != .unpaid { return nil }
         guard event.changesStatus else { return status }
         return lifeCycle.steps.first { $0.from == status && $0.event == event }?.to
     }
@@ -100,6 +107,13 @@ extension Order {
 
     /// The time at which the work is stopped. Nil before it starts.
     package var stopAt: Instant? { startedAt?.advanced(by: .seconds(terms.rules.maximumMinutes * 60)) }
+
+    /// Managers are alerted if the work goes on at this time. Nil before it starts.
+    var overrunAt: Instant? {
+        guard let startedAt, let stopAt, let expected = details.minutes else { return stopAt }
+        let minutes = max(expected, terms.rules.minimumMinutes) + OrderLimits.overrunMinutes
+        return min(stopAt, startedAt.advanced(by: .seconds(minutes * 60)))
+    }
 
     /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests.
     package var paymentDueAt: Instant? { endedAt?.advanced(by: .seconds(terms.rules.paymentSeconds)) }
@@ -131,7 +145,8 @@ package enum OrderLimits {
     /// How long a timer waits for the associate's own step: to arrive, or to report a no-show.
     static let patience = Duration.seconds(3_600)
     static let archiveAfter = Duration.seconds(90 * 86_400)
-    /// An associate within this distance of the place can arrive without the code.
+    static let overrunMinutes = 30
+    /// An associate is at the place if both their distance from it and their accuracy are within this.
     package static let arrivalMeters = 200
     /// After this many wrong codes, one try is allowed per ``codeInterval``.
     static let freeCodeTries: UInt64 = 5

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainPositions
 internal import KVStore
 
 extension Order {
@@ -9,11 +10,26 @@ extension Order {
         due: { $0.timer?.due }
     )
 
-    static func timerHandler(_ context: DispatchContext) -> JobHandler {
-        deadlineTimer.handler(key: { OrderKeys.order(OrderID($0)) }, fire: { try await $0.fire(at: $1, context, $2) })
+    static func timerHandler(_ context: DispatchContext, _ positions: Positions) -> JobHandler {
+        deadlineTimer.handler(
+            key: { OrderKeys.order(OrderID($0)) },
+            fire: { try await $0.fire(at: $1, context, positions, $2) }
+        )
     }
 
-    private func fire(at due: Instant, _ context: DispatchContext, _ txn: Transaction) async throws {
+    private func fire(
+        at due: Instant,
+        _ context: DispatchContext,
+        _ positions: Positions,
+        _ txn: Transaction
+    ) async throws {
+        if timer?.event == .noShow, !isAssociatePresent(positions) {
+            // Nothing shows that the associate has waited, so no fee is due.
+            try await OrderEditor.cancelWithRequest(id, by: nil, context, in: txn)
+            var search = try await DispatchRequestEditor(request, in: txn)
+            try await search.cancel()
+            return try await search.save()
+        }
         var editor = try await OrderEditor(self, context, notBefore: due, in: txn)
         // The next deadline may be this very one, for example with `paymentSeconds` of 0. It would get no new job.
         while let timer = editor.order.timer, timer.due <= editor.now {

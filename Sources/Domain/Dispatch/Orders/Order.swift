@@ -46,7 +46,7 @@ package struct Order: Record, Hashable {
         self.request = request.id
         requester = request.requester
         self.associate = associate
-        terms = request.terms
+        terms = request.terms.limitingFee(to: request.estimate)
         details = request.details
         billing = request.billing
         self.code = code

@@ -60,7 +60,7 @@ package struct OrderEditor {
             let end = min(now, order.stopAt ?? now)
             (order.outcome, order.endedAt) = (.completed, end)
             order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? end, to: end)
-        case .cancelled, .expired, .requestCancelled, .requestCancelledWithFee, .noShow:
+        case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow:
             (order.outcome, order.endedAt, order.releasedAt) = (event == .noShow ? .noShow : .cancelled, now, now)
             order.isFeeDue = order.status == .unpaid
         case .paid, .paymentSucceeded, .waived:
@@ -68,7 +68,9 @@ package struct OrderEditor {
             setReleaseTime()
         case .released: setReleaseTime()
         case .archived: order.isArchived = true
-        case .accepted, .paymentBegan, .paymentDeclined, .cashOffered, .cashDisputed, .refunded, .disputeChanged: break
+        case .accepted, .paymentBegan, .paymentDeclined, .cashOffered, .cashDisputed, .refunded, .disputeChanged,
+            .corrected:
+            break
         }
     }
 
@@ -88,7 +90,8 @@ package struct OrderEditor {
         if let stored { try await txn.save(order, replacing: stored) } else { try await txn.insert(order) }
         for entry in unsaved {
             txn.put(entry, at: OrderKeys.history(of: order.id).appending(entry.sequence))
-            guard entry.event.changesStatus || entry.event == .cashOffered else { continue }
+            try alertManagers(after: entry.event)
+            guard entry.event.isAnnounced(at: txn.level) else { continue }
             try await txn.schedule(OrderFact(order, entry), inLine: order.id.rawValue, at: home, due: now)
         }
         if stored?.needsCode == true, !order.needsCode { txn.delete(OrderKeys.codeTries(of: order.id)) }
@@ -99,6 +102,15 @@ package struct OrderEditor {
             try await txn.searchAgain(order.request, without: order.associate, at: now)
         }
         (stored, unsaved) = (order, [])
+    }
+
+    private func alertManagers(after event: Order.Event) throws {
+        switch event {
+        case .accepted: try txn.alertManagers(.init(.late, order), due: order.arriveBy)
+        case .started: try txn.alertManagers(.init(.overrun, order), due: order.overrunAt ?? now)
+        case .cashDisputed: try txn.alertManagers(.init(.cashDisputed, order), due: now)
+        default: break
+        }
     }
 }
 
@@ -124,7 +136,7 @@ extension OrderEditor {
 
     /// Ends the order of a request that is being cancelled. Only the requester's own cancellation can cost the fee.
     ///
-    /// - Throws: `illegal-transition` once the work has started or the order has ended, or a store error.
+    /// - Throws: `illegal-transition` once the order has ended or, for the requester, has started; or a store error.
     @discardableResult
     package static func cancelWithRequest(
         _ id: OrderID,
@@ -134,6 +146,9 @@ extension OrderEditor {
     ) async throws -> Order {
         guard let order = try await txn.order(id)?.record else {
             throw TransactionError.unreadable("order \(id) of a matched request is missing")
+        }
+        if order.status == .started, user == order.requester || txn.level < .managedOrders {
+            throw order.illegalTransition(for: user.flatMap(order.party))
         }
         var editor = try await OrderEditor(order, context, in: txn)
         let hasFee = user == order.requester && order.chargesCancellation(at: editor.now)
@@ -149,5 +164,10 @@ extension Order {
 
 extension Order.Event {
     /// Whether the order ends while its request goes on with another associate.
-    var searchesAgain: Bool { self == .cancelled || self == .expired }
+    var searchesAgain: Bool { self == .cancelled || self == .expired || self == .reassigned }
+
+    /// Whether the event gets an ``OrderFact``.
+    fileprivate func isAnnounced(at level: FeatureLevel) -> Bool {
+        changesStatus || self == .cashOffered || self == .corrected || self == .cashDisputed && level >= .managedOrders
+    }
 }

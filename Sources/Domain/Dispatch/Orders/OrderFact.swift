@@ -17,6 +17,7 @@ struct OrderFact: Job {
     init(_ order: Order, _ change: OrderHistoryEntry) {
         var order = order
         order.details.erase()
+        order.billing.correctionReason = nil
         // One commit may hold several changes.
         (order.code, order.status) = ("", change.status)
         self.order = order
@@ -61,15 +62,16 @@ struct OrderFact: Job {
             case .accepted: [(OrderNotices.accepted, requester)]
             case .arrived: [(OrderNotices.arrived, requester)]
             case .started: [(OrderNotices.started, requester)]
-            case .stopped, .noShow: bills
-            case .expired, .requestCancelled: [cancelled]
+            case .stopped, .noShow, .corrected: bills
+            case .expired, .reassigned, .requestCancelled: [cancelled]
             case .requestCancelledWithFee: [cancelled] + bills
             case .cashOffered: [(OrderNotices.cash, associate)]
+            case .cashDisputed: [(OrderNotices.cashDisputed, requester)]
             case .paid, .paymentSucceeded, .waived:
                 [(OrderNotices.closed, requester), (OrderNotices.closed, associate)]
             // The request tells its requester that it searches again.
             case .cancelled: []
-            case .paymentBegan, .paymentDeclined, .cashDisputed, .refunded, .disputeChanged, .released, .archived: []
+            case .paymentBegan, .paymentDeclined, .refunded, .disputeChanged, .released, .archived: []
             }
         let arguments = [
             NoticeArgument("service", .text(order.terms.serviceName)),
@@ -78,7 +80,13 @@ struct OrderFact: Job {
             NoticeArgument("event", .text(change.event.name)),
         ]
         return notices.map { notice, user in
-            Notifier.Message(user: user, notice: notice, subject: NoticeSubject("order", subject), facts: arguments)
+            Notifier.Message(
+                user: user,
+                notice: notice,
+                subject: NoticeSubject("order", subject),
+                facts: arguments,
+                cause: .recipient
+            )
         }
     }
 }

@@ -3,19 +3,12 @@ internal import DomainNotifications
 
 /// The notifications about an order. They name no person and no place, so an erasure need not find them.
 enum OrderNotices {
-    static let all = [accepted, arrived, started, cancelled, cash, bill, closed]
+    static let all = [accepted, arrived, started, cancelled, cash, cashDisputed, bill, closed]
 
     /// After this time, a notice that asks for action on the spot is no longer sent to a phone.
     private static let urgency = Duration.seconds(30 * 60)
 
-    /// Supplies the link to the order's page.
-    static func mailContent(for mail: MailContext) -> MailContent {
-        var content = MailContent()
-        content.arguments["link"] = "\(mail.settings.siteURL)/orders/\(mail.subject.id)"
-        return content
-    }
-
-    private static func words(_ title: String, _ text: String) -> Notice.Translation {
+    static func words(_ title: String, _ text: String) -> Notice.Translation {
         Notice.Translation(title, text, mail: text + "\n\n{link}")
     }
 
@@ -144,6 +137,30 @@ enum OrderNotices {
         ]
     ).urgent(for: urgency)
 
+    static let cashDisputed = Notice(
+        192,
+        "order-cash-disputed",
+        .orders,
+        [
+            .english: words(
+                "Your cash payment was not confirmed: {service}",
+                "The bill of {amount} is still open. The order's page says what happens next."
+            ),
+            .german: words(
+                "Ihre Barzahlung wurde nicht bestätigt: {service}",
+                "Der Betrag von {amount} ist noch offen. Wie es weitergeht, steht auf der Seite des Auftrags."
+            ),
+            .spanish: words(
+                "No se ha confirmado su pago en efectivo: {service}",
+                "La cuenta de {amount} sigue pendiente. La página del pedido indica los pasos siguientes."
+            ),
+            .french: words(
+                "Votre paiement en espèces n'a pas été confirmé : {service}",
+                "Le montant de {amount} reste dû. La page de la commande indique la suite."
+            ),
+        ]
+    )
+
     static let bill = Notice(
         222,
         "order-bill",
@@ -199,6 +216,12 @@ enum OrderNotices {
             .spanish: "El trabajo ha terminado.",
             .french: "Le travail est terminé.",
         ],
+        Order.Event.corrected.name: [
+            .english: "The organization has lowered it.",
+            .german: "Die Organisation hat den Betrag gesenkt.",
+            .spanish: "La organización la ha rebajado.",
+            .french: "L'organisation l'a réduit.",
+        ],
         Order.Event.noShow.name: [
             .english: "This is the fee because the helper met nobody at the place.",
             .german: "Das ist die Gebühr dafür, dass am Ort niemand anzutreffen war.",
@@ -224,10 +247,10 @@ enum OrderNotices {
         Order.Event.paid.name: invoiced,
         Order.Event.paymentSucceeded.name: invoiced,
         Order.Event.waived.name: [
-            .english: "The organization has waived the bill, as the order's page shows.",
-            .german: "Die Organisation hat den Betrag erlassen, wie die Seite des Auftrags zeigt.",
-            .spanish: "La organización ha condonado la cuenta, como muestra la página del pedido.",
-            .french: "L'organisation a renoncé au paiement, comme l'indique la page de la commande.",
+            .english: "The bill was waived, as the order's page shows.",
+            .german: "Der Betrag wurde erlassen, wie die Seite des Auftrags zeigt.",
+            .spanish: "Se ha condonado la cuenta, como muestra la página del pedido.",
+            .french: "Le montant n'est plus dû, comme l'indique la page de la commande.",
         ],
     ]
 }

@@ -8,11 +8,15 @@ package enum OrderStep: Hashable, Sendable {
     case cancel
     case noShow
     case waive(reason: String)
+    /// Takes the order from its associate. The given one gets the first offer of the new search.
+    case reassign(to: UserID?)
+    case correct(BillCorrection)
 
     /// The raw values are the names used in the API.
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case arrive, start, stop, cancel, waive
         case noShow = "no-show"
+        case reassign, correct
 
         var event: Order.Event {
             switch self {
@@ -22,14 +26,16 @@ package enum OrderStep: Hashable, Sendable {
             case .cancel: .cancelled
             case .noShow: .noShow
             case .waive: .waived
+            case .reassign: .reassigned
+            case .correct: .corrected
             }
         }
 
         func isAllowed(for role: Order.Role, isManager: Bool) -> Bool {
             switch self {
             case .arrive, .start, .cancel, .noShow: role == .associate
-            case .stop: role != .manager
-            case .waive: isManager
+            case .stop: true
+            case .waive, .reassign, .correct: isManager
             }
         }
     }
@@ -42,6 +48,8 @@ package enum OrderStep: Hashable, Sendable {
         case .cancel: .cancel
         case .noShow: .noShow
         case .waive: .waive
+        case .reassign: .reassign
+        case .correct: .correct
         }
     }
 
@@ -50,7 +58,15 @@ package enum OrderStep: Hashable, Sendable {
         switch self {
         case .arrive(let code?), .start(let code): code.filter { !$0.isWhitespace }
         case .arrive: nil
-        case .stop, .cancel, .noShow, .waive: nil
+        case .stop, .cancel, .noShow, .waive, .reassign, .correct: nil
+        }
+    }
+
+    var reason: String? {
+        switch self {
+        case .waive(let reason): reason
+        case .correct(let correction): correction.reason
+        case .arrive, .start, .stop, .cancel, .noShow, .reassign: nil
         }
     }
 }
@@ -82,11 +98,10 @@ extension DomainError {
         faults: [Fault("/code", "wrong-code", "must be the four digits that the requester sees")]
     )
 
-    static let tooFar = DomainError(
-        .conflict,
-        "too-far",
-        "No current position is within \(OrderLimits.arrivalMeters) m of the place. Send one, or the requester's code."
-    )
+    static func tooFar(advice: String) -> DomainError {
+        let rule = "No current position is within \(OrderLimits.arrivalMeters) m of the place, and that accurate."
+        return DomainError(.conflict, "too-far", "\(rule) \(advice)")
+    }
 
     static func tooEarlyForNoShow(until time: Instant) -> DomainError {
         DomainError(.conflict, "too-early", "A no-show can be reported from \(time).")

@@ -36,7 +36,7 @@ extension Order: TableRecord {
             "orders",
             key: "order",
             value: .record(Self.self),
-            personalData: .erased("without place, address, skills, recipient, note and a waiver's reason")
+            personalData: .erased("without place, address, skills, recipient, note and managers' reasons")
         ),
         indexes: [lists],
         timers: [deadlineTimer],

@@ -18,22 +18,14 @@ package struct OrderView: Hashable, Sendable {
     /// The order's code, for its requester.
     package var code: String? { role == .requester ? order.code : nil }
 
-    /// - Parameter entries: The entries at ``keys(of:)``.
-    init(_ order: Order, as role: Order.Role, _ entries: [StoredEntry?]) throws(TransactionError) {
+    fileprivate init(_ order: Order, as role: Order.Role, requester: OrderParty, associate: OrderParty) {
         self.order = order
         // An associate who will not do the work has no need to know where and for whom it was.
         if role == .associate, order.outcome == .cancelled { self.order.details.erase() }
         self.role = role
-        requester = try OrderParty(order.requester, as: .requester, user: entries[0], rating: entries[1])
-        associate = try OrderParty(order.associate, as: .associate, user: entries[2], rating: entries[3])
+        self.requester = requester
+        self.associate = associate
         isManager = role == .manager
-    }
-
-    static func keys(of order: Order) -> [DomainKey] {
-        [
-            .user(order.requester), DispatchRating.key(of: order.requester, as: .requester),
-            .user(order.associate), DispatchRating.key(of: order.associate, as: .associate),
-        ]
     }
 }
 
@@ -44,19 +36,10 @@ package struct OrderParty: Hashable, Sendable {
     /// The ratings that the user has received in this role.
     package let rating: DispatchRating
 
-    fileprivate init(
-        _ id: UserID,
-        as role: Order.Role,
-        user: StoredEntry?,
-        rating: StoredEntry?
-    ) throws(TransactionError) {
-        self.id = id
-        if let user {
-            name = try Stored<User>(user, at: DomainKey.user(id).bytes).record.profile.name
-        } else {
-            name = Notification.erasedName
-        }
-        self.rating = try DispatchRating(rating, at: DispatchRating.key(of: id, as: role))
+    fileprivate init(_ user: DisclosedUser, _ rating: DispatchRating) {
+        id = user.id
+        name = user.name ?? Notification.erasedName
+        self.rating = rating
     }
 }
 
@@ -78,24 +61,35 @@ extension RecordView {
     }
 
     package func orderView(of order: Order, as role: Order.Role) async throws(TransactionError) -> OrderView {
-        let keys = OrderView.keys(of: order)
-        if let snapshot = self as? Snapshot { return try OrderView(order, as: role, await snapshot.entries(at: keys)) }
-        var entries: [StoredEntry?] = []
-        for key in keys { entries.append(try await get(key.bytes)) }
-        return try OrderView(order, as: role, entries)
+        if let snapshot = self as? Snapshot { return try await snapshot.orderViews(of: [order]) { _ in role }[0] }
+        let requester = try await party(order.requester, as: .requester)
+        return OrderView(
+            order,
+            as: role,
+            requester: requester,
+            associate: try await party(order.associate, as: .associate)
+        )
+    }
+
+    private func party(_ user: UserID, as role: Order.Role) async throws(TransactionError) -> OrderParty {
+        OrderParty(try await disclose(.acting(user)), try await dispatchRating(of: user, as: role))
     }
 }
 
 extension Snapshot {
-    /// Returns the views of several orders, with one batched read.
-    func orderViews(of orders: [Order], for user: UserID) async throws(TransactionError) -> [OrderView] {
-        let keys = orders.map(OrderView.keys(of:))
-        var entries = try await entries(at: keys.flatMap { $0 })[...]
-        var views: [OrderView] = []
-        for (order, keys) in zip(orders, keys) {
-            views.append(try OrderView(order, as: order.party(user) ?? .manager, Array(entries.prefix(keys.count))))
-            entries = entries.dropFirst(keys.count)
+    /// Returns the views of several orders, with batched reads.
+    func orderViews(of orders: [Order], as role: (Order) -> Order.Role) async throws(TransactionError) -> [OrderView] {
+        let users = try await disclose(orders.flatMap { [NamedUser.acting($0.requester), .acting($0.associate)] })
+        let keys = orders.flatMap {
+            [
+                DispatchRating.key(of: $0.requester, as: .requester),
+                DispatchRating.key(of: $0.associate, as: .associate),
+            ]
         }
-        return views
+        let ratings: [DispatchRating?] = try await optionalRecords(at: keys)
+        let parties = zip(users, ratings).map { OrderParty($0, $1 ?? DispatchRating()) }
+        return orders.enumerated().map { index, order in
+            OrderView(order, as: role(order), requester: parties[2 * index], associate: parties[2 * index + 1])
+        }
     }
 }

@@ -7,7 +7,8 @@ internal import KVStore
 extension Orders {
     static let personalData: [PersonalDataPart] = [
         .export("orders", exportOrders),
-        .export("orderFeedback", exportFeedback),
+        .export("orderFeedback") { try await exportFeedback($0) { _, own in own } },
+        .export("orderFeedbackReceived") { try await exportFeedback($0) { order, own in order.rated(by: own).role } },
         .export("orderRatings") { context in
             var rows: [ExportValue] = []
             for role in [Order.Role.requester, .associate] {
@@ -57,14 +58,19 @@ extension Orders {
             "arrivedAt": ExportValue(order.arrivedAt), "startedAt": ExportValue(order.startedAt),
             "endedAt": ExportValue(order.endedAt), "minutes": ExportValue(minutes),
             "total": ExportValue(Money(order.bill.total, order.bill.currency)),
-            "invoiceId": ExportValue(order.billing.invoice),
+            "invoiceId": ExportValue(order.billing.invoice), "waiverReason": ExportValue(order.billing.payment?.reason),
+            "correctionReason": ExportValue(order.billing.correctionReason),
         ]
     }
 
-    @Sendable private static func exportFeedback(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
+    /// - Parameter author: Returns the role whose feedback is wanted, given the user's own.
+    private static func exportFeedback(
+        _ context: ExportContext,
+        by author: (Order, Order.Role) -> Order.Role
+    ) async throws -> ([ExportValue], [UInt8]?) {
         let (orders, next) = try await orders(in: context)
         let keys = orders.compactMap { order in
-            order.party(context.user).map { OrderFeedback.key(of: order.id, by: $0) }
+            order.party(context.user).map { OrderFeedback.key(of: order.id, by: author(order, $0)) }
         }
         var rows: [ExportValue] = []
         for case (let key, let entry?) in zip(keys, try await context.snapshot.entries(at: keys)) {

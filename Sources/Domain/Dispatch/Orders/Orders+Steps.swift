@@ -7,7 +7,7 @@ extension Orders {
     /// Takes a step. Repeating the last one changes nothing.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `wrong-code`, `too-far`,
-    ///   `too-early`), ``TooManyOrderCodes``, or a store error.
+    ///   `too-early`, `associate-unavailable`, `upgrade-not-finished`), ``TooManyOrderCodes``, or a store error.
     package func take(
         _ step: OrderStep,
         on id: OrderID,
@@ -15,13 +15,12 @@ extension Orders {
         once key: RequestKey?,
         answer: (OrderView) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try Self.validate(step)
+        try validate(step)
         let isCodeChecked = try await checkCode(of: step, on: id, by: actor)
         return try await Requests(context.services).run(key, .init(.changedOrder, id)) { txn in
-            let (found, role) = try await txn.order(id, for: actor, context)
-            var order = found.record
-            var isManager = role == .manager
-            if step.kind == .waive { isManager = try await self.isManager(actor, of: order, as: role, txn) }
+            let access = try await access(to: id, for: step.kind, by: actor, txn)
+            let (role, isManager) = (access.role ?? .manager, access.isManager)
+            var order = access.order
             if try Self.isNew(step, for: order, as: role, isManager: isManager) {
                 // The step became legal only after the check, so a guess would go uncounted.
                 guard isCodeChecked else { throw order.illegalTransition(for: role) }
@@ -29,13 +28,36 @@ extension Orders {
                 try await apply(step, by: actor.user, to: &editor)
                 try await editor.save()
                 order = editor.order
+                if case .reassign(let next?) = step { try await offer(order.request, to: next, in: txn) }
             }
+            if access.role == nil { order.details.erase() }
             return answer(try await txn.orderView(of: order, as: role))
         }
     }
 
-    @inline(never) private static func validate(_ step: OrderStep) throws(DomainError) {
-        guard case .waive(let reason) = step else { return }
+    /// - Returns: No role for an admin who has no part in the order, and may only waive it.
+    private func access(
+        to id: OrderID,
+        for step: OrderStep.Kind,
+        by actor: Actor,
+        _ txn: Transaction
+    ) async throws -> (order: Order, role: Order.Role?, isManager: Bool) {
+        guard let order = try await txn.order(id)?.record else { throw DomainError.notFound }
+        let party = order.party(actor.user)
+        if let party, step.isAllowed(for: party, isManager: false) { return (order, party, false) }
+        if try await context.organizers.mayOrganize(actor.user, for: order.organization, in: txn) {
+            return (order, party ?? .manager, true)
+        }
+        if let party { return (order, party, false) }
+        guard step == .waive, actor.isAdmin else { throw DomainError.notFound }
+        return (order, nil, true)
+    }
+
+    @inline(never) private func validate(_ step: OrderStep) throws(DomainError) {
+        if step.kind == .reassign || step.kind == .correct, database.level < .managedOrders {
+            throw .upgradeNotFinished
+        }
+        guard let reason = step.reason else { return }
         var errors = ValidationErrorCollector()
         errors.check("/reason", reason, characters: OrderLimits.reasonCharacters)
         try errors.finish()
@@ -57,6 +79,12 @@ extension Orders {
             )
         }
         if order.allows(step.kind.event) { return true }
+        // A correction that leaves nothing to pay closes the order.
+        if case .correct(let correction) = step, order.billing.correctionReason == correction.reason,
+            order.bill.total == 0
+        {
+            return false
+        }
         if order.lastEvent == step.kind.event { return false }
         throw order.illegalTransition(for: role, isManager: isManager)
     }
@@ -65,7 +93,8 @@ extension Orders {
         try checkPlaceAndTime(of: step, for: editor.order, at: editor.now)
         switch step {
         case .arrive, .start: try editor.take(step.kind.event, by: user)
-        case .stop, .cancel, .noShow: try await editor.end(with: step.kind.event, by: user)
+        case .stop, .cancel, .noShow, .reassign: try await editor.end(with: step.kind.event, by: user)
+        case .correct(let correction): try await editor.correct(correction, by: user)
         case .waive(let reason):
             try await editor.settleWaiver(reason: reason)
             try editor.take(.waived, by: user)
@@ -78,10 +107,8 @@ extension Orders {
         at now: Instant
     ) throws(DomainError) {
         if step == .noShow, let earliest = order.noShowAt, now < earliest { throw .tooEarlyForNoShow(until: earliest) }
-        guard step == .arrive(code: nil) else { return }
-        guard let place = order.details.place, let position = positions.position(of: order.associate),
-            position.point.distanceMeters(to: place) <= Double(OrderLimits.arrivalMeters)
-        else { throw .tooFar }
+        guard step == .arrive(code: nil) || step == .noShow, !order.isAssociatePresent(positions) else { return }
+        throw .tooFar(advice: step == .noShow ? "Send one, or cancel the order." : "Send one, or the requester's code.")
     }
 
     // MARK: Codes

@@ -54,7 +54,7 @@ extension Orders {
     /// Returns the other party's current position. Nil if there is none, or if the order is over.
     package func position(in tracking: OrderTracking) -> TrackedPosition? {
         guard !tracking.isOver, let place = tracking.view.order.details.place,
-            let position = positions.position(of: tracking.counterpart)
+            let position = NamedUser.acting(tracking.counterpart).disclose(positions.position(of:))
         else { return nil }
         return TrackedPosition(
             position: position,
@@ -81,6 +81,14 @@ extension TrackedPosition {
 }
 
 extension Order {
+    /// Returns whether the associate's current position shows them at the place.
+    func isAssociatePresent(_ positions: Positions) -> Bool {
+        guard let place = details.place, let position = NamedUser.acting(associate).disclose(positions.position(of:))
+        else { return false }
+        let limit = OrderLimits.arrivalMeters
+        return position.accuracyMeters <= limit && position.point.distanceMeters(to: place) <= Double(limit)
+    }
+
     /// The states before this one in which the order had not ended. Until then, only its steps change an order, so they
     /// can be derived from its times.
     fileprivate var earlierStates: [Order] {

@@ -49,6 +49,18 @@ package struct Orders: Sendable {
         return try await self.page(Self.indexes(of: list), of: .organization(organization), for: actor, page, snapshot)
     }
 
+    /// Lists the orders that a user has yet to pay, newest first and without their place and notes. For admins.
+    ///
+    /// - Throws: `forbidden`, or a store error.
+    package func unpaid(of user: UserID, for actor: Actor, _ page: PageRequest) async throws -> Page<OrderView> {
+        try actor.require(.admin)
+        return try await self.page([.unpaid], of: .user(user), for: actor, page, database.snapshot()).map { view in
+            var view = view
+            view.order.details.erase()
+            return view
+        }
+    }
+
     /// Lists the changes of an order, oldest first.
     ///
     /// - Throws: `not-found`, or a store error.
@@ -77,7 +89,7 @@ package struct Orders: Sendable {
         _ snapshot: Snapshot
     ) async throws -> Page<OrderView> {
         let listed = try await snapshot.page(Order.lists, under: indexes.map { OrderKeys.index($0, of: owner) }, page)
-        let views = try await snapshot.orderViews(of: listed.items.map(\.record), for: actor.user)
+        let views = try await snapshot.orderViews(of: listed.items.map(\.record)) { $0.party(actor.user) ?? .manager }
         return Page(items: views, places: listed.places, next: listed.next)
     }
 }

@@ -135,6 +135,7 @@ extension Debtor {
     func account(_ fund: Fund) -> LedgerAccount {
         switch (self, fund) {
         case (.user(let user), _): .wallet(user)
+        case (.associate(let user), _): .associate(user)
         case (.event(let event), .gifts): .cause(event)
         case (.event(let event), .sales): .eventSales(event)
         }

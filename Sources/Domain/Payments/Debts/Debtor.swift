@@ -7,8 +7,17 @@ package enum Debtor: Hashable, Sendable {
     case user(UserID)
     /// An event. Its debt is the combined deficit of its two funds.
     case event(EventID)
+    /// An associate's earnings, from which the commission and tax of cash orders are taken. Needs feature level 4.
+    case associate(UserID)
 
-    package var user: UserID? { if case .user(let user) = self { user } else { nil } }
+    package var user: UserID? {
+        switch self {
+        case .user(let user), .associate(let user): user
+        case .event: nil
+        }
+    }
+
+    package var isAssociate: Bool { if case .associate = self { true } else { false } }
     package var event: EventID? { if case .event(let event) = self { event } else { nil } }
 }
 
@@ -41,17 +50,19 @@ struct DebtAccount: Record, Hashable {
 
     init(from reader: inout RecordReader) throws(RecordError) {
         let user: UserID? = try reader.id(ifPresent: 1)
-        if let user { debtor = .user(user) } else { debtor = .event(try reader.id(2)) }
+        let owner: Debtor = if let user { .user(user) } else { .event(try reader.id(2)) }
         guard let currency = Currency(try reader.text(3)) else { throw RecordError("field 3 is not a currency") }
         self.currency = currency
+        if let user, try reader.flag(ifPresent: 4) == true { debtor = .associate(user) } else { debtor = owner }
     }
 
     func write(to writer: inout RecordWriter) {
         switch debtor {
-        case .user(let user): writer.id(1, user)
+        case .user(let user), .associate(let user): writer.id(1, user)
         case .event(let event): writer.id(2, event)
         }
         writer.text(3, currency.code)
+        writer.flag(4, debtor.isAssociate ? true : nil)
     }
 }
 
@@ -60,6 +71,7 @@ enum DebtKeys {
     private static let bucket = Bucket(of: "debts")
 
     static let debtors = DomainKey(.debtors, in: bucket)
+    static let walletDebtors = debtors.appending(byte: 1)
     static let eventDebtors = debtors.appending(byte: 2)
     static let settlements = DomainKey(.debtSettlements, in: bucket)
 
@@ -73,6 +85,7 @@ enum DebtKeys {
         switch account.debtor {
         case .user(let user): prefix.appending(byte: 1).appending(user).appending(account.currency.code)
         case .event(let event): prefix.appending(byte: 2).appending(event).appending(account.currency.code)
+        case .associate(let user): prefix.appending(byte: 3).appending(user).appending(account.currency.code)
         }
     }
 }

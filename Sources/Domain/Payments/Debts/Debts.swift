@@ -6,11 +6,11 @@ package import KVStore
 
 /// Lists and settles debts, for administrators. A debt is a balance below zero; see ``Ledger``.
 package struct Debts: Sendable {
-    private let services: Services
+    let services: Services
 
     package init(_ services: Services) { self.services = services }
 
-    /// Returns the current debts: those of users, then those of events.
+    /// Returns the current debts: those of wallets, then of events, then of associates.
     package func all(_ page: PageRequest) async throws(TransactionError) -> Page<Debt> {
         let snapshot = try await services.database.snapshot()
         return try await page.select(
@@ -58,7 +58,8 @@ package struct Debts: Sendable {
         answer: (DebtSettlement) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try order.validate()
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
+        let level: FeatureLevel = debtor.isAssociate ? .associateDebts : .realMoney
+        guard services.database.level >= level else { throw DomainError.upgradeNotFinished }
         let account = DebtAccount(debtor, try await currency(of: debtor, order))
         let ids = try await services.ids.mint(Fund.allCases.count).map { TransferID($0) }
         return try await Requests(services).run(key, .init(.debtSettlement, ids[0])) { txn in
@@ -163,14 +164,14 @@ extension Snapshot {
 
     fileprivate func name(of debtor: Debtor) async throws(TransactionError) -> String? {
         switch debtor {
-        case .user(let id): try await user(id)?.username.description
+        case .user(let id), .associate(let id): try await user(id)?.username.description
         case .event(let id): try await event(id)?.details.name
         }
     }
 
     fileprivate func debt(of account: DebtAccount) async throws(TransactionError) -> Int64 {
         switch account.debtor {
-        case .user(let user): max(0, -(try await balance(of: .wallet(user), account.currency)))
+        case .user, .associate: max(0, -(try await balance(of: account.debtor.account(.gifts), account.currency)))
         case .event(let event): try await EventBalance(event, account.currency, in: self).debt
         }
     }

@@ -14,7 +14,7 @@ struct WalletShortfall: Sendable {
 extension Snapshot {
     /// Leaves out guest users, who cannot spend from their wallets.
     func walletShortfalls() async throws(TransactionError) -> [WalletShortfall] {
-        let listed = try await allRecords(DebtAccount.self, under: DebtKeys.debtors)
+        let listed = try await allRecords(DebtAccount.self, under: DebtKeys.walletDebtors)
         let accounts = listed.map(\.record)
         let balances = try await counters(
             accounts.map { LedgerKeys.balance(of: $0.debtor.account(.gifts), $0.currency) }

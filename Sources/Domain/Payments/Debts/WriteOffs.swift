@@ -82,8 +82,8 @@ extension Transaction {
     /// Reads a wallet's balance, or those of an event's funds. This conflicts with every concurrent payment to them.
     func balances(of account: DebtAccount) async throws(TransactionError) -> [(fund: Fund, amount: Int64)] {
         switch account.debtor {
-        case .user(let user):
-            return [(.gifts, try await balance(of: .wallet(user), account.currency))]
+        case .user, .associate:
+            return [(.gifts, try await balance(of: account.debtor.account(.gifts), account.currency))]
         case .event(let event):
             let balance = try await EventBalance(event, account.currency, locking: self)
             return Fund.allCases.map { ($0, balance.amount(of: $0)) }

@@ -4,7 +4,7 @@ internal import KVStore
 
 /// Checks debts and the overlap of refunds and chargebacks:
 ///
-/// - Every account below zero is in the list of debtors.
+/// - Every wallet and event below zero is in the list of debtors.
 /// - Each settlement has its transfers, and no more is reversible than was written off.
 /// - What a payment counts as withheld or reclaimed is the sum of its transfers.
 ///
@@ -23,7 +23,9 @@ struct DebtSums: GlobalVerificationRule {
         case .writeOffs:
             var reader = item.key
             let (kind, id, currency) = (try reader.byte(), try reader.number(), try reader.currency())
-            let key = DebtKeys.writeOffs(of: DebtAccount(kind == 1 ? .user(UserID(id)) : .event(EventID(id)), currency))
+            let debtor: Debtor =
+                kind == 1 ? .user(UserID(id)) : kind == 2 ? .event(EventID(id)) : .associate(UserID(id))
+            let key = DebtKeys.writeOffs(of: DebtAccount(debtor, currency))
             try item.require(key)
             for open in try item.record(WriteOffs.self).items {
                 writtenOff[key.bytes, default: 0] -= Int128(open.amount)

@@ -19,7 +19,8 @@ extension DispatchAudit {
         /// - Parameter cash: The total that changed hands outside the ledger.
         init(_ transfers: [Transfer], of order: Order, cash: Int64) {
             (discount, tax, commission) = (-transfers.net(.promo), transfers.net(.tax), transfers.net(.commission))
-            total = transfers.net { $0 == .associate(order.associate) } + cash + tax + commission - discount
+            let accounts = [order.associate, order.billing.cashGuarantor].compactMap { $0.map(LedgerAccount.associate) }
+            total = transfers.net(accounts.contains) + cash + tax + commission - discount
         }
 
         var parts: [Int64] { [total, discount, tax, commission] }
@@ -30,9 +31,11 @@ extension DispatchAudit {
         let (rules, history) = (order.terms.rules, records.history(of: order.id))
         var bill = Amounts()
         var gross: Int64 = 0
-        if let start = order.startedAt, let end = order.endedAt {
+        let limit = history.contains { $0.event == .corrected } ? order.billing.correctedPrice ?? 0 : .max
+        if history.contains(where: { $0.event == .stopped }), let start = order.startedAt, let end = order.endedAt {
             let worked = (max(0, Int64(end.milliseconds) - Int64(start.milliseconds)) + 59_999) / 60_000
             gross = rules.baseFee + rules.minuteFee * max(worked, Int64(rules.minimumMinutes)) + order.terms.surcharge
+            gross = min(gross, limit)
             if let promo = plan.providers.first(where: { $0.promo.code == order.details.promoCode })?.promo {
                 switch promo.reduction {
                 case .percent(let percent): bill.discount = gross * percent / 100
@@ -45,7 +48,7 @@ extension DispatchAudit {
             let since = end.at.duration(since: order.acceptedAt)
             let isLate = since >= .seconds(rules.freeCancelSeconds) && since <= .seconds(30 * 60)
             let isRequesters = end.actor == order.requester && (order.arrivedAt != nil || isLate)
-            if end.event == .noShow || isRequesters { gross = rules.cancelFee }
+            if end.event == .noShow || isRequesters { gross = min(rules.cancelFee, limit) }
         }
         bill.tax = ((gross - bill.discount) * Int64(rules.taxBasisPoints) + 5_000) / 10_000
         bill.commission = gross * Int64(plan.commissionBasisPoints) / 10_000
@@ -73,6 +76,10 @@ extension DispatchAudit {
         try require(invoices.map(\.bill) == [order.bill], "\(name) has \(invoices.count) invoices, or a wrong one")
         let moved = Amounts(booked, of: order, cash: method == .cash ? bill.total : 0)
         try require(moved == bill, "\(name) bills \(bill), and has booked \(moved)")
+        if method == .cash, let confirmer = history.first(where: { $0.event == .paid })?.actor {
+            let charged = booked.filter { $0.label != .orderDiscount }.map(\.debit)
+            try require(charged.allSatisfy { $0 == .associate(confirmer) }, "\(name) charges for unconfirmed cash")
+        }
         let fromWallet = -booked.net { $0 == .wallet(order.requester) }
         try require(
             fromWallet == (method == .wallet ? bill.total : 0)

@@ -13,7 +13,8 @@ struct DispatchAudit {
     let records: DispatchRecords
 
     private static let successors: [Order.Status: [Order.Status]] = [
-        .accepted: [.arrived, .cancelled, .unpaid], .arrived: [.started, .cancelled, .unpaid], .started: [.unpaid],
+        .accepted: [.arrived, .cancelled, .unpaid], .arrived: [.started, .cancelled, .unpaid],
+        .started: [.unpaid, .cancelled],
         .unpaid: [.processing, .closed], .processing: [.closed, .unpaid],
     ]
 
@@ -89,14 +90,21 @@ struct DispatchAudit {
         for offer in offers {
             try require(!(asked + gone).contains(offer.associate), "\(name) must not ask \(offer.associate) (again)")
             try checkQualification(for: offer, of: request)
-            asked.append(offer.associate)
+            if offer.status != .expired { asked.append(offer.associate) }
             guard offer.status == .accepted else { continue }
             (asked, gone) = ([], gone + [offer.associate])
             guard let order = orders.first(where: { $0.id == offer.order }), order.associate == offer.associate else {
                 throw Violation(reason: "offer \(offer.id) has no order")
             }
             try require(order.acceptedAt < offer.expiresAt, "offer \(offer.id) was accepted after it had expired")
-            try require(order.terms == request.terms, "order \(order.id) does not have the terms of \(name)")
+            var rules = request.terms.rules
+            rules.cancelFee = min(rules.cancelFee, request.estimate.gross)
+            let (own, agreed) = (order.terms, request.terms)
+            try require(
+                own.rules == rules && own.service == agreed.service && own.zone == agreed.zone
+                    && own.surcharge == agreed.surcharge && own.commissionBasisPoints == agreed.commissionBasisPoints,
+                "order \(order.id) does not have the terms of \(name)"
+            )
         }
     }
 

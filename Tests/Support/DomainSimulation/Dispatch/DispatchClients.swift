@@ -59,7 +59,9 @@ struct DispatchAssociateClient: Sendable {
             if let place = order.details.place { try await world.report(place, of: user) }
             step = .arrive(code: nil)
         case (.accepted, _): step = .arrive(code: order.code)
-        case (.arrived, 2..<5): step = .noShow
+        case (.arrived, 2..<5):
+            if !world.oneIn(4), let place = order.details.place { try await world.report(place, of: user) }
+            step = .noShow
         case (.arrived, _): step = .start(code: order.code)
         case (.started, _): step = .stop
         case (_, let draw):
@@ -163,7 +165,8 @@ struct DispatchRequesterClient: Sendable {
     }
 }
 
-/// A manager who refunds, waives, decides about cash, cancels, dismisses associates and changes prices.
+/// A manager who stops, reassigns, cancels, corrects, waives and refunds orders, decides about cash, dismisses
+/// associates and changes prices.
 struct DispatchManagerClient: Sendable {
     let provider: DispatchPlan.Provider
     let service: DispatchServiceID
@@ -188,6 +191,13 @@ struct DispatchManagerClient: Sendable {
         case .closed: try await refund(order, name)
         case .unpaid where order.billing.payment?.status == .disputed:
             try await world.confirmCash(order, by: user, name)
+        case .unpaid where order.bill.gross > 0 && world.oneIn(2):
+            let correction = BillCorrection(price: Int64(cluster.draw(Int(order.bill.gross))), reason: name)
+            try await world.take(.correct(correction), on: order, by: user, name)
+        case .started where world.oneIn(2): try await world.take(.stop, on: order, by: user, name)
+        case _ where world.oneIn(4):
+            let next = world.oneIn(2) ? nil : client.pick(world.plan.helpers)?.user
+            try await world.take(.reassign(to: next), on: order, by: user, name)
         case _ where world.oneIn(2): try await world.take(.waive(reason: "Goodwill"), on: order, by: user, name)
         default: if world.oneIn(2) { try await world.cancel(order.request, by: user, name) }
         }

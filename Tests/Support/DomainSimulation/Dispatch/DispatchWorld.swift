@@ -124,11 +124,15 @@ final class DispatchWorld: Sendable {
     func take(_ step: OrderStep, on order: Order, by user: UserID, _ name: String) async throws {
         let id = order.id
         let done = try await client.send("steps: \(step.kind.rawValue)", name, as: user) { node, key, respond in
-            try await Self.refusing("wrong-code") {
+            // A delayed correction may find a lower bill than its own.
+            try await Self.refusing(step.kind == .correct ? "invalid" : "wrong-code") {
                 try await node.registry[Orders.self].take(step, on: id, by: user.actor, once: key) { _ in respond(0) }
             }
         }
         guard done != nil else { return }
+        if case .correct(let correction) = step, let price = correction.price {
+            expect("the price of order \(id)") { $0.order(id)?.bill.gross ?? .max <= price }
+        }
         let event: Order.Event =
             switch step {
             case .arrive: .arrived
@@ -137,6 +141,8 @@ final class DispatchWorld: Sendable {
             case .cancel: .cancelled
             case .noShow: .noShow
             case .waive: .waived
+            case .reassign: .reassigned
+            case .correct: .corrected
             }
         expect("\(event.name) of order \(id)") { $0.history(of: id).contains { $0.event == event } }
     }

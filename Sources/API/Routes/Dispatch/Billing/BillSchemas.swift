@@ -71,6 +71,9 @@ package enum BillSchemas {
         .choice("status", OrderPayment.Status.allCases.map(\.name)) { $0.payment?.status.name ?? "" },
         .id("id", .orAbsent, "The card payment, under `/v1/payments`.") { $0.payment?.id },
         .text("reason", .orAbsent, "Why it was waived.") { $0.payment?.reason },
+        .id("guarantorId", .orAbsent, "The manager who confirmed the cash, and owes its commission and tax.") {
+            $0.cashGuarantor
+        },
         .integer("refunded", "Including pending refunds.") { $0.refunded },
         .integer("disputed", "The part of the bill that is currently charged back.") { $0.disputed },
     ]

@@ -10,13 +10,15 @@ struct OrderPaymentRoutes: RouteGroup {
         The requester pays an order after the work, from their wallet, by card or in cash. The commit that closes the \
         order also books it and issues its invoice. An order whose total is 0 closes at once.
         """
-    static let problems = [BillingRoutes.cashDisputed, BillingRoutes.requesterErased]
+    static let problems = [BillingRoutes.cashDisputed, BillingRoutes.requesterErased, BillingRoutes.billChanged]
 
     private static let refusals: [ProblemKind] = [
         ReservationRoutes.alreadyPaid, ReservationRoutes.inProgress, .illegalTransition, BillingRoutes.cashDisputed,
         .balanceLimit,
     ]
-    private static let paymentRefusals: [ProblemKind] = [.insufficientFunds, .paymentDeclined, .tooManyUnsettled]
+    private static let paymentRefusals: [ProblemKind] = [
+        .insufficientFunds, .paymentDeclined, .tooManyUnsettled, BillingRoutes.billChanged,
+    ]
 
     private let payments: OrderPayments
     private let refunds: OrderRefunds
@@ -60,7 +62,7 @@ struct OrderPaymentRoutes: RouteGroup {
             "Records whether an order was paid in cash. For its associate and managers.",
             details: """
                 `false` makes `payment.status` `disputed`. A manager then decides: `true` closes the order, and `false` \
-                leaves it to be paid anew.
+                leaves it to be paid anew. Commission and tax are taken from the balance of the one who sends `true`.
                 """,
             for: .users(foreign: 404),
             key: .required,

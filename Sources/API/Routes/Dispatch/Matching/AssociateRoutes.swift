@@ -45,7 +45,7 @@ struct AssociateRoutes: RouteGroup {
                 bodyBytesLimit: 128 << 10,
                 body: AssociateSchemas.Terms.read,
                 reply: .value(AssociateSchemas.engaged),
-                problems: [.unknownUser, .engagementRefused, .upgradeNotFinished]
+                problems: [.unknownUser, .engagementRefused, .organizationHidden, .upgradeNotFinished]
             ) { call in
                 try await associates.engage(
                     call.id("user"),
@@ -58,7 +58,7 @@ struct AssociateRoutes: RouteGroup {
             Route(
                 .delete(Self.list + "/{user}"),
                 "Ends an engagement. For managers, and for the associate.",
-                details: "Idempotent. An open offer of the organization is withdrawn, and an order goes on.",
+                details: "Idempotent. An offer is withdrawn, an order searches again, and started work is stopped.",
                 for: .users(foreign: 404),
                 reply: .nothing
             ) { call in

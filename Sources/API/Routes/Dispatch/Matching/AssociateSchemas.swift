@@ -11,7 +11,8 @@ package enum AssociateSchemas {
             .id("userId") { $0.engagement.user }, .id("organizationId") { $0.engagement.organization },
             .member("skills", texts) { $0.engagement.skills },
             .member("zones", texts, .orNull, "Null for all zones.") { $0.engagement.zones },
-            .flag("online") { $0.isOnline },
+            .choice("consent", Consent.allCases.map(\.rawValue)) { $0.engagement.namedUser.consent.rawValue },
+            .flag("online", "False while they are invited.") { $0.isOnline },
             .flag("reachable", "Whether they are online and have a current position.") { $0.isReachable },
             .time("createdAt") { $0.engagement.createdAt },
         ]

@@ -38,7 +38,7 @@ struct DispatchRequestRoutes: RouteGroup {
                 reply: .recorded(DispatchRequestSchemas.request),
                 problems: [
                     .outsideZones, .unknownService, .unknownPromoCode, ReservationRoutes.promoExhausted, .unpaidOrder,
-                    .tooManyOpenRequests, .upgradeNotFinished,
+                    .tooManyOpenRequests, .termsChanged, .upgradeNotFinished,
                 ]
             ) { call in
                 try await creation.create(call.body, by: call.user(), once: call.requiredKey)
@@ -65,7 +65,8 @@ struct DispatchRequestRoutes: RouteGroup {
             Route(
                 .cancelDispatchRequest,
                 "Cancels a request, with its offer or order.",
-                details: "Possible until the work starts. A late cancellation by the requester costs `cancelFee`.",
+                details:
+                    "The requester can until the work starts, and may owe `cancelFee`. Managers can until it ends.",
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(DispatchRequestSchemas.request, statuses: [200]),
@@ -101,7 +102,14 @@ package struct DispatchRequestCreation: Sendable {
         if draft.details.promoCode != nil { try Self.require(wrongCodes.peek(user.description)) }
         do {
             let answer = DispatchRequestSchemas.created
-            return try await requests.create(draft.details, service: draft.service, by: user, once: key, answer: answer)
+            return try await requests.create(
+                draft.details,
+                service: draft.service,
+                seen: draft.seen,
+                by: user,
+                once: key,
+                answer: answer
+            )
         } catch let error as DomainError where error.matches(.unknownPromoCode) {
             try Self.require(wrongCodes.take(user.description))
             throw error

@@ -54,10 +54,12 @@ package enum DispatchRequestSchemas {
     package struct Draft: Sendable {
         package let service: DispatchServiceID
         package let details: RequestDetails
+        let seen: Instant?
 
-        package init(service: DispatchServiceID, details: RequestDetails) {
+        package init(service: DispatchServiceID, details: RequestDetails, seen: Instant?) {
             self.service = service
             self.details = details
+            self.seen = seen
         }
 
         @Sendable package static func read(_ body: inout Body) -> Self {
@@ -75,7 +77,12 @@ package enum DispatchRequestSchemas {
             details.recipient = body.optional("recipient", MatchingRules.name, "The person whom the help is for.")
             details.note = body.optional("note", MatchingRules.note)
             details.promoCode = body.alternative("promoCode", MatchingRules.promoCode)
-            return Self(service: service, details: details)
+            let seen = body.alternative(
+                "serviceUpdatedAt",
+                .time,
+                "The service's `updatedAt` when its prices were shown."
+            )
+            return Self(service: service, details: details, seen: seen)
         }
     }
 }

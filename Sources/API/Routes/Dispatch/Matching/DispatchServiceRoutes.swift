@@ -50,7 +50,7 @@ struct DispatchServiceRoutes: RouteGroup {
                 for: .nobody,
                 reply: .page(DispatchServiceSchemas.service.stored)
             ) { call in
-                try await services.list(of: call.id("id"), call.page)
+                try await services.publicServices(of: call.id("id"), call.page)
             },
             Route(
                 .get(Self.one),
@@ -58,7 +58,7 @@ struct DispatchServiceRoutes: RouteGroup {
                 for: .nobody,
                 reply: .stored(DispatchServiceSchemas.service.stored, .shared)
             ) { call in
-                try await services.service(call.id("service"), in: call.id("id"))
+                try await services.publicService(call.id("service"), in: call.id("id") as OrganizationID)
             },
         ]
     }

@@ -33,7 +33,12 @@ package enum DispatchServiceSchemas {
     private static let fees: [Term<IntegerRule>] = [
         Term("baseFee", \.baseFee, MatchingRules.fee, "Minor units for each order."),
         Term("minuteFee", \.minuteFee, MatchingRules.fee, "Minor units for each minute begun."),
-        Term("cancelFee", \.cancelFee, MatchingRules.fee, "Minor units for a late cancellation or a no-show."),
+        Term(
+            "cancelFee",
+            \.cancelFee,
+            MatchingRules.fee,
+            "Minor units for a late cancellation or a no-show, up to the estimate."
+        ),
     ]
 
     private static let limits: [Term<MatchingRules.CountRule>] = [
@@ -59,7 +64,10 @@ package enum DispatchServiceSchemas {
             .member("zones", .list(of: zone)) { $0.details.zones },
             .member("skills", .list(of: ResponseSchema<String>.text)) { $0.details.skills },
         ]
-        let last: [Member] = [.time("createdAt") { $0.createdAt }, .time("updatedAt") { $0.updatedAt }]
+        let last: [Member] = [
+            .flag("hidden", "By an admin.") { $0.isHidden }, .time("createdAt") { $0.createdAt },
+            .time("updatedAt") { $0.updatedAt },
+        ]
         return first + fees.map(\.member) + limits.map(\.member) + last
     }
 

@@ -8,6 +8,7 @@ enum MatchingRoutes {
     ]
     static let problems: [ProblemKind] = [
         .outsideZones, .unknownService, .unknownPromoCode, .unpaidOrder, .tooManyOpenRequests, .engagementRefused,
+        .termsChanged,
     ]
 }
 
@@ -24,6 +25,7 @@ extension ProblemKind {
     package static let outsideZones = ProblemKind("outside-zones", 422, "The service is not offered at this place.")
     package static let unknownService = ProblemKind("unknown-service", 422, "There is no such service.")
     package static let unknownPromoCode = ProblemKind("unknown-promo-code", 422, "The promo code is not valid.")
+    package static let termsChanged = ProblemKind("terms-changed", 409, "The service has changed.")
     package static let unpaidOrder = ProblemKind("unpaid-order", 409, "An earlier order must be paid first.")
 }
 

@@ -85,7 +85,7 @@ struct OrderRoutes: RouteGroup {
             {
                 .start(code: $0.required("code", OrderSchemas.code, "The four digits that the requester sees."))
             },
-            route(.stop, "Ends the work and bills it.", "For either party."),
+            route(.stop, "Ends the work and bills it.", "For either party, and for managers."),
             route(
                 .cancel,
                 "Gives an order back before the work starts.",
@@ -94,11 +94,30 @@ struct OrderRoutes: RouteGroup {
             route(
                 .noShow,
                 "Reports that nobody came, and bills the cancellation fee.",
-                "For the associate, `noShowSeconds` after both the arrival and `startsAt`.",
-                problems: [.tooEarly]
+                "For an associate who is at the place, `noShowSeconds` after both the arrival and `startsAt`.",
+                problems: [.tooEarly, .tooFar]
             ),
-            route(.waive, "Closes an unpaid order without payment or invoice.", "For managers.") {
+            route(.waive, "Closes an unpaid order without payment or invoice.", "For managers and admins.") {
                 .waive(reason: $0.required("reason", OrderSchemas.reason))
+            },
+            route(
+                .reassign,
+                "Takes an order from its associate, without a bill. Its request searches again.",
+                "For managers, until the work has ended.",
+                problems: [.associateUnavailable, .upgradeNotFinished]
+            ) { .reassign(to: $0.alternative("associateId", .id(UserID.self), "Gets the first offer.")) },
+            route(
+                .correct,
+                "Lowers the bill of an unpaid order.",
+                "For managers. Discount, tax and commission follow. A total of 0 closes the order.",
+                problems: [.upgradeNotFinished]
+            ) { body in
+                let correction = BillCorrection(
+                    minutes: body.optional("minutes", MatchingRules.minutes, "The minutes to bill."),
+                    price: body.optional("price", OrderSchemas.price, "Before discount and tax."),
+                    reason: body.required("reason", OrderSchemas.reason)
+                )
+                return .correct(correction)
             },
         ]
     }
@@ -131,7 +150,7 @@ struct OrderRoutes: RouteGroup {
             for: .users(foreign: 404),
             key: .optional,
             // The code is then no part of the key's fingerprint. It cannot differ between two successful requests.
-            isBodyOptional: kind == .arrive,
+            isBodyOptional: kind == .arrive || kind == .reassign,
             body: body,
             reply: .recorded(OrderSchemas.order, statuses: [200]),
             problems: [.illegalTransition] + problems
@@ -159,6 +178,11 @@ extension ProblemKind {
     /// It shares its code, and so its title, with the problem of a second factor.
     package static let wrongOrderCode = ProblemKind(wrongCode.code, 422, wrongCode.title)
     package static let tooFar = ProblemKind("too-far", 409, "The associate is not at the place.")
+    package static let associateUnavailable = ProblemKind(
+        "associate-unavailable",
+        409,
+        "The associate cannot be asked now."
+    )
     package static let tooEarly = ProblemKind("too-early", 409, "It is too early to report a no-show.")
     package static let orderOver = ProblemKind("order-over", 410, "The order has ended.")
     package static let openOrders = ProblemKind("open-orders", 409, "The account has open orders.")

@@ -9,6 +9,7 @@ package enum OrderSchemas {
     /// Lenient, so that a mistyped code is refused as `wrong-code`.
     package static let code = BytesRule.bytes(1...32, example: "4711")
     package static let reason = TextRule.text(OrderLimits.reasonCharacters)
+    static let price = IntegerRule.integer(0...Money.greatestAmount, unit: "minor units")
     package static let rating = IntegerRule.integer(1...5)
     package static let comment = TextRule.text(OrderLimits.commentCharacters, lines: true)
 
@@ -75,6 +76,10 @@ package enum OrderSchemas {
         .member("requester", party) { $0.requester },
         .member("associate", party) { $0.associate },
         .member("bill", bill, "An estimate until `endedAt`.") { $0 },
+        .text("correctionReason", .orAbsent, "Why a manager lowered the bill.") { $0.order.billing.correctionReason },
+        .integer("cancelFee", "The service's, but at most the estimate. Before tax.") {
+            $0.order.terms.rules.cancelFee
+        },
         .text("code", .orAbsent, "Four digits, only for the requester.") { $0.code },
         .member("nextAction", PaymentSchemas.nextAction, .orAbsent, "Only in the response to a card payment.") {
             $0.order.billing.payment?.nextAction

@@ -1,0 +1,32 @@
+internal import DomainCore
+internal import DomainPayments
+internal import KVStore
+
+/// Derives from the orders of earlier feature levels what a new order records itself: that its associate has accepted
+/// the engagement, and that they may be in debt.
+enum EarlierOrders {
+    static let backfill = Backfill("associate-consent-and-debts", since: .managedOrders)
+
+    static let scan = BackfillScan(backfill, over: Order.table) { rows, snapshot, database in
+        // Only fields that never change are used, so the snapshot's orders will do.
+        for row in rows {
+            let order = try Stored<Order>(row.entry, at: row.key).record
+            let (user, currency) = (order.associate, order.terms.currency)
+            if try await snapshot.associateBalance(of: user, in: currency) < 0 {
+                _ = try await database.transact { try await $0.listDebtor(associate: user, currency) }
+            }
+            guard try await lacksConsent(order, snapshot) else { continue }
+            _ = try await database.transact { txn in
+                if try await lacksConsent(order, txn) {
+                    try await txn.acceptEngagement(of: user, in: order.organization)
+                }
+            }
+        }
+    }
+
+    /// An order is no consent to an engagement that began after it.
+    private static func lacksConsent(_ order: Order, _ view: some RecordView) async throws -> Bool {
+        guard let found = try await view.engagement(of: order.associate, in: order.organization) else { return false }
+        return !found.isAccepted && found.createdAt <= order.acceptedAt
+    }
+}

@@ -1,0 +1,48 @@
+internal import DomainAccounts
+internal import DomainConfiguration
+internal import DomainCore
+internal import DomainPositions
+internal import KVStore
+
+extension Orders {
+    /// Makes a request's next offer to the associate whom a manager has chosen. They may still decline it.
+    ///
+    /// - Throws: `associate-unavailable` whatever the reason, which could reveal where an invited user is.
+    func offer(_ id: DispatchRequestID, to user: UserID, in txn: Transaction) async throws {
+        var editor = try await DispatchRequestEditor(id, in: txn)
+        let (terms, debtLimit) = (editor.request.terms, Int64(context.settings[.dispatchDebtLimit]))
+        guard let engagement = try await txn.engagement(of: user, in: terms.organization),
+            let position = engagement.namedUser.disclose(positions.position(of:)),
+            let meters = editor.request.details.place?.distanceMeters(to: position.point),
+            meters <= Double(terms.rules.searchMeters),
+            try await txn.associateBalances(of: user).allSatisfy({ $0.amount >= -debtLimit }),
+            try await editor.makeOffer(context.services.ids.mint(), to: user, meters: Int(meters.rounded()))
+        else { throw DomainError.associateUnavailable }
+        try await editor.save()
+    }
+}
+
+extension OrderEditor {
+    /// Ends an ongoing order that its associate may no longer work on. Work that has started is stopped and billed.
+    /// Otherwise the request searches again.
+    static func withdraw(
+        _ order: Order,
+        by actor: UserID?,
+        _ context: DispatchContext,
+        in txn: Transaction
+    ) async throws {
+        guard order.endedAt == nil else { return }
+        let release: Order.Event = actor == order.associate || txn.level < .managedOrders ? .cancelled : .reassigned
+        var editor = try await OrderEditor(order, context, in: txn)
+        try await editor.end(with: order.status == .started ? .stopped : release, by: actor)
+        try await editor.save()
+    }
+}
+
+extension DomainError {
+    fileprivate static let associateUnavailable = DomainError(
+        .conflict,
+        "associate-unavailable",
+        "The associate must have accepted the engagement, and be free, near and qualified. Nothing was changed."
+    )
+}

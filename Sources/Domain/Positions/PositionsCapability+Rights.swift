@@ -1,0 +1,8 @@
+package import DomainAccounts
+package import DomainCore
+
+/// A position gives no access by itself, and expires two minutes after its user's last request.
+extension PositionsCapability: RightsProvider {
+    package static let grants: [Grant] = []
+    package static let unconditionalJobs: [JobKind] = []
+}
