@@ -17,6 +17,7 @@ import Testing
 
     @Test func theReportHasAMailServersFormat() throws {
         let report = try #require(BounceReport(Bouncer.report(Self.mail, "bounce@example.org")))
+        #expect(report.isUnknownMailbox)
         #expect(report.proof == "abc")
         #expect(report.reason == "5.1.1 smtp; 550 5.1.1 no such mailbox")
         #expect(Bouncer.isDead("BOUNCE+1@example.org") && !Bouncer.isDead("ada+bounce@example.org"))

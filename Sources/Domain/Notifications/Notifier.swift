@@ -34,7 +34,7 @@ package struct Notifier: Sendable {
             notice: Notice,
             subject: NoticeSubject,
             facts: [NoticeArgument] = [],
-            cause: MailCause = .recipient,
+            cause: MailCause,
             tracking: MailTracking? = nil
         ) {
             self.user = user

@@ -50,10 +50,13 @@ extension Reservations {
                 expires: now
             )
             reservation.isComplimentary = true
-            let made = reservation.makeTickets(tickets, services)
+            var made = reservation.makeTickets(tickets, services)
+            if holder == key.caller, services.database.level >= .consent {
+                for index in made.indices { made[index].acceptedAt = now }
+            }
             try reservation.take(.pay)
             try await write(reservation, in: txn)
-            try await reservation.sell(made, services, in: txn)
+            try await reservation.sell(made, services, issuer: txn.level >= .quotas ? key.caller : nil, in: txn)
             let sales = try await txn.ticketSales(of: event.id)
             let shown = made.map { context.shown($0, to: key.caller, sales) }
             return answer(VisibleReservation(reservation: reservation, status: .paid, tickets: shown))

@@ -39,6 +39,20 @@ import Testing
         #expect(try await world.failures() == 2)
     }
 
+    @Test(arguments: QuotaWorld.Addressee.allCases, ["5.2.2", "4.4.7"])
+    func anotherFailureIsShownAndBlocksNothing(to: QuotaWorld.Addressee, status: String) async throws {
+        let world = try await QuotaWorld()
+        try await world.send(1, to: to)
+        let report = BounceTests.report(
+            try #require(await world.mails().first),
+            status: status,
+            diagnostic: "smtp; full"
+        )
+        #expect(try await !world.notifications.bounces.take(Array(report.utf8)))
+        #expect(try await world.status(1)?.fate == .bounced)
+        #expect(try await world.send(2, to: to) == .sent)
+    }
+
     @Test func optingOutOfASenderKeepsOwnReceipts() async throws {
         let world = try await QuotaWorld()
         try await world.send(1, to: .user)

@@ -31,7 +31,7 @@ package struct AddressMail: Record {
         language: Language = .english,
         isLimited: Bool = true,
         isOptional: Bool? = nil,
-        cause: MailCause = .visitor,
+        cause: MailCause,
         tracking: MailTracking? = nil
     ) {
         self.address = address

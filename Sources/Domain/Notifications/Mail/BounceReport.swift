@@ -10,10 +10,13 @@ struct BounceReport: Hashable {
     /// The proof from the original mail's header. See ``Bounces``.
     let proof: String
 
+    /// Other failures, such as a full mailbox, say nothing about later mail to the address.
+    var isUnknownMailbox: Bool { reason.hasPrefix("5.") && MailRejection(reason) == .unknownMailbox }
+
     private static let maxDepth = 5
     private static let maxParts = 100
 
-    /// Parses a mail. Returns nil unless it reports an unknown mailbox for a mail that carried a proof.
+    /// Parses a mail. Returns nil unless it reports the failure of a mail that carried a proof.
     init?(_ mail: [UInt8]) {
         var found = Found()
         var partsLeft = Self.maxParts
@@ -42,17 +45,16 @@ struct BounceReport: Hashable {
         }
     }
 
-    /// Returns the reason if the report says that the mailbox is unknown. Our mails have only one recipient.
+    /// Returns the reason if the report says that the mail has failed. Our mails have only one recipient.
     private static func reason(in status: ArraySlice<UInt8>) -> String? {
         var rest = status
         while !rest.isEmpty {
             let recipient = MailPart(rest)
             rest = recipient.body
             guard recipient.value("action").map({ MailPart.trimmed($0[...]).lowercased() }) == "failed",
-                let status = recipient.value("status"), status.hasPrefix("5.")
+                let status = recipient.value("status")
             else { continue }
             let diagnostic = recipient.value("diagnostic-code").map { " " + $0 } ?? ""
-            guard MailRejection(status + diagnostic) == .unknownMailbox else { continue }
             return String((status + diagnostic).filter { !$0.isNewline }.prefix(300))
         }
         return nil

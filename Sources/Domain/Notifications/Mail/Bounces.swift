@@ -26,18 +26,19 @@ public struct Bounces: Sendable {
     /// Processes a mail that was sent to the cluster. Idempotent.
     ///
     /// - Returns: True if it is a valid bounce, in which case mail to the user is suppressed until the mark is
-    ///   cleared or the address changes. False for any other mail, which has no effect.
+    ///   cleared or the address changes. False for any other mail. A failure other than an unknown mailbox
+    ///   changes only the fate of a tracked mail.
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }
         if let numbers = mailTokens.verify(MailboxStatus.bouncePurpose, report.proof), let address = numbers.first {
             _ = try await services.database.transact { txn in
-                try await txn.markBounced(address: address, at: services.now)
+                if report.isUnknownMailbox { try await txn.markBounced(address: address, at: services.now) }
                 guard numbers.count == 4 else { return }
                 let (id, tracking) = (DeliveryID(numbers[1]), MailTracking(owner: numbers[2], part: numbers[3]))
                 try await templates.record(.bounced, reason: report.reason, of: id, tracking, at: services.now, txn)
             }
-            return true
+            return report.isUnknownMailbox
         }
         guard let id = LinkTokens.delivery(in: report.proof) else { return false }
         return try await services.database.transact { txn in
@@ -47,6 +48,8 @@ public struct Bounces: Sendable {
                 // Ignore the bounce if the user has changed their address since.
                 tokens.isProof(report.proof, of: address)
             else { return false }
+            try await templates.record(.bounced, reason: report.reason, of: id, old.tracking, at: services.now, txn)
+            guard report.isUnknownMailbox else { return false }
             if old.status == .delivered {
                 var delivery = old
                 delivery.note(report.reason, at: services.now)
@@ -54,7 +57,6 @@ public struct Bounces: Sendable {
                 try await txn.save(delivery, replacing: old)
             }
             try await txn.stopMail(to: user)
-            try await templates.record(.bounced, reason: report.reason, of: id, old.tracking, at: services.now, txn)
             return true
         }.value
     }
