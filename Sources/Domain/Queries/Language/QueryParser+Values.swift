@@ -42,6 +42,10 @@ extension QueryParser {
         if try takeOperator([.subtract]) != nil {
             let zero = value(.literal(.number(0)), since: first)
             let operand = try factor(depth: depth)
+            // The lexer signs a number only after a symbol, and both spellings must give the same expression.
+            if case .number(let number) = operand.literal, number != .min {
+                return value(.literal(.number(-number)), since: first)
+            }
             return value(.arithmetic(zero, .subtract, operand), since: first)
         }
         if take(.symbol("(")) {
