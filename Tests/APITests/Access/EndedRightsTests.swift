@@ -61,7 +61,7 @@ import Testing
             try await world.runJobs()
             try await world.end(ending, for: carl)
             try await world.give(100, as: world.client.user("berta"))
-            try await world.put("/bank-account", #"{"bankAccount": "DE02 1234"}"#)
+            try await world.put("/bank-account", #"{"bankAccount": "DE89370400440532013000"}"#)
 
             for notice in ["new-gifts", "bank-account-changed"] {
                 #expect(try await world.mails(notice, to: "carl").count == (ending == nil ? 1 : 0), "\(notice)")

@@ -29,7 +29,12 @@ struct PDFPages: PageGroup {
     private func pdfRoute(_ path: String, _ route: Endpoint, guests: GuestPageAccess? = nil) -> PageRoute {
         PageRoute(path, for: .users, guests: guests) { call in
             guard let respond = pdfRoutes[route.path]?.respond else { throw Problem.notFound() }
-            return .other(try await respond(call.request, call.context, dependencies))
+            // The routes below `/v1/organizations` name this parameter `id`.
+            var context = call.context
+            if route.path.hasPrefix("/v1/organizations/{id}") {
+                context.coreContext.parameters["id"] = call.part("organization")[...]
+            }
+            return .other(try await respond(call.request, context, dependencies))
         }
     }
 }

@@ -60,6 +60,7 @@ struct DoorPages: PageGroup {
 
     private func scan(_ call: PageCall, nonce: String) async throws -> (result: ScanResult, gate: String) {
         let event: EventID = try call.id("event")
+        try await platform.tickets.doors.requireStaff(call.user(), of: event)
         var scan = try call.read { form in
             Scan(
                 code: form.required("code", "Code", .text(1...1_000)),
