@@ -4,9 +4,17 @@ import Testing
 
 /// The first seeds of `galasim run --workload people`.
 @Suite struct PeopleSimulationTests {
-    @Test(arguments: 1...3 as ClosedRange<UInt64>) func noMoneyIsPaidOutTwiceWithoutAWarning(seed: UInt64) {
-        let run = SimulationRun(seed: seed, faultSeconds: 5) { PeopleWorkload(seed: $0) }
-        #expect(run.violation == nil, "again: galasim run --workload people --seconds 5 --seed \(seed)")
-        #expect(run.coverage.figures.contains { $0.name == "payouts without a warning" })
+    @Test func noMoneyIsPaidOutTwiceWithoutAWarning() {
+        var reached: Set<String> = []
+        for seed in 1...6 as ClosedRange<UInt64> {
+            let run = SimulationRun(seed: seed, faultSeconds: 5) { PeopleWorkload(seed: $0) }
+            #expect(run.violation == nil, "again: galasim run --workload people --seconds 5 --seed \(seed)")
+            reached.formUnion(run.coverage.figures.map(\.name))
+        }
+        let expected: Set = [
+            "payouts without a warning", "payouts rejected", "write-offs", "audits at the limit", "claims",
+            "chargebacks of strangers", "moderation steps",
+        ]
+        #expect(expected.subtracting(reached) == [])
     }
 }

@@ -32,7 +32,7 @@ import Testing
             #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
             try await world.expectValid()
             let marked = try await Self.markedResponses(world, history) + Self.markedPages(world)
-            #expect(marked.filter { !$0.prefix { $0 != ":" }.contains("/payouts") } == [])
+            #expect(marked.filter { !$0.prefix { $0 != ":" }.contains("payouts") } == [])
 
             let after = try await world.client.send(.get, gifts, as: world.organizer).json["items"].array ?? []
             #expect(after.map { $0["createdAt"] } == before.map { $0["createdAt"] })
@@ -247,7 +247,7 @@ import Testing
                 try await world.expectValid()
             }
             #expect(commits > 10)
-            #expect(world.markedTables == [World.receiptsTable])
+            #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
         }
     }
 

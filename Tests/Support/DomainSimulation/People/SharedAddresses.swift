@@ -61,6 +61,7 @@ struct SharedAddresses: Sendable {
         }
         guard changed != nil, let later = try await visit(address) else { return }
         _ = try await give(to: event, with: later, .card(.ok))
+        cluster.count("claims")
         try await expect("an account keeps exactly what it has claimed") { try await listed($0) == [gift] }
     }
 
@@ -80,6 +81,7 @@ struct SharedAddresses: Sendable {
         guard let intent = payments?.first(where: { $0.record.purpose.id == gift.rawValue })?.record.intent,
             let dispute = requests.sandbox.dispute(intent, amount: PeopleClient.amount)
         else { return }
+        cluster.count("chargebacks of strangers")
         try await expect("a stranger's chargeback leaves what a guest is owed") { node in
             try await node.disputes.heard(ofDispute: dispute)
             return try await node.database.snapshot().balance(of: .wallet(owner.user), PaymentNode.currency)
