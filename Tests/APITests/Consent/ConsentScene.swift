@@ -138,8 +138,9 @@ struct ConsentScene: Sendable {
         try await create("schedule", "/v1/report-schedules", schedule)
     }
 
-    /// Through the form that takes an address. Zelda is on shift, as if for another organization, and gets an offer.
+    /// Through the form that takes an address. Zelda is on shift for her own organization, and gets an offer.
     private mutating func engage() async throws {
+        try await send(.put, "/v1/organizations/\(zelda.id)/associates/\(zelda.id)", #"{"skills": []}"#, as: zelda)
         let browser = try await browser("mia")
         let form = try await browser.open("/dispatch/\(self["organization"])/helpers/new").form()
         let page = try await browser.send(form, ["person": Self.email])
