@@ -114,7 +114,11 @@ import Testing
 
     @Test func anAdminModeratesAMeetingFromItsLink() async throws {
         try await InvitationSite.test { world in
-            _ = try await world.client.send(.put, "/v1/users/\(world.ada.id)/roles", body: #"{"roles": ["admin"]}"#)
+            let user = "/v1/users/" + world.ada.id
+            let tag = try #require(try await world.client.send(.get, user).headers[.eTag])
+            let roles = #"{"roles": ["donor", "admin"]}"#
+            #expect(try await world.client.send(.put, user + "/roles", [.ifMatch: tag], body: roles).status == 200)
+            try await world.site.advance(seconds: 2)
             let (admin, link) = (try await world.browser(of: world.ada), try await world.link())
             for (step, status, words) in [
                 ("hide", 404, "Hidden by an admin"), ("show", 200, "Hide it"), ("cancel", 200, "Cancelled"),

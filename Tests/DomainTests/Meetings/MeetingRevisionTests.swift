@@ -58,7 +58,8 @@ import Testing
                 try await Self.split(id, at: "2027-03-02T18:00", world) { $0.name = "Late" }
             }
             #expect(past == "already-begun")
-            #expect(try await Self.split(id, at: "2027-03-09T18:00", world) { _ in }.meeting.id == id)
+            let unchanged = try await Self.split(id, at: "2027-03-09T18:00", world) { _ in }
+            #expect(unchanged.meeting.id == id)
 
             let view = try await Self.split(id, at: "2027-03-09T18:00", world) {
                 $0.start = World.local("2027-03-09T18:30")

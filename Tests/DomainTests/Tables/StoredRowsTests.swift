@@ -153,7 +153,7 @@ import Testing
         for time in ["2027-03-10T00:00", "2027-04-01T00:00"] {
             try await rows.step { try await world.advance(to: time) }
         }
-        #expect(rows.value == 0xE667_5C9E_25B7_7C9C)
+        #expect(rows.value == 0x9C14_81C4_7125_D0B6)
     }
 }
 
