@@ -57,8 +57,9 @@ extension MailReply {
             let above = lines[..<last].lastIndex(where: { $0.first != ">" && !$0.isEmpty })
         else { return nil }
         if let start = attribution(endingAt: above, in: lines) { return start..<last + 1 }
-        // Without an attribution above, the sender quotes something on purpose, such as an error message.
-        guard !endsInColon(lines[above]), (0..<above).contains(where: { attribution(endingAt: $0, in: lines) != nil })
+        // Without an attribution, the sender quotes something on purpose, such as an error message. It is further up
+        // if they answer line by line, and Apple Mail puts it inside the quotation.
+        guard !endsInColon(lines[above]), (0..<last).contains(where: { attribution(endingAt: $0, in: lines) != nil })
         else { return nil }
         return above + 1..<last + 1
     }

@@ -1,8 +1,10 @@
 import Domain
 import HTTPTypes
+import HummingbirdTesting
 import KVStore
 import MailParsing
 import ModelStore
+import NIOCore
 import Testing
 
 @testable import API
@@ -28,10 +30,11 @@ import Testing
             let mail = try await scene.lastMail(to: ada)
             #expect(mail.files.map(\.name) == ["a.txt"] && mail.files.first?.content == Array("x".utf8))
             let link = String(try #require(mail.text.firstMatch(of: #//support/files/\w+/#)).0)
-            let isEqual = try await scene.client.send(.get, link, [.authorization: ""]).bytes == large
+            let isEqual =
+                try await Array(scene.client.client.execute(uri: link, method: .get).body.readableBytesView) == large
             #expect(isEqual)
             _ = try await scene.client.send(.put, path + "/requester", body: #"{"requester": "ben@example.com"}"#)
-            #expect(try await scene.client.send(.get, link, [.authorization: ""]).status == 404)
+            #expect(try await Browser(scene.client.client).open(link).status == 404)
         }
     }
 
@@ -176,6 +179,7 @@ import Testing
 
     @Test func anAgentAnswersByMail() async throws {
         try await SupportScene.withInbound { scene in
+            try await scene.pass()
             let (path, gil) = (try await scene.raise(), "gil@example.org")
             let address = try #require(try await scene.lastMail(to: gil).replyTo?.address)
             try await scene.mail("#note Careful", from: gil, "To: \(address)")
@@ -215,7 +219,7 @@ import Testing
             let blocked = try await scene.client.send(
                 .post,
                 "/v1/users/\(scene.gil.id)/block",
-                body: #"{"reason": "Left"}"#
+                body: "{}"
             )
             #expect(blocked.status < 300, "\(blocked.text)")
             for header in [gils, hanas] { try await scene.receive(header + "\n\nToo late") }
