@@ -63,7 +63,11 @@ struct ConsentScene: Sendable {
         let id = try #require(try await api.client.post("/v1/users", strings: profile).json["id"].string)
         zelda = try await api.client.again(Self.username, id: id)
         ids = ["user": [id], "organization": [String(api.organization.split(separator: "/")[2])]]
-        try await confirmAddresses()
+        for (user, address) in [(zelda, Self.email), (api.mia, "mia@example.org"), (api.rita, "rita@example.org")] {
+            try await api.server.users.accounts.confirm(FoldedAddress(address), of: #require(UserID(user.id)))
+        }
+        let home = #"{"postalAddress": {"street": "1 Windmill Lane", "city": "El Toboso"}}"#
+        try await send(.put, "/v1/users/me/private-profile", home, as: zelda)
         try await api.shift(api.alan, online: false)
         try await create("webhook", api.organization + "/webhooks", #"{"url": "https://example.org/hook"}"#)
         try await create("event", "/v1/events", #"{"name": "Ball", "currency": "USD", \#(owner)}"#)
@@ -71,15 +75,6 @@ struct ConsentScene: Sendable {
         let time = #""start": "2090-01-02T10:00", "timeZone": "UTC""#
         try await create("meeting", "/v1/meetings", #"{"name": "Board", \#(time), \#(owner)}"#)
         ids["service"] = [try await api.service("")]
-    }
-
-    private func confirmAddresses() async throws {
-        try await api.pass()
-        for mail in await outbox.mails {
-            let token = MailedSite.Mail(recipient: mail.recipient, text: mail.unfolded).token
-            if token.isEmpty { continue }
-            try #require(try await api.client.post("/v1/email-confirmations", strings: ["token": token]).status < 300)
-        }
     }
 
     // MARK: Requests

@@ -115,7 +115,8 @@ import Testing
         try await ConsentScene.run { scene in
             let api = scene.api
             try await Self.recordCheque(from: #"{"name": "Carl", "address": "1 Mill Lane"}"#, &scene)
-            let contact = try #require(try await api.list("id", api.organization + "/donors", as: api.mia).first)
+            let donors = try await api.get(api.organization + "/donors", as: api.mia).json["items"].array
+            let contact = try #require(donors?.first?["donor"]["id"].string)
             let statement = "\(api.organization)/contacts/\(contact)/statement?year=2020"
             #expect(try await api.get(statement, as: api.mia).status == 200)
             #expect(try await api.client.send(.get, statement).status == 403)

@@ -13,7 +13,7 @@ import Testing
             "API/Pages/Donations/DonorPages", "API/Pages/Guests/GuestConfirmationPages", "API/Pages/PersonalData/",
             "Domain/Analytics/AnalyticsCapability", "Domain/Charities/YearlyStatement.swift",
             "Domain/Documents/DocumentContents", "Domain/Donations/IssuedReceipt",
-            "Domain/Payments/Cards/Payments+Checkout",
+            "Domain/Payments/Cards/Payments+Checkout", "Domain/Positions/PositionsCapability+PersonalData",
         ],
         "addresses mail to the user": [
             "Domain/Notifications/", "Domain/Donors/Messages/OrganizerMessageJob", "Domain/Reports/Files/Reports+Mail",
@@ -26,8 +26,9 @@ import Testing
             "API/Pages/Console/", "API/Pages/Moderation/", "API/Pages/Support/", "Domain/Support/",
             "Domain/Payments/Guests/GuestLiabilities",
         ],
+        "stores an attendee's name, which `Snapshot.disclosed` withholds": ["Domain/Meetings/Meetings+Attendees"],
         "counts donors by age group": ["Domain/Analytics/AgeCensus"],
-        "makes offers and checks arrivals": [
+        "makes offers": [
             "Domain/Dispatch/Matching/CandidateFinder", "Domain/Dispatch/Matching/Matcher",
         ],
     ]

@@ -42,7 +42,9 @@ enum TicketGuestSchemas {
             .id("ticketId") { $0.ticket.id }, .id("reservationId") { $0.ticket.reservation },
             .id("ticketTypeId") { $0.ticket.type },
             .choice("status", Ticket.Status.allCases.map(\.name)) { $0.ticket.status.name },
-            .text("name", .orAbsent, "The name on the ticket, or that of its buyer.") { $0.name },
+            .text("name", .orAbsent, "The name on the ticket, or that of a holder who bought or accepted it.") {
+                $0.name
+            },
             .text("buyerName", .orAbsent) { $0.buyerName }, .text("email", .orAbsent, "For organizers.") { $0.email },
             .member("answers", .list(of: answer), "Empty for door staff.") { $0.ticket.attendee?.answers ?? [] },
             .time("usedAt", .orAbsent, "The time of admission.") { $0.ticket.use?.at },
