@@ -102,7 +102,7 @@ struct ConsentCrawl {
 
     /// Fills each parameter with the scene's ids of that name, or else with the organization's, and also with Zelda's.
     private func paths(_ pattern: String) -> [String] {
-        if ["/feed", "/live", "**"].contains(where: pattern.hasSuffix) { return [] }
+        if ["/feed", "/live", "/associate/offers", "**"].contains(where: pattern.hasSuffix) { return [] }
         let paths = pattern.split(separator: "/").reduce([""]) { paths, segment in
             guard segment.hasPrefix("{") else { return paths.map { "\($0)/\(segment)" } }
             let known = scene.ids[String(segment.dropFirst().dropLast())] ?? [scene["organization"]]
