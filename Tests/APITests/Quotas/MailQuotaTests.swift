@@ -49,6 +49,17 @@ extension DonorWorld {
         }
     }
 
+    @Test func complimentaryTicketsCannotFloodAGuest() async throws {
+        try await GuestScene.run { scene in
+            let places = #""eventId": "\#(scene.event)", "items": [{"ticketTypeId": "\#(scene.seat)", "quantity": 1}]"#
+            let held = try await scene.send(.post, "/v1/reservations", scene.visit("Mallory"), "{\(places)}")
+            let guest = try #require(held.json["userId"].string, "\(held.text)")
+            let body = #"{\#(places), "complimentary": true, "userId": "\#(guest)"}"#
+            for _ in 0..<30 { _ = try await scene.make("/v1/reservations", body, scene.organizer.accessToken) }
+            #expect(try await scene.mails().count == 10)
+        }
+    }
+
     /// Grant `delayed-mail` ends with: block.
     @Test(arguments: [false, true]) func aBlockedSendersDelayedMailIsNotSent(isBlocked: Bool) async throws {
         try await DonorWorld.run { world in
@@ -89,28 +100,24 @@ extension DonorWorld {
     }
 
     @Test func walletReceiptsCountUntilTheAddressIsConfirmedAndCardReceiptsNever() async throws {
-        try await DonorWorld.run { world in
-            func give(_ amount: Int, _ source: String, key: String) async throws {
-                let body = """
-                    {"allocations": [{"eventId": "\(world.event)", "amount": \(amount)}], "currency": "EUR", \
-                    "source": \(source)}
-                    """
-                _ = try await world.makeID("/v1/donations", body, key: key)
-                try await world.runJobs()
+        try await GuestScene.run { scene in
+            let (olga, wallet) = (scene.organizer, #"{"type": "wallet"}"#)
+            func receipts(afterGiving gifts: [String]) async throws -> Int {
+                for gift in gifts { _ = try await scene.make("/v1/donations", gift, olga.accessToken) }
+                try await scene.runJobs()
+                let deliveries = scene.server.platform.notifications.deliveries
+                return try await deliveries.list(.init(), PageRequest(limit: 100)).items
+                    .count { $0.kind == "donation-receipt" && $0.status == .delivered }
             }
-            let wallet = #"{"type": "wallet"}"#
-            try await world.post(
-                "/v1/wallet/top-ups",
-                #"{"amount": 500, "currency": "EUR", "source": "tok_ok"}"#,
-                key: "t"
+            let topUp = #"{"amount": 500, "currency": "USD", "source": "tok_ok"}"#
+            _ = try await scene.make("/v1/wallet/top-ups", topUp, olga.accessToken)
+            #expect(try await receipts(afterGiving: Array(repeating: scene.gift(1, wallet), count: 30)) == 20)
+            #expect(try await receipts(afterGiving: [scene.gift()]) == 21)
+            try await scene.server.users.accounts.confirm(
+                FoldedAddress("olga@example.org"),
+                of: #require(UserID(olga.id))
             )
-            for number in 0..<30 { try await give(1, wallet, key: "\(number)") }
-            #expect(world.mails("donation-receipt").count == 20)
-            try await give(500, #"{"type": "card", "token": "tok_ok"}"#, key: "card")
-            #expect(world.mails("donation-receipt").count == 21)
-            try await world.confirm(world.tess, "tess")
-            try await give(1, wallet, key: "confirmed")
-            #expect(world.mails("donation-receipt").count == 22)
+            #expect(try await receipts(afterGiving: [scene.gift(1, wallet)]) == 22)
         }
     }
 
