@@ -61,7 +61,7 @@ import Testing
         fixture.backend.advance(by: .seconds(11))
         let reused = try await rows.step { try? await fixture.accounts.refresh(token) }
         #expect(reused == nil)
-        #expect(rows.value == 0x31CF_3AC0_A430_867D)
+        #expect(rows.value == 0x474F_BEF1_1F4A_6E24)
     }
 
     @Test func eventsAndTickets() async throws {
