@@ -131,7 +131,7 @@ import Testing
             try await rows.step { try await world.take(step, on: order.id, by: alan) }
         }
         try await rows.step { try await world.take(.waive(reason: "Late"), on: order.id, by: world.mia) }
-        #expect(rows.value == 0xA5BB_5D31_594D_BABE)
+        #expect(rows.value == 0x774D_7891_4191_FC46)
     }
 
     @Test func reports() async throws {
