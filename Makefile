@@ -176,6 +176,7 @@ sim: packages ## simulate clusters under faults: SIM_SEEDS=1..100
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload mixed
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload dispatch
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload indexes
+	.build/release/galasim run --seeds $(SIM_SEEDS) --workload people
 	.build/release/galasim run --seeds $(SIM_SEEDS) --workload backup
 
 mutants: packages ## check that the simulations detect seeded defects

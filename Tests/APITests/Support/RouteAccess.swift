@@ -156,7 +156,6 @@ enum RouteAccess: Sendable {
         "POST /v1/organizations/:id/approve": .admins, "POST /v1/organizations/:id/unapprove": .admins,
         "POST /v1/organizations/:id/hide": .admins, "POST /v1/organizations/:id/show": .admins,
         "GET /v1/moderation/hidden-organizations": .admins,
-        "GET /v1/cluster/backfills": .admins,
         "POST /v1/users/:id/block": .admins, "POST /v1/users/:id/unblock": .admins,
         "GET /v1/config": .admins, "GET /v1/config/:name": .admins, "PUT /v1/config/:name": .admins,
         "GET /v1/jobs": .admins, "DELETE /v1/jobs/:job": .admins, "POST /v1/jobs/:job/replay": .admins,
