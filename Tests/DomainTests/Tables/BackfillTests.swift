@@ -61,6 +61,28 @@ import Testing
         #expect(store.rows(in: Parcel.words.table).count == 1_600)
     }
 
+    @Test func aFailingBackfillDoesNotSlowTheOthers() async throws {
+        enum Failing: Capability {
+            static let tables: [any DeclaredTables] = []
+            static let backfillScans = [
+                BackfillScan(Backfill("failing", since: .declaredTables), over: Parcel.table) { _, _, _ in
+                    throw RecordError("unreadable")
+                }
+            ]
+
+            static func register(in registry: inout ServiceRegistry) {}
+        }
+        try await store.add((1...450).map { Parcel($0, shelf: 1) })
+        let backfills = Backfills(store.database, capabilities: [Failing.self, ParcelCapability.self])
+        var maintenance = Maintenance(
+            Services(database: store.database, ids: CountingIDs()),
+            holder: 1,
+            tasks: [backfills]
+        )
+        #expect(await maintenance.round().map { ($0 as? BackfillError)?.name } == ["failing"])
+        #expect(try await backfills.statuses().map(\.state) == [.writeOnly, .readable, .readable])
+    }
+
     @Test func anErrorIsReportedUntilItsCauseIsGone() async throws {
         store.model.damage(Parcel.key(1).bytes, .bytes([9]))
         let services = Services(database: store.database, ids: CountingIDs())

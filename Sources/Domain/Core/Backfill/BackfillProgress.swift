@@ -23,6 +23,10 @@ struct BackfillProgress: Record, Hashable {
         writer.text(4, lastError)
     }
 
+    func precedes(_ other: Self) -> Bool {
+        scan == other.scan ? (cursor ?? []).lexicographicallyPrecedes(other.cursor ?? []) : scan < other.scan
+    }
+
     func percent(ofScans count: Int) -> Int {
         let buckets = Int(cursor.map(TableScan.bucket)?.rawValue ?? 0)
         return (100 * min(scan, count) + 100 * buckets / (Home.count * Home.bucketCount)) / count

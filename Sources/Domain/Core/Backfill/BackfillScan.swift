@@ -71,7 +71,16 @@ private struct IndexBuilder {
             }
         } catch TransactionError.refused(.checkFailed, _) {
             // A writer adds only the entries that differ, so a changed record still needs its others.
-            for (record, _) in batch { try await addCurrent(at: record.key, in: database) }
+            try await retry(batch.map(\.record.key), in: database)
+        }
+    }
+
+    /// Reads and commits each half again, so that one changed record does not cost a commit for each of the others.
+    private func retry(_ keys: [[UInt8]], in database: Database) async throws {
+        if keys.count == 1 { return try await addCurrent(at: keys[0], in: database) }
+        for half in [keys[..<(keys.count / 2)], keys[(keys.count / 2)...]] {
+            let current = zip(half, try await database.snapshot().get(Array(half)))
+            try await add(current.compactMap { key, entry in entry.map { .init(key: key, entry: $0) } }, in: database)
         }
     }
 

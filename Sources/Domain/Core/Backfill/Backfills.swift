@@ -32,8 +32,10 @@ package struct Backfills: Sendable {
     ///
     /// - Returns: Whether they are complete.
     /// - Throws: ``BackfillError`` for the first that failed, after the others have had their step.
-    package mutating func step() async throws -> Bool {
-        let allowed = plans.indices.filter { plans[$0].backfill.level <= database.level }
+    package mutating func step(skipping names: [String] = []) async throws -> Bool {
+        let allowed = plans.indices.filter {
+            plans[$0].backfill.level <= database.level && !names.contains(plans[$0].backfill.name)
+        }
         var failure: BackfillError?
         for number in allowed where !plans[number].isComplete {
             try Task.checkCancellation()
@@ -125,7 +127,9 @@ package struct Backfills: Sendable {
                 txn.put(backfill.encodedState(isComplete: true), at: backfill.stateKey.bytes)
                 if try await txn.get(backfill.progressKey.bytes) != nil { txn.delete(backfill.progressKey) }
             } else if txn.level >= .declaredTables {
-                txn.put(progress, at: backfill.progressKey)
+                // A slower node must not move the cursor back.
+                let stored = try await txn.record(BackfillProgress.self, at: backfill.progressKey)?.record
+                if !progress.precedes(stored ?? progress) { txn.put(progress, at: backfill.progressKey) }
             }
         }
     }

@@ -86,7 +86,16 @@ package struct MaintenanceCounts: Hashable, Sendable {
 }
 
 extension Backfills: MaintenanceTask {
+    /// A backfill that fails waits for the next round, while the others continue.
     package mutating func run(in round: inout MaintenanceRound) async throws {
-        while try await !step(), try await round.allowsStep() {}
+        var failures: [BackfillError] = []
+        repeat {
+            do {
+                if try await step(skipping: failures.map(\.name)) { break }
+            } catch let failure as BackfillError {
+                failures.append(failure)
+            }
+        } while try await round.allowsStep()
+        if let first = failures.first { throw first }
     }
 }
