@@ -57,7 +57,9 @@ public struct Donations: Sendable {
     /// Validates a donation, and checks that the cluster can store its options.
     @inline(never) package func validate(_ gift: Gift) throws(DomainError) {
         try gift.validate()
-        guard gift.options.isEmpty || services.database.level >= .realMoney else { throw .upgradeNotFinished }
+        if gift.options.isEmpty { return }
+        let level: FeatureLevel = gift.options.taxDetails == nil ? .realMoney : .receiptRegister
+        guard services.database.level >= level else { throw .upgradeNotFinished }
     }
 
     /// Returns the homes for a donation's rows, and the homes at which to mint its id and its transfer ids.

@@ -15,18 +15,27 @@ package struct GiftOptions: Record, Hashable {
     package var coveredFee: Int64 = 0
     /// Whether a sponsor pays a matching pledge with this gift, which is therefore not matched.
     package var fulfillsPledge = false
+    /// At most one. Stored inline, it would enlarge every copy of a donation.
+    private var boxedTaxDetails: [TaxDetails] = []
     package var unknownFields = UnknownFields()
 
     package init() {}
 
+    /// Set if the donor wants a tax receipt that needs an address. Belongs to feature level 4.
+    package var taxDetails: TaxDetails? {
+        get { boxedTaxDetails.first }
+        set { boxedTaxDetails = newValue.map { [$0] } ?? [] }
+    }
+
     package var isEmpty: Bool {
-        tribute == nil && !showsName && !allowsContact && coveredFee == 0 && !fulfillsPledge
+        tribute == nil && !showsName && !allowsContact && coveredFee == 0 && !fulfillsPledge && boxedTaxDetails.isEmpty
     }
 
     /// The options that remain after the donor's erasure.
     package var erased: GiftOptions {
         var options = self
         (options.tribute, options.showsName, options.allowsContact) = (nil, false, false)
+        options.taxDetails = nil
         return options
     }
 
@@ -35,11 +44,13 @@ package struct GiftOptions: Record, Hashable {
             "inHonorOf": .init(tribute), "showName": .init(showsName),
             "allowContact": .init(allowsContact), "coveredFee": .integer(coveredFee),
             "fulfillsPledge": .init(fulfillsPledge),
+            "taxReceipt": taxDetails.map { ["name": .text($0.name), "address": .text($0.address)] } ?? .null,
         ]
     }
 
     func validate(isAnonymous: Bool, _ faults: inout ValidationErrorCollector) {
         if let tribute { faults.check("/inHonorOf", tribute, characters: 1...Self.nameLimit) }
+        taxDetails?.validate(isAnonymous: isAnonymous, &faults)
         guard isAnonymous else { return }
         if showsName { faults.add("/showName", "either-or", "must be false for an anonymous donation") }
         if allowsContact { faults.add("/allowContact", "either-or", "must be false for an anonymous donation") }
@@ -51,6 +62,7 @@ package struct GiftOptions: Record, Hashable {
         allowsContact = try reader.flag(ifPresent: 4) ?? false
         coveredFee = try reader.signed(ifPresent: 5) ?? 0
         fulfillsPledge = try reader.flag(ifPresent: 6) ?? false
+        taxDetails = try reader.record(ifPresent: 7)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -59,5 +71,6 @@ package struct GiftOptions: Record, Hashable {
         writer.flag(4, allowsContact ? true : nil)
         writer.signed(5, coveredFee == 0 ? nil : coveredFee)
         writer.flag(6, fulfillsPledge ? true : nil)
+        writer.record(7, taxDetails)
     }
 }

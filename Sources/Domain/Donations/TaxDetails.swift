@@ -1,0 +1,83 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// The register of receipts, donors' tax details, and the value of tickets.
+    package static let receiptRegister: FeatureLevel = 4
+}
+
+/// The name and home address that a donor states for a tax receipt.
+package struct TaxDetails: Record, Hashable {
+    /// The maximum length of each part, in characters. Joined, they fit a donor record.
+    package static let partLimit = 95
+
+    package var firstName: String
+    package var lastName: String
+    /// With the house name or number.
+    package var street: String
+    package var town: String
+    package var postalCode: String
+    package var region: String?
+    package var country: String?
+    package var unknownFields = UnknownFields()
+
+    package init(
+        firstName: String,
+        lastName: String,
+        street: String,
+        town: String,
+        postalCode: String,
+        region: String? = nil,
+        country: String? = nil
+    ) {
+        self.firstName = firstName
+        self.lastName = lastName
+        self.street = street
+        self.town = town
+        self.postalCode = postalCode
+        self.region = region
+        self.country = country
+    }
+
+    package var name: String { "\(firstName) \(lastName)" }
+
+    /// The address, with line breaks.
+    package var address: String {
+        let locality = region.map { "\(town) \($0) \(postalCode)" } ?? "\(postalCode) \(town)"
+        return [street, locality, country].compactMap(\.self).joined(separator: "\n")
+    }
+
+    /// The stated parts, under their names in the API.
+    package var parts: [(name: String, value: String)] {
+        let all: [(String, String?)] = [
+            ("firstName", firstName), ("lastName", lastName), ("street", street), ("town", town),
+            ("postalCode", postalCode), ("region", region), ("country", country),
+        ]
+        return all.compactMap { name, value in value.map { (name, $0) } }
+    }
+
+    func validate(isAnonymous: Bool, _ errors: inout ValidationErrorCollector) {
+        if isAnonymous { errors.add("/taxReceipt", "either-or", "must be absent for an anonymous donation") }
+        for (name, value) in parts { errors.check("/taxReceipt/" + name, value, characters: 1...Self.partLimit) }
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        firstName = try reader.text(1)
+        lastName = try reader.text(2)
+        street = try reader.text(3)
+        town = try reader.text(4)
+        postalCode = try reader.text(5)
+        region = try reader.text(ifPresent: 6)
+        country = try reader.text(ifPresent: 7)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, firstName)
+        writer.text(2, lastName)
+        writer.text(3, street)
+        writer.text(4, town)
+        writer.text(5, postalCode)
+        writer.text(6, region)
+        writer.text(7, country)
+    }
+}
