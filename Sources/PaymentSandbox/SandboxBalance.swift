@@ -36,6 +36,12 @@ public struct SandboxPayout: Hashable, Sendable {
     /// The creation time in milliseconds since 1970.
     public let created: Int64
     public internal(set) var hasFailed = false
+    /// The IDs of the balance transactions of an automatic payout, oldest first, ending with its own.
+    var transactions: [String] = []
+    /// Whether an automatic payout's transactions can be listed yet.
+    public internal(set) var isReconciled = false
+
+    public var isAutomatic: Bool { !transactions.isEmpty }
 }
 
 extension SandboxBook {
@@ -68,6 +74,12 @@ extension SandboxBook {
             older = transactions[..<index]
         }
         return (older.suffix(limit).reversed(), older.count > limit)
+    }
+
+    /// Returns the transactions of a payout, newest first. There are none until it is reconciled.
+    public func transactions(in payout: SandboxPayout) -> [SandboxTransaction] {
+        guard payout.isReconciled else { return [] }
+        return payout.transactions.reversed().compactMap { transactionIndexes[$0] }.map { transactions[$0] }
     }
 
     /// Changes the balance.
@@ -119,6 +131,27 @@ extension SandboxBook {
         payouts[payout.id] = payout
         record(newID("txn"), .payout(payout.id), -amount, currency, isConverted: false)
         emit("payout.paid", .payout(payout))
+        return .payout(payout)
+    }
+
+    mutating func payOutAutomatically(_ currency: String, isReconciled: Bool) -> SandboxResponse {
+        let amount = balances[currency] ?? 0
+        guard amount > 0 else { return .refused("balance_insufficient", "The balance (\(amount)) is not positive.") }
+        var payout = SandboxPayout(id: newID("po"), amount: amount, currency: currency, created: now)
+        record(newID("txn"), .payout(payout.id), -amount, currency, isConverted: false)
+        payout.transactions = transactions[(firstUnpaid[currency] ?? 0)...].filter { $0.currency == currency }.map(\.id)
+        firstUnpaid[currency] = transactions.count
+        payouts[payout.id] = payout
+        emit("payout.paid", .payout(payout))
+        return isReconciled ? reconcilePayout(payout.id) : .payout(payout)
+    }
+
+    mutating func reconcilePayout(_ id: String) -> SandboxResponse {
+        guard var payout = payouts[id], payout.isAutomatic else { return .missing }
+        if payout.isReconciled { return .payout(payout) }
+        payout.isReconciled = true
+        payouts[id] = payout
+        emit("payout.reconciliation_completed", .payout(payout))
         return .payout(payout)
     }
 

@@ -30,6 +30,8 @@ public struct SandboxBook: Sendable {
     public internal(set) var transactions: [SandboxTransaction] = []
     /// Indexes into `transactions`, by ID.
     var transactionIndexes: [String: Int] = [:]
+    /// By currency, the index in `transactions` that follows the last automatic payout.
+    var firstUnpaid: [String: Int] = [:]
     /// By the currency that is converted. The rate is in millionths.
     var conversions: [String: (currency: String, rate: Int64)] = [:]
     /// Whether API requests must be refused. The book itself checks no key.
@@ -136,6 +138,9 @@ public struct SandboxBook: Sendable {
             finishRefund(id, failure: Self.cardGone)
             return refunds[id].map { .refund($0) } ?? .missing
         case .payOut(let currency, let amount): return payOut(amount, currency)
+        case .payOutAutomatically(let currency, let isReconciled):
+            return payOutAutomatically(currency, isReconciled: isReconciled)
+        case .reconcilePayout(let id): return reconcilePayout(id)
         case .failPayout(let id): return failPayout(id)
         case .chargeFee(let currency, let amount): return adjust(.fee, by: 0 &- amount, currency)
         case .adjust(let currency, let amount): return adjust(.adjustment, by: amount, currency)

@@ -41,6 +41,10 @@ public enum SandboxCommand: Codable, Hashable, Sendable {
     case failRefund(String)
     /// Pays `amount`, or the whole balance if it is nil, to the merchant's bank.
     case payOut(currency: String, amount: Int64?)
+    /// Pays out every transaction since the last automatic payout, as a payout schedule does.
+    case payOutAutomatically(currency: String, isReconciled: Bool)
+    /// Makes the transactions of an automatic payout available.
+    case reconcilePayout(String)
     /// The merchant's bank returns a payout.
     case failPayout(String)
     /// Charges a fee that belongs to no payment.

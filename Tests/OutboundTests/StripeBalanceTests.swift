@@ -8,6 +8,33 @@ import Testing
 @Suite(.timeLimit(.minutes(2))) struct StripeBalanceTests {
     private static let timeout = SandboxServer.timeout
 
+    @Test func onlyAReconciledAutomaticPayoutListsItsTransactions() async throws {
+        try await SandboxServer.run { server in
+            let gateway = server.gateway
+            _ = try await server.charge(Money(10_000, "USD"))
+            try await server.post("/dashboard/payout", "currency=usd&amount=100")
+            for _ in 0..<100 { try await server.post("/dashboard/fee", "currency=usd&amount=1") }
+            try await server.post("/dashboard/automatic-payout", "currency=usd&state=in_progress")
+            let all = try await server.transactions().all
+            let ids = all.compactMap { if case .payout(let id) = $0.source { id } else { nil } }
+            let (manual, automatic) = (try #require(ids.first), try #require(ids.last))
+            _ = try await server.charge(Money(5_000, "USD"))
+
+            #expect(try await gateway.fetchPayout(manual, timeout: Self.timeout).get().listing == .unavailable)
+            await #expect(throws: GatewayError.self) {
+                try await gateway.transactions(inPayout: manual, after: nil, timeout: Self.timeout).get()
+            }
+            #expect(try await gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing == .inProgress)
+            try await server.post("/dashboard/reconcile-payout", "payout=\(automatic)")
+            #expect(try await gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing == .available)
+
+            let newer = try await gateway.transactions(inPayout: automatic, after: nil, timeout: Self.timeout).get()
+            let older = try await gateway.transactions(inPayout: automatic, after: newer.cursor, timeout: Self.timeout)
+                .get()
+            #expect(newer.hasMore && !older.hasMore && older.transactions + newer.transactions == all)
+        }
+    }
+
     @Test func eachTransactionNamesItsSourceAndItsPayment() async throws {
         try await SandboxServer.run { server in
             let intent = try await server.charge(Money(10_000, "USD")).id

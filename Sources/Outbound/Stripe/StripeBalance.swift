@@ -19,6 +19,26 @@ struct StripeBalance: Decodable {
     }
 }
 
+struct StripePayout: Decodable {
+    private let arrival: Int64
+    private let reconciliation: String?
+
+    private enum CodingKeys: String, CodingKey {
+        case arrival = "arrival_date"
+        case reconciliation = "reconciliation_status"
+    }
+
+    var status: GatewayPayoutStatus {
+        let listing: GatewayPayoutStatus.Listing =
+            switch reconciliation {
+            case "completed": .available
+            case "in_progress": .inProgress
+            default: .unavailable
+            }
+        return GatewayPayoutStatus(listing: listing, arrival: Instant(stripeTime: arrival))
+    }
+}
+
 /// A balance transaction without its source.
 struct StripeSettlement: Decodable {
     let id: String

@@ -35,6 +35,7 @@ ENDPOINTS = {
     "POST /v1/payment_intents/{id}/confirm": (Intent.ConfirmParams, Intent),
     "POST /v1/payment_intents/{id}/cancel": (Intent.CancelParams, Intent),
     "POST /v1/payment_methods/{id}/detach": (stripe.PaymentMethod.DetachParams, stripe.PaymentMethod),
+    "GET /v1/payouts/{id}": (stripe.Payout.RetrieveParams, stripe.Payout),
     "POST /v1/refunds": (stripe.Refund.CreateParams, stripe.Refund),
     "GET /v1/refunds": (stripe.Refund.ListParams, [stripe.Refund]),
     "GET /v1/refunds/{id}": (stripe.Refund.RetrieveParams, stripe.Refund),

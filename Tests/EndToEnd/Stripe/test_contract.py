@@ -120,6 +120,17 @@ class Scenario:
         self.wait_for_request("GET /v1/refunds", "a pending refund is polled")
         self.dashboard("callbacks", state="sent")
 
+    def automatic_payout(self):
+        def is_requested(part):
+            self.user.send("POST", "/v1/ledger/reconciliation")
+            return any(part in each.target and each.status == 200 for each in self.requests)
+
+        payout = self.dashboard("automatic-payout", currency="usd", state="in_progress")["id"]
+        eventually(lambda: is_requested(f"/v1/payouts/{payout}"), "an automatic payout is fetched")
+        check(not is_requested(f"payout={payout}"), "its transactions are not listed before they are complete")
+        self.dashboard("reconcile-payout", payout=payout)
+        eventually(lambda: is_requested(f"payout={payout}"), "then they are listed")
+
     def outside_gala(self):
         self.give("pm_card_visa", 201)
         intent = self.newest_intent()
@@ -185,7 +196,9 @@ def test_all_gateway_traffic_fits_the_official_types(own_host, sandbox, start_cl
     cluster = start_cluster(gateway)
     sandbox.callbacks = [proxy(own_host, cluster[2].url, callbacks) + "/v1/gateway/callbacks"]
     scenario = Scenario(cluster.operator, sandbox.start("--managed-payments", "on"), requests)
-    for part in (scenario.checkout, scenario.recurring, scenario.tokens, scenario.outside_gala):
+    for part in (
+        scenario.checkout, scenario.automatic_payout, scenario.recurring, scenario.tokens, scenario.outside_gala,
+    ):
         part()
     headers = {"Authorization": f"Bearer {sandbox.api_key}", "Stripe-Version": stripe.api_version}
     for name in UNUSED_BY_NODES:

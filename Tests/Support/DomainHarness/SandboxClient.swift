@@ -86,6 +86,31 @@ package struct SandboxClient: ExtendedGateway {
         }
     }
 
+    package func fetchPayout(_ id: String, timeout: Duration) async -> GatewayResponse<GatewayPayoutStatus> {
+        await read(timeout) { book, now in
+            book.payout(id, at: now).map { payout in
+                GatewayPayoutStatus(
+                    listing: payout.isReconciled ? .available : payout.isAutomatic ? .inProgress : .unavailable,
+                    arrival: Instant(milliseconds: UInt64(payout.created))
+                )
+            }
+        }
+    }
+
+    package func transactions(
+        inPayout id: String,
+        after cursor: String?,
+        timeout: Duration
+    ) async -> GatewayResponse<BalancePage> {
+        await read(timeout) { book, now in
+            guard let payout = book.payout(id, at: now), payout.isAutomatic else { return nil }
+            var listed = book.transactions(in: payout)[...]
+            if let cursor { listed = listed.drop { $0.id != cursor }.dropFirst() }
+            let page = listed.prefix(Self.pageSize).map { BalanceTransaction($0, in: &book) }
+            return BalancePage(newestFirst: page, hasMore: listed.count > page.count)
+        }
+    }
+
     // MARK: Intents
 
     package func createIntent(

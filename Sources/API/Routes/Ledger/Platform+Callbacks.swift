@@ -11,7 +11,8 @@ extension Platform {
         case "charge.refunded":
             guard case .string(let intent) = object["payment_intent"] else { return }
             try await reconciliation.heard(ofRefundedIntent: intent)
-        case "payout.paid", "payout.failed", "payout.canceled": try await reconciliation.runSoon()
+        case "payout.paid", "payout.failed", "payout.canceled", "payout.reconciliation_completed":
+            try await reconciliation.runSoon()
         case "payment_intent.payment_failed", "setup_intent.setup_failed":
             guard case .string(let id) = event["id"], case .integer(let seconds) = event["created"],
                 (0..<1 << 40).contains(seconds), case .string(let ledger) = object["metadata"]?["gala_ledger"]

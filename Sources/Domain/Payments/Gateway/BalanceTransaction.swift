@@ -76,4 +76,9 @@ package struct BalancePage: Hashable, Sendable {
         self.cursor = cursor
         self.hasMore = hasMore
     }
+
+    /// Creates a page of a list that continues with older transactions.
+    package init(newestFirst listed: [BalanceTransaction], hasMore: Bool) {
+        self.init(transactions: listed.reversed(), cursor: listed.last?.id ?? "", hasMore: hasMore && !listed.isEmpty)
+    }
 }

@@ -77,6 +77,15 @@ package protocol ExtendedGateway: PaymentGateway {
     /// - Parameter cursor: The ``BalancePage/cursor`` of the previous page, or nil to start with the account's first
     ///   transaction.
     func balanceTransactions(after cursor: String?, timeout: Duration) async -> GatewayResponse<BalancePage>
+
+    func fetchPayout(_ id: String, timeout: Duration) async -> GatewayResponse<GatewayPayoutStatus>
+
+    /// Returns the transactions of an automatic payout, which may include its own. The newest page comes first.
+    func transactions(
+        inPayout id: String,
+        after cursor: String?,
+        timeout: Duration
+    ) async -> GatewayResponse<BalancePage>
 }
 
 extension PaymentGateway {

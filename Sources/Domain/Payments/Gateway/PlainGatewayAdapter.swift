@@ -80,6 +80,18 @@ struct PlainGatewayAdapter: ExtendedGateway {
         .failure(Self.unsupported)
     }
 
+    func fetchPayout(_ id: String, timeout: Duration) async -> GatewayResponse<GatewayPayoutStatus> {
+        .failure(Self.unsupported)
+    }
+
+    func transactions(
+        inPayout id: String,
+        after cursor: String?,
+        timeout: Duration
+    ) async -> GatewayResponse<BalancePage> {
+        .failure(Self.unsupported)
+    }
+
     func balanceTransactions(after cursor: String?, timeout: Duration) async -> GatewayResponse<BalancePage> {
         .failure(Self.unsupported)
     }

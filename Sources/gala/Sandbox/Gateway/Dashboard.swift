@@ -56,6 +56,10 @@ struct Dashboard: Sendable {
             )
         case "expire-session": return .expireSession(try form.required("session"))
         case "payout": return .payOut(currency: try form.currency("currency"), amount: amount)
+        case "automatic-payout":
+            let isReconciled = try form["state"] == nil || choice("state", "completed", "in_progress")
+            return .payOutAutomatically(currency: try form.currency("currency"), isReconciled: isReconciled)
+        case "reconcile-payout": return .reconcilePayout(try form.required("payout"))
         case "fail-payout": return .failPayout(try form.required("payout"))
         case "fee": return .chargeFee(currency: try form.currency("currency"), amount: amount ?? 0)
         case "convert":
@@ -101,6 +105,7 @@ struct Dashboard: Sendable {
         var html = "<section><h2>Account</h2>"
         for (currency, amount) in book.balance(at: now) {
             html += "<p>Balance: <strong>\(SandboxHTML.money(amount, currency))</strong></p>"
+            html += form("automatic-payout", "Run the payout schedule", [("currency", currency)])
             html += form("payout", "Pay out to the bank", [("currency", currency)], inputs: [("amount", "Amount")])
         }
         html += form("fee", "Charge a fee", [], inputs: [("amount", "Fee"), ("currency", "Currency")])

@@ -49,14 +49,34 @@ extension GatewayRoutes {
             }
         }
         router.get("/v1/balance_transactions") { request, _ in
-            try await list(request) { query, book, now in transactions(query, &book, now) }
+            guard let payout = try await payoutFilter(of: request) else {
+                return try await list(request) { query, book, now in transactions(query, &book, now) }
+            }
+            return try await list(request, requiring: "payout") { query, book, _ in
+                query.page(of: book.transactions(in: payout), id: \.id) { view(of: $0, query, &book) }
+            }
         }
     }
 
-    private func transactions(_ query: Query, _ book: inout SandboxBook, _ now: Int64) -> Page? {
+    private func payoutFilter(of request: Request) async throws -> SandboxPayout? {
+        try authorize(request)
+        guard let id = StripeForm(request.uri.query ?? "")["payout"] else { return nil }
+        guard let payout = try await journal.read({ book, now in book.payout(id, at: now) }) else {
+            throw StripeError.invalid("payout", code: "resource_missing", "There is no such payout: \(id)")
+        }
+        guard payout.isAutomatic else { throw StripeError.invalid("payout", "payout must be an automatic payout.") }
+        return payout
+    }
+
+    private func view(of item: SandboxTransaction, _ query: Query, _ book: inout SandboxBook) -> StripeView {
         let paths = query.form.list("expand")
         let expandsSource = paths.contains { $0.hasPrefix("data.source") }
         let expandsIntent = paths.contains { $0.hasPrefix("data.source.payment_intent") }
+        let source = expandsSource ? renderer.source(of: item, expandsIntent: expandsIntent, in: &book) : nil
+        return renderer.transaction(item, source: source)
+    }
+
+    private func transactions(_ query: Query, _ book: inout SandboxBook, _ now: Int64) -> Page? {
         let listed = book.listTransactions(
             startingAfter: query.startingAfter,
             endingBefore: query.endingBefore,
@@ -64,11 +84,7 @@ extension GatewayRoutes {
             at: now
         )
         guard let listed else { return nil }
-        let items = listed.items.map { item in
-            let source = expandsSource ? renderer.source(of: item, expandsIntent: expandsIntent, in: &book) : nil
-            return renderer.transaction(item, source: source)
-        }
-        return (items, listed.hasMore)
+        return (listed.items.map { view(of: $0, query, &book) }, listed.hasMore)
     }
 
     /// - Parameter filter: The one filter that the list supports. Others are refused, because ignoring one would mislead.

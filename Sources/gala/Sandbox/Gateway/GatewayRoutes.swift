@@ -47,6 +47,11 @@ struct GatewayRoutes: Sendable {
                 book.dispute(id, at: now).map { renderer.dispute($0) }
             }
         }
+        router.get("/v1/payouts/{id}") { request, context in
+            try await retrieve(request, context) { id, book, now in
+                book.payout(id, at: now).map { renderer.payout($0) }
+            }
+        }
         router.get("/v1/balance") { request, _ in
             try authorize(request)
             return try await journal.read { book, now in renderer.balance(book.balance(at: now)) }.response()

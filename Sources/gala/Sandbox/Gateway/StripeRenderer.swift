@@ -78,11 +78,13 @@ struct StripeRenderer: Sendable {
     }
 
     func payout(_ payout: SandboxPayout) -> StripeView {
-        [
+        let reconciliation = payout.isReconciled ? "completed" : payout.isAutomatic ? "in_progress" : "not_applicable"
+        return [
             "id": .text(payout.id), "object": "payout", "amount": .number(payout.amount),
-            "arrival_date": .time(payout.created), "automatic": .flag(false), "created": .time(payout.created),
+            "arrival_date": .time(payout.created), "automatic": .flag(payout.isAutomatic),
+            "created": .time(payout.created),
             "currency": .text(payout.currency), "livemode": .flag(isLive), "method": "standard",
-            "reconciliation_status": "not_applicable", "source_type": "card",
+            "reconciliation_status": .text(reconciliation), "source_type": "card",
             "status": .text(payout.hasFailed ? "failed" : "paid"), "type": "bank_account",
         ]
     }
