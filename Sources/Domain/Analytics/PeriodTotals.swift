@@ -15,7 +15,7 @@ struct PeriodTotals: Hashable, Sendable {
         let settlesDebt = entry.label == .writeOff || entry.label == .writeOffReversal || entry.label == .repayment
         gifts = entry.kind == .donation ? 1 : 0
         change = entry.money.amount
-        income = entry.kind == .payout || settlesDebt ? 0 : change
+        income = entry.kind == .payout || entry.kind == .gatewayFee || settlesDebt ? 0 : change
     }
 
     /// Wraps around, because entries are added in any order and only the balance has a limit.

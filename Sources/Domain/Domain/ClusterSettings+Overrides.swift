@@ -1,5 +1,6 @@
 package import DomainConfiguration
 package import DomainCore
+internal import DomainDonations
 package import DomainNotifications
 package import DomainPayments
 package import DomainTickets
@@ -27,6 +28,7 @@ extension ClusterSettings {
     package func overriding(_ payments: PaymentSettings) -> PaymentSettings {
         var payments = payments
         payments.$responseTimeout.follow { self[ifSet: .gatewayAnswerSeconds].map { .seconds($0) } }
+        payments.$recipientsBearFees.follow { self[.feesBorneBy] == "recipient" }
         return payments
     }
 

@@ -63,6 +63,19 @@ extension Setting where Value == Int {
     )
 }
 
+extension Setting where Value == String {
+    package static let feesBorneBy = Setting(
+        "payments.feesBorneBy",
+        default: "platform",
+        choices: ["platform", "recipient"],
+        summary:
+            "Who bears the gateway's fees for gifts and tickets. With recipient, they are deducted from the events' "
+            + "balances. A change applies to payments that begin afterwards."
+    )
+}
+
 extension DonationsCapability: SettingsProvider {
-    package static let settings: [any AnySetting] = [Setting<Int>.cardFeeBasisPoints, Setting<Int>.cardFeeFixed]
+    package static let settings: [any AnySetting] = [
+        Setting<Int>.cardFeeBasisPoints, Setting<Int>.cardFeeFixed, Setting<String>.feesBorneBy,
+    ]
 }

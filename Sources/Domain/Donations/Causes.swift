@@ -7,7 +7,7 @@ public import KVStore
 
 /// Queries for the totals and donation histories of causes, read from the ledger.
 ///
-/// The amount raised is the cause's balance plus its payouts, and the donations are entries in its ledger history. Both
+/// The amount raised is the cause's balance plus payouts and fees, and the donations are entries in its ledger history. Both
 /// are spread over several homes (see ``CauseHomes``) and are read from one snapshot.
 public struct Causes: Sendable {
     package let services: Services
@@ -62,8 +62,8 @@ public struct Causes: Sendable {
         let snapshot = try await services.database.snapshot(at: timestamp)
         let causes = try await causes(ids, snapshot)
         let keys = causes.map { event, homes, _ in CauseAccount(event.id, event.currency).counters(in: homes) }
-        // Payouts still count as raised; refunds do not, and neither does the settlement of a debt.
-        let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
+        // Payouts and fees still count as raised; refunds do not, and neither does the settlement of a debt.
+        let uses: [EventFunds.Use] = [.paidOut, .fees, .debtSettled]
         let spent = causes.map { event, _, _ in uses.map { EventFunds.spent($0, from: .gifts, of: event.id) } }
         let offline = causes.map { [EventKeys.offlineAmount($0.event.id), EventKeys.offlineCount($0.event.id)] }
         let counters: [DomainKey] = causes.indices.flatMap { index in

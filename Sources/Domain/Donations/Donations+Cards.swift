@@ -233,7 +233,7 @@ public struct DonationPurpose: PaymentPurpose {
         return donation
     }
 
-    private static func key(of payment: Payment) -> DomainKey {
-        DonationKeys.donation(DonationID(payment.purpose.id), of: payment.payer)
+    static func key(of payment: Payment) -> DomainKey {
+        DonationKeys.donation(DonationID(payment.purpose(of: .gifts).id), of: payment.payer)
     }
 }

@@ -28,6 +28,7 @@ extension Table {
     static let waitingEntries = Table(0x89)
     static let unmatchedCharges = Table(0x8A)
     static let associatePayouts = Table(0xE4)
+    static let feeReserves = Table.extended(145)
 }
 
 extension PaymentsCapability {
@@ -88,6 +89,7 @@ extension PaymentsCapability {
             personalData: .retained("the books: amounts, and ids of Gala and the gateway")
         ),
         TableDeclaration(.spentFunds, "spent-funds", key: "event │ fund │ use", value: .counter, personalData: .none),
+        TableDeclaration(.feeReserves, "fee-reserves", key: "event │ fund", value: .counter, personalData: .none),
         TableDeclaration(.openRefunds, "open-refund-counts", key: "event", value: .counter, personalData: .none),
         TableDeclaration(
             .payoutFlags,
@@ -131,7 +133,7 @@ extension PaymentsCapability {
     ]
 
     private static let reconciliationTables: [any DeclaredTables] = [
-        BalanceEntry.table,
+        BalanceEntry.table, GatewayPayout.table, GatewayPayout.lines, GatewayPayout.shares,
         TableDeclaration(
             .unmatchedCharges,
             "unmatched-charges",

@@ -15,6 +15,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
             limits: settings.limits
         )
         payments.$answerTime = settings.$responseTimeout
+        payments.$recipientsBearFees = settings.$recipientsBearFees
         payments.ledger = LedgerIdentity(services, gateway: settings.gateway, secrets: registry[(any SecretMaker).self])
         payments.cardTesting = CardTesting(
             services,
@@ -28,7 +29,10 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         payouts.ledger = payments.ledger
         registry.add(payouts, jobHandlers: payouts.handlers)
         registry.add(Disputes(services, payments: payments))
-        registry.add(Reconciliation(services, payments: payments, refunds: refunds, disputes: registry[Disputes.self]))
+        let disputes = registry[Disputes.self]
+        var reconciliation = Reconciliation(services, payments: payments, refunds: refunds, disputes: disputes)
+        reconciliation.partProvider = registry.capabilities.compactMap { $0 as? any PaymentPartProvider.Type }.first
+        registry.add(reconciliation)
         registry.add(TopUps(services, gateway: settings.builtInGateway, payments: payments, limits: settings.limits))
     }
 
@@ -37,8 +41,10 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [TopUpSums(), PaymentSums(), ReconciliationRule(), DebtSums()]
+        [TopUpSums(), PaymentSums(), ReconciliationRule(), DebtSums(), FeeSums(), GatewayPayoutRule()]
     }
+
+    package static let backfillScans = [GatewayPayout.backfillScan]
 
     package static let requestSubjects = [
         RequestSubjectRule(.topUp, named: "top-up", record: TopUp.self, at: WalletKeys.topUp) {
@@ -82,6 +88,7 @@ package struct PaymentSettings: Sendable {
     let builtInGateway: any BuiltInGateway
     /// How long a request waits for the gateway before it reports the payment as processing.
     @Adjustable package var responseTimeout: Duration
+    @Adjustable package var recipientsBearFees = false
     package let limits: TopUpLimits
 
     package init(

@@ -17,24 +17,43 @@ extension Snapshot {
         return refunds
     }
 
-    /// Returns what the payer's bank has taken back of each event's share, even if the platform bore the loss.
-    package func chargebacksByEvent(of payment: Payment) async throws(TransactionError) -> [EventID: Int64] {
+    /// Returns the refunds of a purpose, newest first. The search ends once they add up to `sum`.
+    func refunds(
+        of purpose: Payment.Purpose,
+        paidBy payment: PaymentID?,
+        payer: UserID,
+        sum: Int64
+    ) async throws(TransactionError) -> [Refund] {
+        var (missing, found) = (sum, [Refund]())
+        var all = refunds(to: payer)
+        while missing > 0, let page = try await all.nextPage() {
+            for refund in page.items.map(\.record) where refund.purpose == purpose && refund.payment == payment {
+                if !refund.isResend { missing -= refund.money.amount }
+                found.append(refund)
+            }
+        }
+        return found
+    }
+
+    /// Returns what the payer's bank has taken back of each event's gift, even if the platform bore the loss.
+    package func giftChargebacks(of payment: Payment) async throws(TransactionError) -> [EventID: Int64] {
         var amounts: [EventID: Int64] = [:]
-        for share in try await disputes(of: payment).flatMap(\.shares) {
+        for share in try await disputes(of: payment).flatMap(\.shares) where share.purse == .gifts {
             if let event = share.event { amounts[event, default: 0] += share.amount }
         }
         return amounts
     }
 
-    /// Returns the amount that an event currently bears of each payment's chargebacks. Undisputed payments are omitted.
+    /// Returns the amount that a fund currently bears of each payment's chargebacks. Undisputed payments are omitted.
     package func chargebacks(
         of payments: [(id: PaymentID, payer: UserID)],
-        borneBy event: EventID
+        borneBy event: EventID,
+        from fund: Fund
     ) async throws(TransactionError) -> [PaymentID: Int64] {
         var amounts: [PaymentID: Int64] = [:]
         for payment in try await self.payments(payments).map(\.record) where payment.disputed != 0 {
             let shares = try await disputes(of: payment).flatMap(\.shares)
-            amounts[payment.id] = shares.filter { $0.event == event && !$0.isLoss }.reduce(0) { $0 + $1.amount }
+            amounts[payment.id] = shares.filter { $0.isOf(event, fund) && !$0.isLoss }.reduce(0) { $0 + $1.amount }
         }
         return amounts
     }

@@ -8,8 +8,8 @@ internal import KVStore
 
 /// Gifts that buyers add to a purchase of tickets.
 ///
-/// The gift is a donation of its own, from the same wallet or card, so that it has its own receipt and is refunded and
-/// disputed apart from the tickets. A purchase never fails because of it.
+/// The gift is a donation with its own receipt and refunds. It is either a part of the payment for the places (see
+/// `Reservations+Gifts.swift`), or a second payment from the same wallet or card, which cannot fail the purchase:
 ///
 ///     purchase paid ──▶ donation begun ──▶ donation decided ──▶ the gateway deletes the card
 package struct AddedGifts: Sendable {
@@ -29,20 +29,22 @@ package struct AddedGifts: Sendable {
 
     /// Sets the gift that is made when held places are paid for. Idempotent.
     ///
-    /// - Parameter amount: Minor units, or nil for no gift.
+    /// - Parameters:
+    ///   - amount: Minor units, or nil for no gift.
+    ///   - inSamePayment: Whether one payment is for the places and the gift.
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `upgrade-not-finished`, and those of a payment
     ///   for places that are no longer held; or ``TransactionError``.
-    package func set(_ amount: Int64?, for id: ReservationID, by user: UserID) async throws {
+    package func set(_ amount: Int64?, inSamePayment: Bool, for id: ReservationID, by user: UserID) async throws {
         let key = TicketKeys.reservation(id, of: user)
         _ = try await services.database.transact { txn in
             guard let old = try await txn.record(Reservation.self, at: key)?.record else {
                 throw DomainError.notFound
             }
             var reservation = old
-            guard reservation.addedGift != amount else { return }
+            (reservation.addedGift, reservation.includesGift) = (amount, inSamePayment && amount != nil)
+            guard reservation != old else { return }
             let isOpen = try await txn.isOpenCause(reservation.event, in: reservation.currency)
             try check(amount, reservation, isOpen: isOpen, at: try await txn.now())
-            reservation.addedGift = amount
             try await txn.save(reservation, replacing: old)
         }
     }
@@ -55,12 +57,15 @@ package struct AddedGifts: Sendable {
     ) throws(DomainError) {
         try held.requireHold(at: now)
         guard let amount else { return }
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
-        guard (1...Money.greatestAmount).contains(amount) else {
-            throw .invalid("/amount", "out-of-range", "must be from 1 to \(Money.greatestAmount) minor units")
+        guard services.database.level >= (held.includesGift ? .twoPartCharges : .realMoney) else {
+            throw .upgradeNotFinished
+        }
+        let limit = Money.greatestAmount - (held.includesGift ? held.total.amount : 0)
+        guard amount >= 1, amount <= limit else {
+            throw .invalid("/amount", "out-of-range", "must be from 1 to \(limit) minor units")
         }
         guard held.total.amount > 0 else { throw .invalid("/amount", "free-places", "needs places that are paid for") }
-        guard isOpen else { throw DomainError(.conflict, "event-closed", "Event \(held.event) accepts no donations.") }
+        guard isOpen else { throw .noDonations(to: held.event) }
     }
 
     // MARK: Jobs
@@ -100,15 +105,12 @@ package struct AddedGifts: Sendable {
                 .keptCard
         }
         // A payment that came too late has bought no places.
-        guard let amount = reservation.addedGift, reservation.isSold, reservation.payment == job.payment else {
+        guard let amount = reservation.addedGift, !reservation.includesGift, reservation.isSold,
+            reservation.payment == job.payment
+        else {
             return try await finish(job, card, failed: nil, run)
         }
-        var gift = Gift(
-            donor: job.holder,
-            allocations: [.init(event: reservation.event, amount: amount)],
-            currency: reservation.currency
-        )
-        gift.guest = reservation.guest
+        let gift = reservation.gift(of: amount)
         if let id = reservation.addedDonation {
             let status = try await run.snapshot.donation(id, of: job.holder)?
                 .record.status
@@ -267,9 +269,9 @@ struct PurchaseCardDeletion: Job {
 }
 
 extension Reservation {
-    /// Schedules the added gift, in the transaction that takes the money for the places.
+    /// Schedules a gift that is a second payment, in the transaction that takes the money for the places.
     func scheduleAddedGift(paidBy payment: Payment?, at now: Instant, in txn: Transaction) throws(TransactionError) {
-        guard addedGift != nil || payment?.keepsCard == true else { return }
+        guard addedGift != nil && !includesGift || payment?.keepsCard == true else { return }
         try txn.schedule(AddedGiftStep(self, paidBy: payment?.id), at: Home(of: holder), due: now)
     }
 }
@@ -305,6 +307,6 @@ extension Notices {
 }
 
 extension Reservation {
-    /// Returns the sum of the two payments: for the places, and for a gift in minor units.
+    /// Returns the price of the places plus a gift in minor units.
     package func total(withGift gift: Int64?) -> Money { Money(total.amount + (gift ?? 0), currency) }
 }

@@ -22,7 +22,7 @@ extension Snapshot {
         let payments = reservations.filter(\.isSold).compactMap { reservation in
             reservation.payment.map { (id: $0, payer: reservation.holder) }
         }
-        let chargebacks = try await chargebacks(of: payments, borneBy: event)
+        let chargebacks = try await chargebacks(of: payments, borneBy: event, from: .sales)
         var shares: [ReservationID: ReturnedShare] = [:]
         for reservation in reservations {
             shares[reservation.id] = ReturnedShare(
@@ -32,9 +32,30 @@ extension Snapshot {
         }
         return shares
     }
+
+    /// Returns the fees and returns of the tickets of each sold reservation, without an added gift.
+    package func money(of reservations: [Reservation]) async throws(TransactionError) -> [ReservationID: PartMoney] {
+        let sold = reservations.filter(\.isSold)
+        let paid = sold.map {
+            PaidPurpose(
+                .init(.reservation, $0.id),
+                payer: $0.holder,
+                payment: $0.payment,
+                $0.credits,
+                refunded: $0.refunded.amount
+            )
+        }
+        let parts = try await money(ofPurposes: paid)
+        return sold.reduce(into: [:]) { $0[$1.id] = $1.sale.flatMap { parts[$0] } ?? PartMoney() }
+    }
 }
 
 extension Reservation {
+    var credits: [PaymentCredit] {
+        guard isSold, let sale else { return [] }
+        return [PaymentCredit(event, .sales, amount: total.amount, transfer: sale)]
+    }
+
     /// The places that were not refunded or cancelled.
     package var remainingPlaces: Int64 { places - refunds.reduce(0) { $0 + Int64($1.tickets.count) } }
 }

@@ -44,6 +44,8 @@ public struct Reservation: Record, Hashable {
     package internal(set) var addedGift: Int64?
     /// The donation that pays ``addedGift``, once it has begun.
     package internal(set) var addedDonation: DonationID?
+    /// Whether one payment is for the places and ``addedGift``. Belongs to feature level 4.
+    var includesGift = false
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -98,18 +100,22 @@ public struct Reservation: Record, Hashable {
         public let discount: Int64
         /// See ``TicketType/termsRevision``.
         let termsRevision: UInt64
+        /// See ``TicketTypeDetails/valueReceived``.
+        let valueReceived: Int64?
         public var unknownFields = UnknownFields()
 
         /// The price per place after the discount.
         public var toPay: Int64 { price - discount }
 
-        init(type: TicketTypeID, quantity: Int64, price: Int64, discount: Int64 = 0, terms: UInt64) {
+        init(type: TicketTypeID, quantity: Int64, price: Int64, discount: Int64 = 0, terms: UInt64, value: Int64? = nil)
+        {
             precondition(0...price ~= discount && quantity > 0, "discount or quantity is out of range")
             self.type = type
             self.quantity = quantity
             self.price = price
             self.discount = discount
             termsRevision = terms
+            valueReceived = value
         }
 
         public init(from reader: inout RecordReader) throws(RecordError) {
@@ -118,6 +124,7 @@ public struct Reservation: Record, Hashable {
             price = try reader.signed(3)
             discount = try reader.signed(ifPresent: 4) ?? 0
             termsRevision = try reader.number(ifPresent: 5) ?? 0
+            valueReceived = try reader.signed(ifPresent: 6)
             guard (1...ReservationDraft.placesLimit).contains(quantity), 0...Money.greatestAmount ~= price,
                 0...price ~= discount
             else { throw RecordError("a reservation item is out of range") }
@@ -129,6 +136,7 @@ public struct Reservation: Record, Hashable {
             writer.signed(3, price)
             writer.signed(4, discount == 0 ? nil : discount)
             writer.number(5, termsRevision == 0 ? nil : termsRevision)
+            writer.signed(6, valueReceived)
         }
     }
 
@@ -221,6 +229,7 @@ public struct Reservation: Record, Hashable {
         attendees = try reader.records(20)
         addedGift = try reader.signed(ifPresent: 25)
         addedDonation = try reader.id(ifPresent: 26)
+        includesGift = try reader.flag(ifPresent: 27) ?? false
         guest = try reader.record(ifPresent: 30)
         client = try reader.number(ifPresent: 31)
     }
@@ -245,6 +254,7 @@ public struct Reservation: Record, Hashable {
         writer.records(20, attendees)
         writer.signed(25, addedGift)
         writer.id(26, addedDonation)
+        writer.flag(27, includesGift ? true : nil)
         writer.record(30, guest)
         writer.number(31, client)
     }

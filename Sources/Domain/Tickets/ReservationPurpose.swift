@@ -39,7 +39,7 @@ public struct ReservationPurpose: PaymentPurpose {
                 for claim in claims { try claim.take(in: txn) }
             } else if !isSoldStill || reservation.status != .processing {
                 try await Ledger.resolve(sale, to: .voided, in: txn)
-                reservation.sale = nil
+                reservation.voidSale()
                 try await txn.save(reservation, replacing: old)
                 if reservation.status == .processing { try await reservation.endHold(.cancel, at: now, in: txn) }
                 return .tooLate
@@ -61,7 +61,7 @@ public struct ReservationPurpose: PaymentPurpose {
             var reservation = old
             guard reservation.payment == payment.id, let sale = reservation.sale else { return }
             try await Ledger.resolve(sale, to: .voided, in: txn)
-            reservation.sale = nil
+            reservation.voidSale()
             if reservation.status == .processing {
                 guard now < reservation.expires else {
                     return try await reservation.endHold(.expire, at: now, in: txn)
@@ -121,6 +121,13 @@ public struct ReservationPurpose: PaymentPurpose {
             for ticket in tickets { try await ticket.change(by: news, in: txn) }
             if news == .won { try await reservation.resumeCancellation(at: now, in: txn) }
         }
+    }
+}
+
+extension ReservationPurpose: CreditingPurpose {
+    package func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
+        let reservation = try await Self.reservation(of: payment, in: view).record
+        return reservation.payment == payment.id ? reservation.credits : []
     }
 }
 

@@ -1,4 +1,5 @@
 public import DomainCore
+internal import DomainDonations
 internal import DomainEvents
 internal import DomainLedger
 internal import DomainNotifications
@@ -46,7 +47,7 @@ extension Reservations {
         }
         var faults = ValidationErrorCollector()
         try context.payments.check(
-            found.total,
+            found.charge,
             by: source,
             source: "/source/type",
             amount: "/source/type",
@@ -58,13 +59,15 @@ extension Reservations {
         var offer = try await offer(of: found)
         var order = CardOrder(
             payer: user,
-            money: found.total,
+            money: found.charge,
             source: source,
             item: source.isCheckout ? try await itemName(of: found) : "Tickets",
             for: .init(.reservation, id)
         )
         order.guest = guest
-        order.keepsCard = found.addedGift != nil
+        order.keepsCard = found.addedGift != nil && !found.includesGift
+        let donation = try await includedDonation(of: found)
+        order.giftPart = donation.map { GiftPart($0.id, amount: $0.total.amount) }
         return try await context.payments.take(order, once: key) { payment, txn in
             guard let held = try await txn.record(Reservation.self, at: reservationKey)?.record else {
                 throw DomainError.notFound
@@ -73,7 +76,9 @@ extension Reservations {
             guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
             try held.requireAnswers(for: offer.sales)
             offer.check(in: txn)
-            try await hold(held, paidBy: payment, as: sale, in: txn)
+            // The gift has changed since the order was made. Nothing is recorded, so a retry charges the new total.
+            guard held.includedGift == found.includedGift else { throw TransactionError.overloaded }
+            try await hold(held, with: donation, paidBy: payment, as: sale, in: txn)
         } explaining: { reason, refused in
             if refused == TicketKeys.sales(of: found.event).bytes {
                 offer = try await self.offer(of: found, insteadOf: offer.version)
@@ -104,10 +109,13 @@ extension Reservations {
         let tickets = reservation.places == 1 ? "1 ticket" : "\(reservation.places) tickets"
         let name = event.map { "\(tickets) for \($0.record.details.name)" } ?? tickets
         guard let gift = reservation.addedGift else { return name }
-        // The gateway's page shows only the first charge, and at most 250 characters of this text.
-        return String(name.unicodeScalars.prefix(140))
-            + " (\(reservation.total(withGift: gift).text(in: .english)) in all:"
-            + " your gift of \(Money(gift, reservation.currency).text(in: .english)) is a second charge)"
+        // The gateway's page shows at most 250 characters of this text.
+        let (start, amount) = (
+            String(name.unicodeScalars.prefix(140)), Money(gift, reservation.currency).text(in: .english)
+        )
+        if reservation.includesGift { return "\(start), and a gift of \(amount)" }
+        return start + " (\(reservation.total(withGift: gift).text(in: .english)) in all:"
+            + " your gift of \(amount) is a second charge)"
     }
 
     /// Closes the gateway's page of a reservation that its holder wants to release. Nothing else is cancelled: a charge
@@ -124,6 +132,7 @@ extension Reservations {
     /// Extends the hold on the places and holds the transfer while the payment is processing.
     private func hold(
         _ held: Reservation,
+        with donation: Donation?,
         paidBy payment: Payment,
         as sale: TransferID,
         in txn: Transaction
@@ -133,6 +142,7 @@ extension Reservations {
         reservation.payment = payment.id
         reservation.sale = sale
         reservation.paymentEnds = held.expires.advanced(by: .seconds(context.settings.paymentSeconds))
+        if let donation { try await include(donation, in: &reservation, paidBy: payment, in: txn) }
         try await txn.save(reservation, replacing: held)
         var transfer = Transfer(
             id: sale,

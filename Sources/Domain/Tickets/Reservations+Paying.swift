@@ -132,6 +132,9 @@ extension Reservations {
             try Ledger.post(transfer, in: txn)
             reservation.sale = transfer.id
         }
+        if let donation = try await includedDonation(of: held) {
+            try await include(donation, in: &reservation, paidBy: nil, in: txn)
+        }
         let tickets = reservation.makeTickets(ids.dropFirst().map { TicketID($0) }, services)
         try reservation.take(.pay)
         try await txn.save(reservation, replacing: held)

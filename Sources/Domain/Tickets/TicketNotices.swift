@@ -24,6 +24,31 @@ extension Notices {
             ),
         ]
     )
+    .adding(
+        variant: "with-gift",
+        [
+            .english: .init(
+                "Your tickets for {event}",
+                "You have tickets for {event}.\n\n{places}\n\nYour gift: {gift}\n"
+                    + "Total: {total}\nReservation {reservation}"
+            ),
+            .german: .init(
+                "Ihre Tickets für {event}",
+                "Sie haben Tickets für {event}.\n\n{places}\n\nIhre Spende: {gift}\n"
+                    + "Summe: {total}\nReservierung {reservation}"
+            ),
+            .spanish: .init(
+                "Sus entradas para {event}",
+                "Tiene entradas para {event}.\n\n{places}\n\nSu donación: {gift}\n"
+                    + "Total: {total}\nReserva {reservation}"
+            ),
+            .french: .init(
+                "Vos billets pour {event}",
+                "Vous avez des billets pour {event}.\n\n{places}\n\nVotre don : {gift}\n"
+                    + "Total : {total}\nRéservation {reservation}"
+            ),
+        ]
+    )
 
     static let ticketTransferred = Notice(
         33,

@@ -228,7 +228,8 @@ extension Reservation {
         case .declined: return !isItsPayment
         case .succeeded:
             guard isItsPayment, isSold else { return payment.refunded == payment.money.amount }
-            return total == payment.money && refunded.amount == payment.refunded
+            // ``TwoPartRule`` checks the sum of both parts' refunds.
+            return charge == payment.money && (includesGift || refunded.amount == payment.refunded)
         }
     }
 }

@@ -87,10 +87,13 @@ private struct Purchase: Sendable {
     }
 
     var message: Notifier.Message {
-        let facts = [
-            NoticeArgument("event", .text(event.details.name)), NoticeArgument("total", .money(reservation.total)),
+        var facts = [
+            NoticeArgument("event", .text(event.details.name)), NoticeArgument("total", .money(reservation.charge)),
             NoticeArgument("reservation", .text(reservation.id.description)),
         ]
+        if let gift = reservation.includedGift {
+            facts += [NoticeArgument("gift", .money(Money(gift, reservation.currency))), .variant("with-gift")]
+        }
         let subject = NoticeSubject("reservation", reservation.id.rawValue)
         return Notifier.Message(
             user: reservation.holder,

@@ -33,7 +33,7 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [TicketSums(), TicketCountRule(), TicketListingRule(), UnconfirmedPlaceSums()]
+        [TicketSums(), TicketCountRule(), TicketListingRule(), UnconfirmedPlaceSums(), TwoPartRule()]
     }
 
     package static let backfillScans = [

@@ -11,12 +11,17 @@ struct AddedGiftView: Sendable {
     private(set) var amount: String?
     /// The donation's page, once it has begun.
     private(set) var address: String?
+    /// The amount that was paid for the places and the gift together.
+    private(set) var charge: String?
+    /// Whether the gift is a second payment, as it is until an upgrade is finalized.
+    private(set) var isSeparate = false
 
     /// Creates the field for held places, and fills in the gift that was chosen earlier.
     init?(offeredWith held: Reservation, _ event: Event, form: inout Form, _ platform: Platform) {
         guard held.total.amount > 0, event.acceptsDonations, platform.services.database.level >= .realMoney else {
             return nil
         }
+        isSeparate = !Self.isOnePayment(platform)
         sign = MoneyText.sign(held.currency)
         form.suggest(held.addedGift.map { MoneyText.plain(Money($0, held.currency)) }, for: "gift")
     }
@@ -26,6 +31,7 @@ struct AddedGiftView: Sendable {
     /// - Parameter pass: The visitor's. That of a mailed link opens only the reservation.
     init?(madeWith paid: Reservation, pass: GuestPass?) {
         guard let gift = paid.addedGift else { return nil }
+        charge = MoneyText.short(paid.total(withGift: gift))
         amount = MoneyText.short(Money(gift, paid.currency))
         if case .object = pass?.scope { return }
         address = paid.addedDonation.map { "/me/gifts/\($0)" }
@@ -55,8 +61,14 @@ struct AddedGiftView: Sendable {
         if call.form.text("gift") != nil { try await validate(call, held, platform) }
         let seen = call.form.text(PurchaseTotal.field).flatMap { Int64($0) } ?? held.total.amount
         guard seen == total.amount else { throw FormRejection(form: call.form.withNotice(review), status: 200) }
-        guard amount != held.addedGift else { return }
-        try await call.repeating { try await platform.addedGifts.set(amount, for: id, by: user) }
+        guard amount != nil || held.addedGift != nil else { return }
+        try await call.repeating {
+            try await platform.addedGifts.set(amount, inSamePayment: isOnePayment(platform), for: id, by: user)
+        }
+    }
+
+    private static func isOnePayment(_ platform: Platform) -> Bool {
+        platform.services.database.level >= .twoPartCharges
     }
 
     private static func validate(_ call: PageCall, _ held: Reservation, _ platform: Platform) async throws {
@@ -68,7 +80,8 @@ struct AddedGiftView: Sendable {
             guard let amount = form.amount("gift", label, in: held.currency, allowingZero: true), amount > 0 else {
                 return
             }
-            if isFromCard, let fault = platform.cardFault(in: Money(amount, held.currency)) {
+            let charge = isOnePayment(platform) ? held.total(withGift: amount) : Money(amount, held.currency)
+            if isFromCard, let fault = platform.cardFault(in: charge) {
                 form.refuse("gift", label, fault)
             } else if !isFromCard, balance < held.total.amount + amount {
                 form.refuse("gift", label, tr("Your wallet does not have enough for the tickets and this gift."))

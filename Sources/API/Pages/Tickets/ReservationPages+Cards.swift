@@ -25,7 +25,7 @@ extension ReservationPages {
 
     /// Sends the buyer to the page on which they enter their card.
     func beginCardPayment(_ call: PageCall, _ id: ReservationID) async throws -> PageReply {
-        let total = try await platform.tickets.reservations.reservation(id, for: call.user()).reservation.total
+        let total = try await platform.tickets.reservations.reservation(id, for: call.user()).reservation.charge
         if let fault = platform.cardFault(in: total) {
             throw FormRejection(form: call.form.withNotice(fault + " " + tr("Please pay from your wallet")))
         }

@@ -32,6 +32,8 @@ struct BalanceReport: Sendable {
             .integer("overdrawn", "The amount by which the balance is below zero.") { $0.funds.overdrawn },
             .integer("debtSettled", "Debts that were written off or repaid.") { $0.funds.debtSettled },
             .integer("payable", "The largest payout that can be requested now.") { $0.payable },
+            .integer("fees", "The gateway's fees that were deducted. `received` is before fees.") { $0.funds.fees },
+            .integer("awaitingFees", "Not payable until its fee is known and deducted.") { $0.funds.awaitingFees },
         ]
     )
 }

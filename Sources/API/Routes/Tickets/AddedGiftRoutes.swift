@@ -8,7 +8,8 @@ struct AddedGiftRoutes: RouteGroup {
     static let about = """
         A buyer can add a donation to the event while their places are held. Once the places are paid, it is made as a \
         separate payment from the same wallet or card, and the reservation's `giftDonationId` names it. If it cannot be \
-        made, the buyer is notified and keeps the tickets.
+        made, the buyer is notified and keeps the tickets. With `samePayment`, one payment is for both, as on the pages: \
+        both are made or neither, and fees and chargebacks are divided between them.
         """
     static let problems: [ProblemKind] = []
 
@@ -28,11 +29,16 @@ struct AddedGiftRoutes: RouteGroup {
                 "Adds a gift to held places, or changes its amount. For the holder.",
                 for: .users(foreign: 404),
                 guests: .object(.reservation),
-                body: Self.amount,
+                body: Self.gift,
                 reply: .nothing,
                 problems: problems + [.eventClosed]
             ) { call in
-                try await gifts.set(call.body, for: call.id("reservation"), by: call.user())
+                try await gifts.set(
+                    call.body.amount,
+                    inSamePayment: call.body.inSamePayment,
+                    for: call.id("reservation"),
+                    by: call.user()
+                )
             },
             Route(
                 .delete(path),
@@ -42,13 +48,16 @@ struct AddedGiftRoutes: RouteGroup {
                 reply: .nothing,
                 problems: problems
             ) { call in
-                try await gifts.set(nil, for: call.id("reservation"), by: call.user())
+                try await gifts.set(nil, inSamePayment: false, for: call.id("reservation"), by: call.user())
             },
         ]
     }
 
-    @Sendable private static func amount(_ body: inout Body) -> Int64 {
-        body.required("amount", .amount, "The gift, in the event's currency.")
+    @Sendable private static func gift(_ body: inout Body) -> (amount: Int64, inSamePayment: Bool) {
+        let amount = body.required("amount", .amount, "The gift, in the event's currency.")
+        return (
+            amount, body.optional("samePayment", .flag, "Whether it is charged together with the places.") ?? false
+        )
     }
 }
 

@@ -74,7 +74,7 @@ struct DeclineJob: Job {
             if job.isCounted { return { txn in try await txn.remove(decline) } }
             let key = PaymentKeys.payment(decline.payment, of: decline.payer)
             if let payment = try await run.snapshot.record(Payment.self, at: key)?.record {
-                let purpose = try payments.purpose(of: payment)
+                let purpose = try payments.purpose(payment.purpose.kind)
                 let events =
                     if let sale = purpose as? any SalePurpose {
                         try await sale.events(of: payment, in: run.snapshot)

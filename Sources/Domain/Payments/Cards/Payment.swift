@@ -50,6 +50,10 @@ public struct Payment: Record, Hashable {
     package var keptCard: KeptCard?
     /// Set while the payment is processing, if a decline counts against a limit.
     var screening: Screening?
+    /// Set if a part of ``money`` is for a gift, and only the rest for ``purpose``.
+    package let giftPart: GiftPart?
+    /// Nil if the platform bears the gateway's fees. That is decided when the payment begins.
+    var fees: RecipientFees?
     public var unknownFields = UnknownFields()
 
     /// A reference to the record that a payment pays for.
@@ -133,6 +137,7 @@ public struct Payment: Record, Hashable {
         keepsCard = order.keepsCard
         keptCard = order.keptCard
         checkout = order.checkout
+        giftPart = order.giftPart
     }
 
     /// Whether the payment is off-session. The payer cannot confirm it, and the capability that began it notifies them
@@ -185,6 +190,11 @@ public struct Payment: Record, Hashable {
         confirmation = try reader.record(ifPresent: 41)
         cause = try reader.choice(ifPresent: 42)
         screening = try reader.record(ifPresent: 50)
+        giftPart = try reader.record(ifPresent: 60)
+        fees = try reader.record(ifPresent: 61)
+        if let giftPart, giftPart.amount < 1 || giftPart.amount >= money.amount {
+            throw RecordError("the gift in a payment is out of range")
+        }
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -214,6 +224,8 @@ public struct Payment: Record, Hashable {
         writer.record(41, confirmation)
         writer.choice(42, cause)
         writer.record(50, screening)
+        writer.record(60, giftPart)
+        writer.record(61, fees)
     }
 }
 

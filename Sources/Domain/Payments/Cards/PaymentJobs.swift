@@ -78,7 +78,12 @@ struct PaymentJob: Job {
                 else { return .over }
                 let now = payments.services.now
                 let age = now.duration(since: payment.begun)
-                if payment.status == .succeeded, age > feeTimeout { return .over }
+                if payment.status == .succeeded, age > feeTimeout {
+                    var released = payment
+                    try await released.updateFees(in: txn) { $0.isAwaited = false }
+                    if released != payment { try await txn.save(released, replacing: payment) }
+                    return .over
+                }
                 let pause: Duration =
                     if payment.status == .processing { pollDelay(at: age) } else {
                         .seconds(age < fastFeePollPeriod ? 5 : 600)
@@ -93,5 +98,7 @@ struct PaymentJob: Job {
 
 extension Payments {
     /// The handlers for this capability's jobs.
-    public var handlers: [JobHandler] { [PaymentJob.handler(self), DeclineJob.handler(self)] }
+    public var handlers: [JobHandler] {
+        [PaymentJob.handler(self), DeclineJob.handler(self), FeeDeduction.handler(services)]
+    }
 }

@@ -97,6 +97,8 @@ public struct CardOrder: Hashable, Sendable {
     package var guest: GuestMark?
     /// Set if the payer enters the card on the gateway's hosted page.
     var checkout: Checkout?
+    /// Needs ``FeatureLevel/twoPartCharges``.
+    package var giftPart: GiftPart?
 
     public init(
         payer: UserID,

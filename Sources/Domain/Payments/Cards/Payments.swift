@@ -26,6 +26,7 @@ public struct Payments: Sendable {
     private let limits: TopUpLimits
     /// How long a request waits for the gateway.
     @Adjustable package var answerTime: Duration
+    @Adjustable var recipientsBearFees = false
     package let monitor = GatewayMonitor()
 
     /// Creates the service.
@@ -136,6 +137,7 @@ public struct Payments: Sendable {
             services.now.milliseconds > 0 ? services.now : try await services.database.snapshot().timestamp.instant
         let pollTime = isAwaited ? now.advanced(by: max(Self.minPollDelay, answerTime + .seconds(2))) : now
         var payment = Payment(id: id, order, begun: order.begun ?? now, firstPoll: pollTime)
+        payment.fees = fees(for: order)
         // Top-ups update the unsettled counter themselves, as they do with the built-in gateway.
         if order.purpose.kind != .topUp { payment.unsettledWeight = limits.weight(of: order.money) }
         return payment
@@ -223,8 +225,13 @@ public struct Payments: Sendable {
     }
 
     package func purpose(of payment: Payment) throws(TransactionError) -> any PaymentPurpose {
-        guard let purpose = purposes.first(where: { $0.kind == payment.purpose.kind }) else {
-            throw .unreadable("payment \(payment.id) has an unsupported purpose")
+        let main = try purpose(payment.purpose.kind)
+        return payment.giftPart == nil ? main : TwoPartPurpose(sale: main, gift: try purpose(.donation))
+    }
+
+    func purpose(_ kind: Payment.Purpose.Kind) throws(TransactionError) -> any PaymentPurpose {
+        guard let purpose = purposes.first(where: { $0.kind == kind }) else {
+            throw .unreadable("a payment has the unsupported purpose \(kind.name)")
         }
         return purpose
     }

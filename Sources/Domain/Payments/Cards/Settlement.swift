@@ -7,6 +7,7 @@ internal import KVStore
 struct Settlement {
     private let known: Payment
     private let report: ChargeReport
+    private let purpose: any PaymentPurpose
     private let change: Change
     /// The ids for the fee transfer and for refunding a payment that arrives too late.
     private let ids: [UInt64]
@@ -32,6 +33,7 @@ struct Settlement {
     ) async throws {
         self.known = known
         self.report = report
+        self.purpose = purpose
         self.isNotified = isNotified
         storesCause = services.database.level >= .realMoney
         now = services.now
@@ -77,6 +79,7 @@ struct Settlement {
                 try await refundLatePayment(&payment, in: txn)
             }
             try await CardTesting.paymentEnded(&payment, wasCardRefused: false, at: now, in: txn)
+            try await passOn(fee, of: &payment, in: txn)
             if let fee { try book(fee, of: &payment, in: txn) }
             if didEnd { try end(payment, in: txn) }
         case .declined(let reason):
@@ -102,6 +105,16 @@ struct Settlement {
         if let weight = payment.unsettledWeight { try txn.add(-weight, to: WalletKeys.unsettled(payment.payer).bytes) }
         guard !payment.isOpen else { return }
         txn.cancel(PaymentJob(payment), at: Home(namedBy: payment.id), due: payment.firstPoll)
+    }
+
+    /// Records the recipients' shares, and the fee if it is known. A payment that came too late has no recipients.
+    private func passOn(_ fee: Int64?, of payment: inout Payment, in txn: Transaction) async throws {
+        guard var shares = payment.fees?.shares else { return }
+        if shares.isEmpty { shares = try await purpose.eventCredits(of: payment, in: txn).map { .init($0) } }
+        try await payment.updateFees(in: txn) { fees in
+            fees.shares = shares
+            if let fee { fees.setChargeFee(fee, of: known.money) }
+        }
     }
 
     private func book(_ fee: Int64, of payment: inout Payment, in txn: Transaction) throws(TransactionError) {

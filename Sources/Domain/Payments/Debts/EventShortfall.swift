@@ -9,6 +9,9 @@ struct EventShortfall: Sendable {
     let organization: OrganizationID
     /// Zero if all of it was written off.
     let debt: Money
+    /// Whether the debt and the write-offs exceed the fees that the event has borne. If not, its refunds were all backed
+    /// by payments.
+    let exceedsFees: Bool
 }
 
 extension Snapshot {
@@ -21,17 +24,22 @@ extension Snapshot {
         let writeOffKeys = listed.map(DebtKeys.writeOffs)
         var shortfalls: [EventShortfall] = []
         for (index, entry) in try await entries(at: writeOffKeys).enumerated() {
-            var isWrittenOff = false
+            var writtenOff: Int64 = 0
             if let entry {
-                isWrittenOff = try !Stored<WriteOffs>(entry, at: writeOffKeys[index].bytes).record.items.isEmpty
+                let items = try Stored<WriteOffs>(entry, at: writeOffKeys[index].bytes).record.items
+                writtenOff = items.reduce(0) { $0 + $1.amount }
             }
+            let isWrittenOff = writtenOff > 0
             guard isWrittenOff || min(gifts[index], sales[index]) < 0, let id = listed[index].debtor.event else {
                 continue
             }
             let event = try await requiredEvent(id)
             let debt = Money(try await debt(of: event), event.currency)
             guard isWrittenOff || debt.amount > 0 else { continue }
-            shortfalls.append(EventShortfall(event: id, organization: event.organizationID, debt: debt))
+            let exceedsFees = try await debt.amount + writtenOff > fees(of: id).values.reduce(0, +)
+            shortfalls.append(
+                EventShortfall(event: id, organization: event.organizationID, debt: debt, exceedsFees: exceedsFees)
+            )
         }
         return shortfalls
     }

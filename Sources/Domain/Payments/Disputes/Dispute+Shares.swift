@@ -29,7 +29,7 @@ extension Dispute {
         var shares = ShareList(self.shares)
         // A refund that was booked after the chargeback has taken the same money from an event again.
         for share in shares.all where share.isRecipient && !share.isLoss {
-            let held = share.isSeller ? seller : recipients.first { $0.event == share.event }?.amount ?? 0
+            let held = share.isSeller ? seller : recipients.first { share.isOf($0.event, $0.purse) }?.amount ?? 0
             let overlap = max(0, share.amount - max(0, held))
             shares.add(-overlap, to: share)
             shares.add(overlap, to: .payer)
@@ -58,7 +58,7 @@ extension Dispute {
         _ shares: inout ShareList
     ) {
         let held = recipients.map { recipient in
-            let borne = shares.all.filter { $0.event == recipient.event }.reduce(0) { $0 + $1.amount }
+            let borne = shares.all.filter { $0.isOf(recipient.event, recipient.purse) }.reduce(0) { $0 + $1.amount }
             return RefundOrder.Share(recipient.event, recipient.purse, amount: recipient.amount - borne)
         }
         var left = taken
@@ -98,6 +98,7 @@ extension Dispute {
         mutating func add(_ amount: Int64, to account: Share) {
             let index = all.firstIndex {
                 $0.event == account.event && $0.isLoss == account.isLoss && $0.isSeller == account.isSeller
+                    && ($0.event == nil || $0.purse == account.purse)
             }
             let share = Share(
                 event: account.event,

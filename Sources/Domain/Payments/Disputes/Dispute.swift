@@ -14,6 +14,8 @@ struct Dispute: Record, Hashable {
     var isLost = false
     /// Whether a ``DisputeWatch`` has been scheduled.
     var isWatched = false
+    /// When it was first booked. Nil if that was below feature level 4.
+    var opened: Instant?
     var unknownFields = UnknownFields()
 
     /// The part of a chargeback attributed to one account.
@@ -38,6 +40,8 @@ struct Dispute: Record, Hashable {
 
         /// Whether the share is attributed to a recipient of the payment.
         var isRecipient: Bool { event != nil || isSeller }
+
+        func isOf(_ event: EventID, _ fund: Fund) -> Bool { self.event == event && purse == fund }
 
         init(from reader: inout RecordReader) throws(RecordError) {
             event = try reader.id(ifPresent: 1)
@@ -70,6 +74,7 @@ struct Dispute: Record, Hashable {
         booked = try reader.texts(5)
         isLost = try reader.flag(ifPresent: 6) ?? false
         isWatched = try reader.flag(ifPresent: 7) ?? false
+        opened = try reader.instant(ifPresent: 8)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -80,6 +85,7 @@ struct Dispute: Record, Hashable {
         writer.texts(5, booked)
         writer.flag(6, isLost ? true : nil)
         writer.flag(7, isWatched ? true : nil)
+        writer.instant(8, opened)
     }
 
     /// Whether money is charged back and the bank has not decided.

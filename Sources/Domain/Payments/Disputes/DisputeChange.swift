@@ -57,7 +57,7 @@ struct DisputeChange: Sendable {
         disputed = others.reduce(total) { $0 + $1.amount }
         let recipients = try await purpose.recipients(of: payment.record).map { recipient in
             var share = recipient
-            share.amount -= others.filter { $0.event == share.event }.reduce(0) { $0 + $1.amount }
+            share.amount -= others.filter { $0.isOf(recipient.event, recipient.purse) }.reduce(0) { $0 + $1.amount }
             return share
         }
         let hasOthers = !otherDisputes.isEmpty
@@ -75,8 +75,13 @@ struct DisputeChange: Sendable {
         )
         for share in known.shares { changes.add(-share.amount, to: share) }
         ids = try await PaymentBooking.mintIDs(for: known.payment, extra: changes.all.count + 1, services)
-        for change in changes.all { parts.append(try await plan(change, recipients, services, snapshot)) }
+        for change in changes.all {
+            parts.append(try await plan(change, among: changes.all, recipients, services, snapshot))
+        }
         dispute.shares = Dispute.ShareList(known.shares + parts.map(\.share)).all
+        if known.booked.isEmpty, services.database.level >= .twoPartCharges {
+            dispute.opened = snapshot.timestamp.instant
+        }
         if let movement { dispute.booked.append(movement.id) }
         let difference = total - known.amount
         if parts.contains(where: debitsWallet) {
@@ -99,6 +104,7 @@ struct DisputeChange: Sendable {
     /// Below feature level 3 there are no debts, so the platform bears a share that its account cannot cover.
     private func plan(
         _ change: Dispute.Share,
+        among changes: [Dispute.Share],
         _ recipients: [RefundOrder.Share],
         _ services: Services,
         _ snapshot: Snapshot
@@ -117,9 +123,11 @@ struct DisputeChange: Sendable {
             return Part(share: change, ids: ids.map { TransferID($0) })
         }
         let origin = recipients.first { $0.event == event }?.origin
-        let share = RefundOrder.Share(event, change.purse, amount: change.amount, from: origin)
-        guard let withdrawal = try await Withdrawal([share], currency, services, mayOverdraw: true) else { return loss }
-        return Part(share: change, withdrawal: withdrawal)
+        let shares = changes.filter { $0.event == event && !$0.isLoss && $0.amount > 0 }.map {
+            RefundOrder.Share(event, $0.purse, amount: $0.amount, from: origin)
+        }
+        guard let withdrawal = try await Withdrawal(shares, currency, services, mayOverdraw: true) else { return loss }
+        return Part(share: change, withdrawal: withdrawal.part(from: change.purse))
     }
 
     // MARK: Writing
@@ -137,7 +145,7 @@ struct DisputeChange: Sendable {
                 try await give(part, &booking, in: txn)
             }
         }
-        try booking.pay(fee: fee)
+        try await booking.pay(fee: fee)
         booking.payment.disputed = disputed
         try booking.scheduleResend()
         if needsRecheck {

@@ -107,9 +107,9 @@ public struct Disputes: Sendable {
 }
 
 extension Snapshot {
-    /// Returns the part of a payment's chargebacks that no earlier refund has paid for.
+    /// Returns the part of a sale's chargebacks that neither an earlier refund nor an added gift has paid for.
     package func unrefundedChargeback(of payment: Payment) async throws(TransactionError) -> Int64 {
-        try await disputes(of: payment).flatMap(\.shares).filter { $0.isRecipient || $0.isLoss }
+        try await disputes(of: payment).flatMap(\.shares).filter { $0.isRecipient ? $0.purse == .sales : $0.isLoss }
             .reduce(0) { $0 + $1.amount }
     }
 

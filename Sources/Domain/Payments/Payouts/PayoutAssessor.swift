@@ -21,7 +21,11 @@ struct PayoutAssessor: Sendable {
         self.snapshot = snapshot
         self.organizers = organizers
         shortfalls = try await snapshot.eventShortfalls()
-        trace = try await RefundTrace(from: shortfalls.map(\.event), in: snapshot, maxPages: maxTracedPages)
+        trace = try await RefundTrace(
+            from: shortfalls.filter(\.exceedsFees).map(\.event),
+            in: snapshot,
+            maxPages: maxTracedPages
+        )
     }
 
     /// Returns the risks that no override has accepted yet.

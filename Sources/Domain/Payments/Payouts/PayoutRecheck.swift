@@ -64,7 +64,8 @@ extension Payouts {
         // A fund's own payouts go before those of the other fund, which only covers what it lacks.
         var secondChoice: Payout?
         for payout in [newestOfSales, open.first { $0.purse == .gifts }].compactMap(\.self) {
-            let balance = try await cover(of: event, payout.purse, snapshot)
+            // Money that only waits for its fee delays a payout.
+            let balance = try await cover(of: event, payout.purse, snapshot).withoutFeeReserves
             if balance.unreserved(of: payout.purse) < 0 { return (payout, reason) }
             if balance.surplus(of: payout.purse) < 0 { secondChoice = payout }
         }

@@ -51,6 +51,12 @@ extension DomainError {
         "payout-uncovered",
         "The event no longer has this money, or buyers can still claim it. Do not send it."
     )
+
+    fileprivate static let feePending = DomainError(
+        .conflict,
+        payoutUncovered.code,
+        "The card fees for a part of this money are not known yet. Try again in a few minutes."
+    )
 }
 
 extension Payouts {
@@ -121,7 +127,9 @@ extension Payouts {
         if payout.purse == .sales, let refusal = Self.refusal(ofSalesOf: event, at: snapshot.timestamp.instant) {
             clearance.refusals.append(refusal)
         } else if balance.surplus(of: payout.purse) < 0 {
-            clearance.refusals.append(.payoutUncovered)
+            clearance.refusals.append(
+                balance.withoutFeeReserves.surplus(of: payout.purse) < 0 ? .payoutUncovered : .feePending
+            )
         } else {
             clearance.floors = balance.floors
         }

@@ -32,20 +32,22 @@ extension Payouts {
         )
         let open = try await openPayouts(of: event.id, snapshot)
         func held(_ fund: Fund) -> Int64 { open.filter { $0.purse == fund }.reduce(0) { $0 + $1.money.amount } }
-        let paidSales = max(0, try await snapshot.salesSpentByOrganizer(of: event.id) - held(.sales))
+        let spentSales = max(0, try await snapshot.salesSpentByOrganizer(of: event.id) - held(.sales))
+        let paidSales = max(0, try await spentSales - snapshot.fees(of: event.id)[.sales, default: 0])
         let isOver = Self.refusal(ofSalesOf: event, at: snapshot.timestamp.instant) == nil
         return Outlook(
             payableGifts: max(0, gifts.surplus(of: .gifts)),
             payableSales: isOver ? max(0, sales.surplus(of: .sales)) : 0,
             refundableSales: sales.reserved,
             paidSales: paidSales,
-            debtIfCancelled: max(0, paidSales - gifts.amount(of: .gifts) - held(.gifts))
+            debtIfCancelled: max(0, spentSales - gifts.amount(of: .gifts) - held(.gifts))
         )
     }
 
     /// Returns an event's balance with the reserve that applies to payouts from a fund.
     func cover(of event: Event, _ fund: Fund, _ snapshot: Snapshot) async throws -> EventBalance {
         var balance = try await EventBalance(event.id, event.currency, in: snapshot)
+        balance.feeMargins = try await snapshot.feeReserves(of: event.id)
         if event.status == .cancelled {
             // All that was sold is owed to the buyers, including refunds that the cancellation has not reached yet.
             balance.reserved = max(
@@ -83,19 +85,27 @@ extension Payouts {
 }
 
 extension Snapshot {
-    /// Returns the payouts from sales, including open ones, minus what was repaid or written off.
+    /// Returns the fees and payouts from sales, including open ones, minus what was repaid or written off.
     func salesSpentByOrganizer(of event: EventID) async throws -> Int64 {
-        let uses: [EventFunds.Use] = [.paidOut, .debtSettled]
+        let uses: [EventFunds.Use] = [.paidOut, .fees, .debtSettled]
         return try await counters(uses.map { EventFunds.spent($0, from: .sales, of: event) }).reduce(0, +)
     }
 }
 
 extension EventBalance {
+    var withoutFeeReserves: EventBalance {
+        var balance = self
+        balance.feeMargins = [:]
+        return balance
+    }
+
     /// Returns why a new payout exceeds the surplus.
     func refusal(ofPayoutFrom fund: Fund) -> DomainError {
         let detail =
             if debt > 0 {
                 "The event has a debt, which income must repay before anything can be paid out."
+            } else if surplus(of: fund) < withoutFeeReserves.surplus(of: fund) {
+                "At most \(max(0, surplus(of: fund))) minor units can be paid out until recent card fees are known."
             } else if reserved > 0 {
                 "At most \(max(0, surplus(of: fund))) minor units can be paid out: buyers can still get \(reserved) back."
             } else {

@@ -67,7 +67,13 @@ public struct Payouts: Sendable {
         let event = try await snapshot.requiredEvent(order.event)
         let balance = try await cover(of: event, order.purse, snapshot)
         let share = RefundOrder.Share(event.id, order.purse, amount: order.amount)
-        let withdrawal = try await Withdrawal([share], event.currency, services, reserved: balance.reserved)
+        let withdrawal = try await Withdrawal(
+            [share],
+            event.currency,
+            services,
+            reserved: balance.reserved,
+            feeRule: .keepsReserves
+        )
         return withdrawal.map { .success($0) } ?? .failure(balance.refusal(ofPayoutFrom: order.purse))
     }
 

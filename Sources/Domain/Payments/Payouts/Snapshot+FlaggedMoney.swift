@@ -8,7 +8,7 @@ extension Snapshot {
     func flaggedMoney(of event: EventID) async throws(TransactionError) -> Int64 {
         let paidOut = try await counters(Fund.allCases.map { EventFunds.spent(.paidOut, from: $0, of: event) })
         guard paidOut.contains(where: { $0 > 0 }) else { return 0 }
-        let origins = try await eventShortfalls().map(\.event)
+        let origins = try await eventShortfalls().filter(\.exceedsFees).map(\.event)
         let kept = try await RefundTrace(from: origins, in: self, maxPages: RefundTrace.maxPages).amount(keptBy: event)
         guard kept > 0 else { return 0 }
         // An override has released flagged money first.

@@ -13,6 +13,8 @@ struct BalanceBooking {
         case booked
         /// The payment books its fee when it learns of it, so only the commit can tell.
         case unlessBooked(by: Payment)
+        /// Due, and one more fee of this payment.
+        case additional(to: Payment)
     }
 
     init(_ entry: BalanceEntry, _ outcome: BalanceEntry.Outcome, fee: Fee = .due) {
@@ -53,6 +55,7 @@ struct BalanceBooking {
             if entry.outcome == .suspense { try await updateUnmatchedCharge(in: txn) }
         }
         totals.add(entry)
+        try await GatewayPayout.note(entry, in: txn)
         try await txn.save(entry, replacing: known)
     }
 
@@ -67,11 +70,14 @@ struct BalanceBooking {
     }
 
     private func feeTransfer(_ id: TransferID, in txn: Transaction) async throws -> Transfer? {
-        guard let currency = entry.settled?.currency else { return nil }
+        guard let settled = entry.settled else { return nil }
+        let currency = settled.currency
         var due = entry.fee
         switch fee {
         case .due: break
         case .booked: return nil
+        case .additional(let known):
+            if due != 0 { try await passOn(to: known, in: txn) { $0.add(Money(due, currency)) } }
         case .unlessBooked(let known):
             let key = PaymentKeys.payment(known.id, of: known.payer)
             guard let old = try await txn.record(Payment.self, at: key)?.record else {
@@ -84,8 +90,19 @@ struct BalanceBooking {
                 payment.fee = entry.isConverted ? 0 : entry.fee
                 try await txn.save(payment, replacing: old)
             }
+            try await passOn(to: known, in: txn) { $0.setChargeFee(entry.fee, of: settled) }
         }
         return Transfer(id, gatewayGains: Money(-due, currency), from: .gatewayFees, .gatewayFee)
+    }
+
+    /// Records a fee in its payment, if the recipients bear it.
+    private func passOn(to known: Payment, in txn: Transaction, _ change: (inout RecipientFees) -> Void) async throws {
+        guard known.recipientsBearFees, let old = try await txn.payment(known.id, of: known.payer)?.record else {
+            return
+        }
+        var payment = old
+        try await payment.updateFees(in: txn, change)
+        if payment != old { try await txn.save(payment, replacing: old) }
     }
 
     private func updateUnmatchedCharge(in txn: Transaction) async throws {

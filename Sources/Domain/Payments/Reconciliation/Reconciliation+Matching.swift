@@ -64,7 +64,8 @@ extension Reconciliation {
             }
             // The gateway deducts a pending refund at once, but the ledger only holds the money until it is decided.
             let own = try await refunds.ownRefund(refund, in: services.database.snapshot())
-            return own?.status == .processing ? BalanceBooking(entry, waitingFor: nil) : BalanceBooking(entry, .booked)
+            if own?.status == .processing { return BalanceBooking(entry, waitingFor: nil) }
+            return BalanceBooking(entry, .booked, fee: .additional(to: payment))
         }
     }
 

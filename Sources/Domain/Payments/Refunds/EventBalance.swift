@@ -22,6 +22,8 @@ struct EventBalance: Sendable {
     var reserved: Int64 = 0
     /// A further amount that must stay in the event, in either fund.
     var frozen: Int64 = 0
+    /// The amount that each fund must keep for fees. If negative, the fund may go that far below zero.
+    var feeMargins: [Fund: Int64] = [:]
 
     private init(_ event: EventID, _ currency: Currency, _ homes: CauseHomes) {
         ownHome = Home(of: event)
@@ -49,7 +51,9 @@ struct EventBalance: Sendable {
     var debt: Int64 { max(0, -Self.sum(counters.map(\.amount))) }
 
     /// Returns a fund's balance without the reserve.
-    func unreserved(of fund: Fund) -> Int64 { amount(of: fund) - (fund == .sales ? reserved : 0) }
+    func unreserved(of fund: Fund) -> Int64 { amount(of: fund) - minimum(of: fund) }
+
+    private func minimum(of fund: Fund) -> Int64 { (fund == .sales ? reserved : 0) + feeMargins[fund, default: 0] }
 
     /// Returns how much can leave a fund, given that it also covers what the other fund lacks. Negative if too much has
     /// left already.
@@ -68,7 +72,7 @@ struct EventBalance: Sendable {
 
     /// Lower bounds under which the event has no debt and keeps its reserve. The surplus must not be negative.
     var floors: [CounterFloor] {
-        let free = counters.map { $0.amount - ($0.fund == .sales ? reserved : 0) }
+        let free = counters.map { $0.amount - ($0.home == ownHome ? minimum(of: $0.fund) : 0) }
         var uncovered = frozen - Self.sum(free.filter { $0 < 0 })
         var floors: [CounterFloor] = []
         for (counter, free) in zip(counters, free) {

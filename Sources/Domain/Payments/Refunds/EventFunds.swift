@@ -16,11 +16,18 @@ package enum EventFunds {
         case paidOut = 3
         /// Write-offs and repayments of the event's debts. They are no income, so they count as a negative outflow.
         case debtSettled = 4
+        /// The gateway's fees. Belongs to feature level 4.
+        case fees = 5
     }
 
     package static func spent(_ use: Use, from purse: Fund, of event: EventID) -> DomainKey {
         DomainKey(.spentFunds, in: Bucket(of: event)).appending(event)
             .appending(byte: UInt8(purse.rawValue)).appending(byte: use.rawValue)
+    }
+
+    /// The part of the balance that is not payable until a fee is deducted. See ``RecipientFees/reserves(of:)``.
+    package static func feeReserve(in fund: Fund, of event: EventID) -> DomainKey {
+        DomainKey(.feeReserves, in: Bucket(of: event)).appending(event).appending(byte: UInt8(fund.rawValue))
     }
 
     package static func openRefunds(of event: EventID) -> DomainKey {

@@ -7,8 +7,8 @@ struct ExternalRefund: Record, Hashable {
     let id: String
     let payment: PaymentID
     let payer: UserID
-    /// The refund of the part that the payment's recipients still held, if any.
-    let refund: RefundID?
+    /// The refunds of the part that the payment's recipients still held: at most one for each of its two purposes.
+    let refunds: [RefundID]
     /// The rest, which was withheld from the payer or is reclaimed from them. See ``Repayment``.
     let overlap: Int64
     /// The part of `overlap` that takes back what failed external refunds have credited to the wallet.
@@ -17,11 +17,11 @@ struct ExternalRefund: Record, Hashable {
     var hasFailed = false
     var unknownFields = UnknownFields()
 
-    init(_ id: String, of payment: Payment, refund: RefundID?, overlap: Int64, offset: Int64 = 0) {
+    init(_ id: String, of payment: Payment, refunds: [RefundID], overlap: Int64, offset: Int64 = 0) {
         self.id = id
         self.payment = payment.id
         payer = payment.payer
-        self.refund = refund
+        self.refunds = refunds
         self.overlap = overlap
         self.offset = offset
     }
@@ -30,20 +30,23 @@ struct ExternalRefund: Record, Hashable {
         id = try reader.text(1)
         payment = try reader.id(2)
         payer = try reader.id(3)
-        refund = try reader.id(ifPresent: 4)
+        let first: RefundID? = try reader.id(ifPresent: 4)
         overlap = try reader.signed(5)
         hasFailed = try reader.flag(ifPresent: 6) ?? false
         offset = try reader.signed(ifPresent: 7) ?? 0
+        let second: RefundID? = try reader.id(ifPresent: 8)
+        refunds = [first, second].compactMap(\.self)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.text(1, id)
         writer.id(2, payment)
         writer.id(3, payer)
-        writer.id(4, refund)
+        writer.id(4, refunds.first)
         writer.signed(5, overlap)
         writer.flag(6, hasFailed ? true : nil)
         writer.signed(7, offset == 0 ? nil : offset)
+        writer.id(8, refunds.dropFirst().first)
     }
 
     var key: DomainKey { RefundKeys.external(of: payment, payer).appending(id) }

@@ -123,8 +123,9 @@ struct PaymentBooking {
     // MARK: Transfers
 
     /// Books a fee of the gateway, or its return if it is negative.
-    mutating func pay(fee: Money) throws(TransactionError) {
+    mutating func pay(fee: Money) async throws(TransactionError) {
         guard fee.amount != 0 else { return }
+        try await payment.updateFees(in: txn) { $0.add(fee) }
         let fees = platform(.gatewayFees)
         let (source, target) = fee.amount > 0 ? (fees, clearing) : (clearing, fees)
         try Ledger.post(transfer(Money(abs(fee.amount), fee.currency), source, target, .gatewayFee, nil), in: txn)

@@ -28,15 +28,11 @@ package struct PaymentReturns: Hashable, Sendable {
     ) async throws(TransactionError) {
         if let payment, let paid = try await snapshot.record(Payment.self, at: PaymentKeys.payment(payment, of: payer))
         {
-            (chargedBack, reclaimed) = (paid.record.disputed, paid.record.reclaimed)
+            chargedBack = try await snapshot.chargeback(of: paid.record, for: purpose.kind)
+            if purpose == paid.record.purpose { reclaimed = paid.record.reclaimed }
         }
-        var missing = refunded
-        var refunds = snapshot.refunds(to: payer)
-        while missing > 0, let page = try await refunds.nextPage() {
-            for refund in page.items.map(\.record) where refund.purpose == purpose && refund.payment == payment {
-                if !refund.isResend { missing -= refund.money.amount }
-                add(refund)
-            }
+        for refund in try await snapshot.refunds(of: purpose, paidBy: payment, payer: payer, sum: refunded) {
+            add(refund)
         }
     }
 

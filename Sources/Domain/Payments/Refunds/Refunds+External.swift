@@ -43,7 +43,7 @@ extension Refunds {
     private func skipExternal(_ id: String, of payment: Payment) async throws {
         _ = try await services.database.transact { txn in
             guard try await external(id, of: payment, in: txn) == nil else { return }
-            var record = ExternalRefund(id, of: payment, refund: nil, overlap: 0)
+            var record = ExternalRefund(id, of: payment, refunds: [], overlap: 0)
             record.hasFailed = true
             txn.put(record, at: record.key)
         }
@@ -68,7 +68,8 @@ extension Refunds {
         var credit: Int64 = 0
         for stored in try await snapshot.allRecords(ExternalRefund.self, under: RefundKeys.external(of: payment)) {
             if !stored.record.hasFailed { credit -= stored.record.offset }
-            if let id = stored.record.refund, let refund = try await find(id, in: snapshot), refund.target == .wallet {
+            for id in stored.record.refunds {
+                guard let refund = try await find(id, in: snapshot), refund.target == .wallet else { continue }
                 credit += refund.money.amount
             }
         }
@@ -89,18 +90,19 @@ extension Refunds {
         // Staff repeat a refund that has failed, but the events have already paid for it.
         let offset = min(rest, try await walletCredit(of: payment, snapshot))
         let limit = rest - offset
-        let part =
+        let planned =
             payment.purpose.kind == .topUp
-            ? try await planTopUpRefund(upTo: limit, of: payment, snapshot)
-            : try await planRecipientsRefund(upTo: limit, of: payment)
-        let overlap = amount - (part?.amount ?? 0)
-        let record = ExternalRefund(id, of: payment, refund: part?.id, overlap: overlap, offset: offset)
+            ? [try await planTopUpRefund(upTo: limit, of: payment, snapshot)]
+            : try await planRecipientsRefunds(upTo: limit, of: payment)
+        let parts = planned.compactMap(\.self)
+        let overlap = parts.reduce(amount) { $0 - $1.amount }
+        let record = ExternalRefund(id, of: payment, refunds: parts.map(\.id), overlap: overlap, offset: offset)
         let ids = try await PaymentBooking.mintIDs(for: payment.id, services)
         let now = services.now
         return { txn in
             try await txn.requireUnchanged(stored)
             try txn.insert(record, at: record.key)
-            try await part?.write(txn)
+            for part in parts { try await part.write(txn) }
             var booking = try await PaymentBooking(payment.id, of: payment.payer, ids, at: now, in: txn)
             try await booking.noteTaking()
             try await booking.takeFromPayer(record.overlap, .refund)
@@ -120,24 +122,35 @@ extension Refunds {
         let write: JobChanges
     }
 
-    private func planRecipientsRefund(upTo limit: Int64, of payment: Payment) async throws -> Part? {
-        if let seller = try payments.purpose(of: payment) as? any SellerPurpose {
-            return try await planSellerRefund(upTo: limit, of: payment, seller)
+    /// Divides an amount among the recipients, with one refund for each of the payment's purposes.
+    private func planRecipientsRefunds(upTo limit: Int64, of payment: Payment) async throws -> [Part?] {
+        let purpose = try payments.purpose(of: payment)
+        if let seller = purpose as? any SellerPurpose {
+            return [try await planSellerRefund(upTo: limit, of: payment, seller)]
         }
-        guard let purpose = try payments.purpose(of: payment) as? any RefundablePurpose else { return nil }
         let shares = try await purpose.recipients(of: payment).apportioning(upTo: limit)
-        guard !shares.isEmpty else { return nil }
-        var draft = RefundOrder(
-            to: payment.payer,
-            of: payment.purpose,
-            paidBy: payment.id,
-            payment.money.currency,
-            shares
-        )
+        let withdrawal = try await Withdrawal(shares, payment.money.currency, services, mayOverdraw: true)
+        var parts: [Part?] = []
+        for fund in Fund.allCases {
+            let own = shares.filter { $0.purse == fund }
+            let order = RefundOrder(
+                to: payment.payer,
+                of: payment.purpose(of: fund),
+                paidBy: payment.id,
+                payment.money.currency,
+                own
+            )
+            if !own.isEmpty { parts.append(try await plan(order, withdrawal?.part(from: fund))) }
+        }
+        return parts
+    }
+
+    private func plan(_ draft: RefundOrder, _ withdrawal: Withdrawal?) async throws -> Part? {
+        guard let purpose = try payments.purpose(draft.purpose.kind) as? any RefundablePurpose else { return nil }
+        var draft = draft
         draft.isExternal = true
         let claim = try await purpose.refundedExternally(&draft)
         let order = draft
-        let withdrawal = try await Withdrawal(shares, order.currency, services, mayOverdraw: true)
         let id = try await newID(of: order)
         return Part(id: id, amount: order.total.amount) { txn in
             _ = try await begin(order, id, withdrawal, claim: claim, in: txn)
@@ -194,7 +207,8 @@ extension Refunds {
     private func failExternal(_ id: String, _ report: RefundReport, of payment: Payment) async throws {
         let snapshot = try await services.database.snapshot()
         guard let known = try await external(id, of: payment, in: snapshot), !known.hasFailed else { return }
-        if let id = known.refund, let refund = try await find(id, in: snapshot), refund.awaitsCard {
+        for id in known.refunds {
+            guard let refund = try await find(id, in: snapshot), refund.awaitsCard else { continue }
             _ = try await settle(refund, report) { _, _ in }
         }
         let ids = try await PaymentBooking.mintIDs(for: payment.id, services)

@@ -76,7 +76,7 @@ extension Refunds {
     /// The figures of one of an event's funds, in minor units.
     public struct Funds: Hashable, Sendable {
         /// The total settled income.
-        public var received: Int64 { available - overdrawn + refunded + disputed + paidOut - debtSettled }
+        public var received: Int64 { available - overdrawn + refunded + disputed + paidOut + fees - debtSettled }
         /// The amount refunded, including pending refunds.
         public let refunded: Int64
         /// The amount charged back by banks.
@@ -89,6 +89,10 @@ extension Refunds {
         package let overdrawn: Int64
         /// The debts that were written off or repaid outside the platform.
         package let debtSettled: Int64
+        /// The gateway's fees that were deducted.
+        package let fees: Int64
+        /// The amount that is not payable until its fee is known and deducted.
+        package let awaitingFees: Int64
     }
 
     /// Returns an event's balances.
@@ -119,7 +123,9 @@ extension Refunds {
             paidOut: try await snapshot.count(at: EventFunds.spent(.paidOut, from: purse, of: event)),
             available: max(0, balance),
             overdrawn: max(0, -balance),
-            debtSettled: -(try await snapshot.count(at: EventFunds.spent(.debtSettled, from: purse, of: event)))
+            debtSettled: -(try await snapshot.count(at: EventFunds.spent(.debtSettled, from: purse, of: event))),
+            fees: try await snapshot.count(at: EventFunds.spent(.fees, from: purse, of: event)),
+            awaitingFees: try await snapshot.count(at: EventFunds.feeReserve(in: purse, of: event))
         )
     }
 

@@ -17,6 +17,13 @@ struct Withdrawal {
         var isNewDebtor = false
     }
 
+    enum FeeRule {
+        /// Money whose fee is not deducted yet must stay.
+        case keepsReserves
+        /// An event may go into debt by up to the fees that it has borne.
+        case mayOweFees
+    }
+
     private var plans: [Plan] = []
     private let currency: Currency
     private let now: Instant
@@ -24,7 +31,9 @@ struct Withdrawal {
     /// Locates the money. Returns nil if an event's balance is insufficient.
     ///
     /// - Parameters:
+    ///   - shares: Those of one event must be adjacent.
     ///   - reserved: The part of each event's sales that must stay.
+    ///   - feeRule: How the fees that the events bear limit the amount.
     ///   - keepsFlaggedMoney: Whether the money that ``RefundTrace`` flags must stay.
     ///   - mayOverdraw: Whether an event that lacks the money goes into debt. Ignored below feature level 3.
     init?(
@@ -32,20 +41,27 @@ struct Withdrawal {
         _ currency: Currency,
         _ services: Services,
         reserved: Int64 = 0,
+        feeRule: FeeRule? = nil,
         keepsFlaggedMoney: Bool = false,
         mayOverdraw: Bool = false
     ) async throws {
         self.currency = currency
         now = services.now
         let snapshot = try await services.database.snapshot()
-        for share in shares {
-            var balance = try await EventBalance(share.event, currency, in: snapshot)
+        while plans.count < shares.count {
+            // The floors span both funds of an event, so its shares are planned together.
+            let event = shares[plans.count].event
+            let own = Array(shares[plans.count...].prefix { $0.event == event })
+            var balance = try await EventBalance(event, currency, in: snapshot)
             balance.reserved = reserved
-            if keepsFlaggedMoney { balance.frozen = try await snapshot.flaggedMoney(of: share.event) }
-            if let plan = try await covered(share, by: &balance, snapshot) {
-                plans.append(plan)
+            if feeRule == .keepsReserves { balance.feeMargins = try await snapshot.feeReserves(of: event) }
+            if keepsFlaggedMoney { balance.frozen = try await snapshot.flaggedMoney(of: event) }
+            if let found = try await covered(own, by: balance, snapshot) {
+                plans += found
             } else if mayOverdraw, services.database.level >= .realMoney {
-                plans.append(try await overdraft(share, snapshot))
+                for share in own { plans.append(try await overdraft(share, snapshot)) }
+            } else if feeRule == .mayOweFees, let plan = try await owingFees(own[0], balance, snapshot) {
+                plans.append(plan)
             } else {
                 return nil
             }
@@ -62,9 +78,39 @@ struct Withdrawal {
             order.shares,
             order.currency,
             services,
+            feeRule: .mayOweFees,
             keepsFlaggedMoney: isChecked,
             mayOverdraw: order.isOwed
         )
+    }
+
+    private func covered(
+        _ shares: [RefundOrder.Share],
+        by balance: EventBalance,
+        _ snapshot: Snapshot
+    ) async throws -> [Plan]? {
+        var (left, found) = (balance, [Plan]())
+        for share in shares {
+            guard let plan = try await covered(share, by: &left, snapshot) else { return nil }
+            found.append(plan)
+        }
+        for index in found.indices { found[index].floors = left.floors }
+        return found
+    }
+
+    /// Plans an overdraft that the balance would cover if the event had borne no fees.
+    private func owingFees(
+        _ share: RefundOrder.Share,
+        _ balance: EventBalance,
+        _ snapshot: Snapshot
+    ) async throws -> Plan? {
+        var gross = balance
+        gross.feeMargins = try await snapshot.fees(of: share.event).mapValues { -$0 }
+        guard gross.surplus(of: share.purse) >= share.amount else { return nil }
+        var plan = try await overdraft(share, snapshot)
+        gross.deduct(plan.portions, from: share.purse)
+        plan.floors = gross.floors
+        return plan
     }
 
     private func covered(
@@ -85,7 +131,7 @@ struct Withdrawal {
             }
         guard let portions else { return nil }
         balance.deduct(portions, from: share.purse)
-        return Plan(share: share, portions: portions, floors: balance.floors)
+        return Plan(share: share, portions: portions)
     }
 
     private func overdraft(_ share: RefundOrder.Share, _ snapshot: Snapshot) async throws -> Plan {
@@ -141,6 +187,13 @@ struct Withdrawal {
             transfer.mayOverdraw = plan.overdraws
             return transfer
         }
+    }
+
+    /// Returns the shares that come from one fund. They must be committed together with the others.
+    func part(from fund: Fund) -> Withdrawal {
+        var part = self
+        part.plans.removeAll { $0.share.purse != fund }
+        return part
     }
 
     /// Returns the transfer ids of the share at `index`.

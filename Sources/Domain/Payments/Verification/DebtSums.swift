@@ -120,10 +120,11 @@ struct DebtSums: GlobalVerificationRule {
         let label = "of the gateway's refund \(external.id)"
         let key = PaymentKeys.payment(external.payment, of: external.payer)
         let payment = Expectation("refund", key, "the payment \(label)") { (_: Payment) in true }
-        guard let id = external.refund else { return [payment] }
-        let refund = Expectation("refund", RefundKeys.refund(id, of: external.payer), "the record \(label)") {
-            (found: Refund) in found.isExternal && found.payment == external.payment
+        let refunds = external.refunds.map { id in
+            Expectation("refund", RefundKeys.refund(id, of: external.payer), "the record \(label)") {
+                (found: Refund) in found.isExternal && found.payment == external.payment
+            }
         }
-        return [payment, refund]
+        return [payment] + refunds
     }
 }

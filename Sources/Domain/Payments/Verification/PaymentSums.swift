@@ -38,6 +38,9 @@ struct PaymentSums: GlobalVerificationRule {
             report.counts.payments += 1
             refunded[payment.id, default: 0] += Int128(payment.refunded)
             disputed[payment.id, default: 0] += Int128(payment.disputed)
+            for share in payment.fees?.shares ?? [] {
+                spent[Spent(event: share.event, purse: share.fund, use: .fees), default: 0] += Int128(share.deducted)
+            }
             if !(0...payment.money.amount).contains(payment.refunded) {
                 report.breach("refund", "payment \(payment.id) has \(payment.refunded) of \(payment.money) refunded")
             }

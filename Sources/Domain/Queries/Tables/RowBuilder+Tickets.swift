@@ -69,7 +69,7 @@ extension RowBuilder {
         if event.hasChargebacks {
             payments = reservations.compactMap { reservation in reservation.payment.map { ($0, reservation.holder) } }
         }
-        let chargebacks = try await snapshot.chargebacks(of: payments, borneBy: event.id)
+        let chargebacks = try await snapshot.chargebacks(of: payments, borneBy: event.id, from: .sales)
         var amounts: [TicketID: Int64] = [:]
         for reservation in reservations {
             let chargedBack = reservation.payment.flatMap { chargebacks[$0] } ?? 0

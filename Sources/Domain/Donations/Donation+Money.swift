@@ -1,0 +1,34 @@
+package import DomainCore
+package import DomainPayments
+package import KVStore
+
+extension Donation {
+    fileprivate var credits: [PaymentCredit] {
+        guard status == .succeeded else { return [] }
+        return legs.map {
+            PaymentCredit($0.event, .gifts, amount: $0.amount, transfer: $0.transfer, isAnonymous: isAnonymous)
+        }
+    }
+}
+
+extension DonationPurpose: CreditingPurpose {
+    package func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
+        try await view.record(Donation.self, at: Self.key(of: payment))?.record.credits ?? []
+    }
+}
+
+extension Snapshot {
+    /// Returns the fees and returns of each leg of the donations that have succeeded.
+    package func money(of donations: [Donation]) async throws(TransactionError) -> [TransferID: PartMoney] {
+        let paid = donations.map {
+            PaidPurpose(
+                .init(.donation, $0.id),
+                payer: $0.donor,
+                payment: $0.payment,
+                $0.credits,
+                refunded: $0.refunded
+            )
+        }
+        return try await money(ofPurposes: paid)
+    }
+}

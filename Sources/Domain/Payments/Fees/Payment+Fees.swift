@@ -1,0 +1,75 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// Fees that a payment's recipients bear.
+    package static let recipientFees: FeatureLevel = 4
+}
+
+extension Payments {
+    /// Whether the events bear the fees of payments that begin now.
+    package var deductsFees: Bool { recipientsBearFees && services.database.level >= .recipientFees }
+
+    /// Returns the fee record of a new payment, or nil if the platform bears its fees.
+    func fees(for order: CardOrder) -> RecipientFees? {
+        guard deductsFees, [.donation, .reservation].contains(order.purpose.kind) else { return nil }
+        // A gateway without balance transactions need not report fees at all.
+        return RecipientFees(isAwaited: gateway?.extended.isFullFeatured == true)
+    }
+}
+
+extension Payment {
+    package var recipientsBearFees: Bool { fees?.shares.isEmpty == false }
+
+    /// Returns each recipient's part of one fee, in the payment's currency. Empty if the platform bears it.
+    ///
+    /// - Parameter fee: In the settlement currency; negative if it is returned.
+    package func feeShares(of fee: Money) -> [RefundOrder.Share] {
+        guard let fees else { return [] }
+        return zip(fees.shares, fees.divide(fee, of: money)).map { RefundOrder.Share($0.event, $0.fund, amount: $1) }
+    }
+
+    /// Changes the recipients' fees, adjusts the events' reserves, and schedules the deduction. Does nothing if the
+    /// platform bears the fees. The caller saves the payment.
+    mutating func updateFees(
+        in txn: Transaction,
+        _ change: (inout RecipientFees) -> Void
+    ) async throws(TransactionError) {
+        guard let old = fees else { return }
+        var new = old
+        change(&new)
+        guard new != old else { return }
+        let before = old.reserves(of: money)
+        for (index, reserve) in new.reserves(of: money).enumerated() {
+            let (share, difference) = (new.shares[index], reserve - (before.isEmpty ? 0 : before[index]))
+            if difference != 0 {
+                try txn.add(difference, to: EventFunds.feeReserve(in: share.fund, of: share.event).bytes)
+            }
+        }
+        if new.due(of: money) != new.shares.map(\.deducted) {
+            new.revision += 1
+            try txn.schedule(
+                FeeDeduction(self, revision: new.revision),
+                at: Home(namedBy: id),
+                due: try await txn.now()
+            )
+        }
+        fees = new
+    }
+}
+
+extension Snapshot {
+    /// Returns the fees that each of an event's funds has borne.
+    func fees(of event: EventID) async throws(TransactionError) -> [Fund: Int64] {
+        try await byFund { EventFunds.spent(.fees, from: $0, of: event) }
+    }
+
+    /// Returns the amount in each of an event's funds that waits for a fee.
+    func feeReserves(of event: EventID) async throws(TransactionError) -> [Fund: Int64] {
+        try await byFund { EventFunds.feeReserve(in: $0, of: event) }
+    }
+
+    private func byFund(_ key: (Fund) -> DomainKey) async throws(TransactionError) -> [Fund: Int64] {
+        Dictionary(uniqueKeysWithValues: zip(Fund.allCases, try await counters(Fund.allCases.map(key))))
+    }
+}

@@ -1,0 +1,51 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// Payments for tickets and a gift together.
+    package static let twoPartCharges: FeatureLevel = 4
+}
+
+/// A donation that is charged together with tickets. It goes to the event's gifts, and the rest to its sales.
+package struct GiftPart: Record, Hashable {
+    package let donation: UInt64
+    /// In minor units.
+    package let amount: Int64
+    package var unknownFields = UnknownFields()
+
+    package init(_ donation: some Identifier, amount: Int64) {
+        self.donation = donation.rawValue
+        self.amount = amount
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        donation = try reader.number(1)
+        amount = try reader.signed(2)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.number(1, donation)
+        writer.signed(2, amount)
+    }
+}
+
+extension Payment {
+    /// The donation that all or a part of the payment is for.
+    package var donationID: UInt64? { purpose.kind == .donation ? purpose.id : giftPart?.donation }
+
+    /// Returns the purpose of the money that goes to a fund.
+    package func purpose(of fund: Fund) -> Purpose {
+        guard let giftPart, fund == .gifts else { return purpose }
+        return Purpose(.donation, id: giftPart.donation)
+    }
+}
+
+extension Snapshot {
+    /// Returns the part of a payment's chargebacks that concerns one of its purposes.
+    package func chargeback(of payment: Payment, for kind: Payment.Purpose.Kind) async throws(TransactionError) -> Int64
+    {
+        guard payment.giftPart != nil, payment.disputed != 0 else { return payment.disputed }
+        let gift = try await giftChargebacks(of: payment).values.reduce(0, +)
+        return kind == .donation ? gift : payment.disputed - gift
+    }
+}

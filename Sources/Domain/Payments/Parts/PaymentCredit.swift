@@ -1,0 +1,39 @@
+package import DomainCore
+
+/// The amount that a payment has credited to one fund of an event, before fees and returns.
+package struct PaymentCredit: Hashable, Sendable {
+    package let event: EventID
+    package let fund: Fund
+    /// In minor units.
+    package let amount: Int64
+    package let transfer: TransferID
+    package let isAnonymous: Bool
+
+    package init(_ event: EventID, _ fund: Fund, amount: Int64, transfer: TransferID, isAnonymous: Bool = false) {
+        self.event = event
+        self.fund = fund
+        self.amount = amount
+        self.transfer = transfer
+        self.isAnonymous = isAnonymous
+    }
+}
+
+/// A purpose whose money goes to events.
+package protocol CreditingPurpose: PaymentPurpose {
+    /// Empty unless the payment has succeeded and its money was kept.
+    func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit]
+}
+
+extension PaymentPurpose {
+    func eventCredits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
+        guard let purpose = self as? any CreditingPurpose else { return [] }
+        return try await purpose.credits(of: payment, in: view)
+    }
+}
+
+extension Payments {
+    /// Returns a payment's credits to events, in the order in which its fees are divided.
+    package func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
+        try await purpose(of: payment).eventCredits(of: payment, in: view)
+    }
+}

@@ -1,0 +1,62 @@
+package import DomainCore
+internal import DomainDonations
+internal import DomainEvents
+internal import DomainPayments
+internal import KVStore
+
+extension Reservation {
+    /// The added gift in minor units, if one payment is for it and the places.
+    package var includedGift: Int64? { includesGift ? addedGift : nil }
+
+    /// The amount of the payment for the places.
+    package var charge: Money { total(withGift: includedGift) }
+
+    func gift(of amount: Int64) -> Gift {
+        var gift = Gift(donor: holder, allocations: [.init(event: event, amount: amount)], currency: currency)
+        gift.guest = guest
+        return gift
+    }
+
+    /// Forgets the transfer and the donation of a card payment that has bought nothing.
+    mutating func voidSale() {
+        sale = nil
+        if includesGift { addedDonation = nil }
+    }
+}
+
+/// Gifts that are paid together with places: both are made, or neither.
+extension Reservations {
+    /// Returns the donation for the reservation's next payment, or nil if that includes no gift.
+    func includedDonation(of held: Reservation) async throws -> Donation? {
+        guard let amount = held.includedGift else { return nil }
+        return Donation(
+            try await services.ids.mint(at: [Home(of: held.holder), Home(of: held.event)]),
+            held.gift(of: amount)
+        )
+    }
+
+    /// Makes the donation from the wallet, or holds it until a card payment is decided.
+    func include(
+        _ donation: Donation,
+        in reservation: inout Reservation,
+        paidBy payment: Payment?,
+        in txn: Transaction
+    ) async throws {
+        guard try await txn.isOpenCause(reservation.event, in: reservation.currency) else {
+            throw DomainError.noDonations(to: reservation.event)
+        }
+        let donations = Donations(services)
+        if let payment {
+            try donations.hold(donation, paidBy: payment, in: txn)
+        } else {
+            try donations.write(donation, in: txn)
+        }
+        reservation.addedDonation = donation.id
+    }
+}
+
+extension DomainError {
+    static func noDonations(to event: EventID) -> DomainError {
+        DomainError(.conflict, "event-closed", "Event \(event) accepts no donations.")
+    }
+}
