@@ -182,7 +182,8 @@ extension PromoCode {
                 quantity: item.quantity,
                 price: item.price,
                 discount: discount,
-                terms: item.termsRevision
+                terms: item.termsRevision,
+                value: item.valueReceived
             )
         }
     }

@@ -95,6 +95,7 @@ struct RefundPlan: Sendable {
         try await txn.save(after, replacing: reservation.record)
         try await end(to: try await txn.ticketSales(of: after.event), because: id, at: now, in: txn)
         try txn.schedule(TicketsRefunded(after, refund), at: Home(of: after.holder), due: now)
+        try after.scheduleReceipt(at: now, in: txn)
         return refund
     }
 

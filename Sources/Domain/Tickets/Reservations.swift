@@ -194,7 +194,13 @@ public struct Reservations: Sendable {
             }
             if !type.isOnSale(at: now, eventEnds: offer.sales.ends) { notOnSale = notOnSale ?? type }
             items.append(
-                .init(type: item.type, quantity: item.quantity, price: type.details.price, terms: type.termsRevision)
+                .init(
+                    type: item.type,
+                    quantity: item.quantity,
+                    price: type.details.price,
+                    terms: type.termsRevision,
+                    value: type.details.valueReceived
+                )
             )
         }
         try faults.finish()
@@ -283,6 +289,7 @@ extension Reservation {
             try TicketCounts.add(1, for: ticket, in: txn)
             try await txn.insert(ticket)
         }
+        try scheduleReceipt(at: now, in: txn)
         try await txn.scheduleListing(ofSold: self, at: now)
         try txn.schedule(TicketsBought(self, issuer: issuer), at: Home(of: holder), due: now)
     }

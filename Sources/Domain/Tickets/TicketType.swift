@@ -77,6 +77,8 @@ public struct TicketTypeDetails: Record, Hashable {
     public var refundableUntil: Instant?
     /// Whether a ticket may be transferred to another user.
     public var isTransferable = true
+    /// The value of what a ticket buys, in minor units. The rest of its price is a gift. Needs feature level 4.
+    package var valueReceived: Int64?
     public var unknownFields = UnknownFields()
 
     /// The upper limit for ``quantity``.
@@ -97,6 +99,7 @@ public struct TicketTypeDetails: Record, Hashable {
             faults.add(pointer, "out-of-range", "must be from \(range.lowerBound) to \(range.upperBound)")
         }
         check("/price", price, 0...Money.greatestAmount)
+        if let valueReceived { check("/valueReceived", valueReceived, 0...Money.greatestAmount) }
         if let quantity { check("/quantity", quantity, 0...Self.greatestQuantity) }
         check("/blocked", blocked, 0...(quantity ?? Self.greatestQuantity))
         check("/maxPerUser", placesPerUser, 1...Self.greatestPlacesPerUser)
@@ -115,6 +118,7 @@ public struct TicketTypeDetails: Record, Hashable {
         placesPerUser = try reader.signed(7)
         refundableUntil = try reader.instant(ifPresent: 8)
         isTransferable = try reader.flag(ifPresent: 9) ?? true
+        valueReceived = try reader.signed(ifPresent: 10)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -127,5 +131,6 @@ public struct TicketTypeDetails: Record, Hashable {
         writer.signed(7, placesPerUser)
         writer.instant(8, refundableUntil)
         writer.flag(9, isTransferable ? nil : false)
+        writer.signed(10, valueReceived)
     }
 }

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 public import DomainCore
+internal import DomainDonations
 public import DomainEvents
 public import KVStore
 
@@ -64,7 +65,7 @@ public struct TicketTypes: Sendable {
         let publicKey = context.signer.publicKey(of: secret)
         return try await requests.run(key, .init(.event, event)) { txn in
             let event = try await context.event(event, organizedBy: user, or: .forbidden, in: txn)
-            let details = try Self.checked(details(event))
+            let details = try checked(details(event))
             guard event.status != .cancelled else { throw DomainError.salesClosed(event.status) }
             let salesKey = TicketKeys.sales(of: event.id)
             let known = try await txn.record(TicketSales.self, at: salesKey)?.record
@@ -112,7 +113,7 @@ public struct TicketTypes: Sendable {
                 guard stored.version == version else { throw DomainError.stale }
                 var type = stored.record
                 let old = type.details
-                type.details = try Self.checked(change(type))
+                type.details = try checked(change(type))
                 if services.database.level >= .realMoney { type.keepTerms(of: old) }
                 let blocked = type.details.blocked - old.blocked
                 let size = (type.details.quantity ?? TicketSales.unlimited) - (old.quantity ?? TicketSales.unlimited)
@@ -132,10 +133,13 @@ public struct TicketTypes: Sendable {
         }
     }
 
-    private static func checked(_ details: TicketTypeDetails) throws -> TicketTypeDetails {
+    private func checked(_ details: TicketTypeDetails) throws -> TicketTypeDetails {
         var faults = ValidationErrorCollector()
         details.validate(&faults)
         try faults.finish()
+        guard details.valueReceived == nil || services.database.level >= .receiptRegister else {
+            throw DomainError.upgradeNotFinished
+        }
         return details
     }
 }

@@ -1,5 +1,4 @@
-/// The receipt for a settled gift. It makes no statement about taxes, since deductibility depends on the donor and the
-/// recipient.
+/// The receipt for a settled gift. By default it makes no statement about taxes.
 public struct GiftReceipt: Sendable {
     /// The part of a gift that went to one cause.
     public struct Share: Hashable, Sendable {
@@ -44,6 +43,12 @@ public struct GiftReceipt: Sendable {
     package var timeZone: String?
     /// Replaces ``source``. The receipt then shows only the date of ``givenAt``, in UTC.
     package var offlineMethod: OfflinePaymentMethod?
+    /// The donor's postal address, with line breaks.
+    package var donorAddress: String?
+    /// What the payer got in return. It makes this a receipt for tickets.
+    package var benefit: (text: String, value: Amount)?
+    package var marks = RegisterMarks()
+    package var terms = ReceiptTerms()
 
     public init(
         platform: String,
@@ -71,6 +76,34 @@ public struct GiftReceipt: Sendable {
     public func document(in language: DocumentLanguage, _ size: PaperSize = .a4) -> Document {
         let strings = ReceiptStrings.in(language)
         let isReturned = returned.minorUnits >= total.minorUnits
+        let title = terms.title ?? (benefit == nil ? strings.title : RegisterStrings(language).ticketsTitle)
+        var blocks = marks.banner(in: language) + DocumentIssuer.letterhead(issuer, or: platform)
+        // A tax receipt has more to say, and is set closer.
+        let gap = Block.space(terms.title == nil ? 28 : 12)
+        blocks.append(
+            terms.title == nil ? .title(DocumentText(own: title)) : .paragraph(DocumentText(own: title), .heading)
+        )
+        if terms.title == nil, benefit == nil {
+            blocks += [
+                .space(4), .paragraph(DocumentText(own: isReturned ? strings.returnedAll : strings.thanks), .lead),
+            ]
+        }
+        blocks += [gap, .facts(facts(strings, language)), gap, .table(table(strings, language)), gap]
+        if benefit == nil {
+            blocks.append(.paragraph(DocumentText(own: strings.nothingInReturn), TextStyle(9.5, colour: .soft)))
+        }
+        return Document(
+            title: "\(title) \(number)",
+            language: language,
+            author: platform,
+            madeAt: givenAt,
+            size: size,
+            foot: "\(platform) · \(site)",
+            parts: [blocks + terms.closing(in: language)]
+        )
+    }
+
+    private func facts(_ strings: ReceiptStrings, _ language: DocumentLanguage) -> [LabeledValue] {
         let time = LocalTime(milliseconds: givenAt, zone: offlineMethod == nil ? timeZone : nil)
         let clock =
             offlineMethod == nil ? ", \(time.time(in: language)) \(time.zoneLabel.map { "(\($0))" } ?? "UTC")" : ""
@@ -78,28 +111,21 @@ public struct GiftReceipt: Sendable {
             LabeledValue(DocumentText(own: strings.number), DocumentText(own: number)),
             LabeledValue(DocumentText(own: strings.date), DocumentText(own: time.date(in: language) + clock)),
         ]
-        if let donor { facts.append(LabeledValue(DocumentText(own: strings.from), DocumentText(written: donor))) }
+        if let donor {
+            let text = ([donor] + (donorAddress ?? "").split(separator: "\n").map(String.init)).joined(separator: ", ")
+            facts.append(LabeledValue(DocumentText(own: strings.from), DocumentText(written: text)))
+        }
         let online = source == .wallet ? strings.wallet : strings.card
         if let method = offlineMethod == nil ? online : offlineMethod?.name(in: language) {
             facts.append(LabeledValue(DocumentText(own: strings.paidWith), DocumentText(own: method)))
         }
-        return Document(
-            title: "\(strings.title) \(number)",
-            language: language,
-            author: platform,
-            madeAt: givenAt,
-            size: size,
-            foot: "\(platform) · \(site)",
-            parts: [
-                DocumentIssuer.letterhead(issuer, or: platform) + [
-                    .title(DocumentText(own: strings.title)),
-                    .space(4),
-                    .paragraph(DocumentText(own: isReturned ? strings.returnedAll : strings.thanks), .lead), .space(28),
-                    .facts(facts), .space(30), .table(table(strings, language)), .space(24),
-                    .paragraph(DocumentText(own: strings.nothingInReturn), TextStyle(9.5, colour: .soft)),
-                ]
-            ]
-        )
+        var more = terms.facts
+        if let benefit, !benefit.text.isEmpty {
+            let labels = RegisterStrings(language)
+            more = [(labels.received, benefit.text), (labels.value, benefit.value.text(in: language))] + more
+        }
+        return facts + marks.facts(in: language)
+            + more.map { LabeledValue(DocumentText(own: $0), DocumentText(written: $1)) }
     }
 
     private func table(_ strings: ReceiptStrings, _ language: DocumentLanguage) -> DocumentTable {
@@ -122,7 +148,8 @@ public struct GiftReceipt: Sendable {
                     .note
                 )
             )
-            rows.append(DocumentTable.Row([.text(DocumentText(own: strings.left)), .empty, .amount(left)], .sum))
+            let label = benefit == nil ? strings.left : strings.total
+            rows.append(DocumentTable.Row([.text(DocumentText(own: label)), .empty, .amount(left)], .sum))
         }
         return DocumentTable(
             [

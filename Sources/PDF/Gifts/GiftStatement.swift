@@ -30,6 +30,8 @@ public struct GiftStatement: Sendable {
     package var donorAddress: String?
     /// Replaces ``year``. The entries' times then stand for local dates.
     package var period: Period?
+    package var number: String?
+    package var marks = RegisterMarks()
 
     /// A tax year.
     package struct Period: Hashable, Sendable {
@@ -64,17 +66,23 @@ public struct GiftStatement: Sendable {
     /// Lays out the statement.
     public func document(in language: DocumentLanguage, _ size: PaperSize = .a4) -> Document {
         let (strings, ofYear) = (ReceiptStrings.in(language), StatementStrings(language, period?.label ?? "\(year)"))
-        var blocks = DocumentIssuer.letterhead(issuer, or: platform) + [Block.title(DocumentText(own: ofYear.title))]
+        var blocks = marks.banner(in: language) + DocumentIssuer.letterhead(issuer, or: platform)
+        blocks.append(.title(DocumentText(own: ofYear.title)))
         if let donor { blocks += [.space(4), .paragraph(DocumentText(written: donor), .lead, .left)] }
         if let donorAddress {
             blocks.append(.paragraph(DocumentText(written: donorAddress, lines: true), .body, .left))
+        }
+        if let number {
+            let first = LabeledValue(DocumentText(own: strings.number), DocumentText(own: number))
+            blocks += [.space(16), .facts([first] + marks.facts(in: language))]
         }
         blocks.append(.space(30))
         if entries.isEmpty {
             blocks.append(.paragraph(DocumentText(own: ofYear.nothing)))
         } else {
             let note = DocumentText(
-                own: "\(period.map { $0.text(in: language) + "." } ?? ofYear.dates) \(ofYear.nothingInReturn)"
+                own: "\(period.map { $0.text(in: language) + "." } ?? ofYear.dates) \(ofYear.nothingInReturn) "
+                    + RegisterStrings(language).summary
             )
             blocks += [.table(table(strings, language)), .space(24), .paragraph(note, TextStyle(9.5, colour: .soft))]
         }

@@ -28,6 +28,11 @@ package enum TicketMail {
         )
     }
 
+    /// Returns the reservation whose purchase a mail confirms.
+    package static func purchase(in mail: MailContext) async throws -> Reservation? {
+        mail.isOne(of: [Notices.tickets]) ? try await reservation(in: mail) : nil
+    }
+
     static func content(for mail: MailContext) async throws -> MailContent {
         var content = MailContent()
         let (words, site) = (TicketMailWords.in(mail.language), mail.settings.siteURL)

@@ -1,0 +1,57 @@
+/// A document's place in a register: its day of issue, its predecessors and its cancellation.
+package struct RegisterMarks: Sendable {
+    /// In milliseconds since 1970.
+    package var issuedAt: Int64?
+    package var cancelledAt: Int64?
+    /// The IANA name of the zone that dates both; nil for UTC.
+    package var timeZone: String?
+    package var replaces: [String] = []
+    package var replacedBy: String?
+
+    package init() {}
+
+    /// Returns the notice above a cancelled document.
+    func banner(in language: DocumentLanguage) -> [Block] {
+        guard let cancelledAt else { return [] }
+        let strings = RegisterStrings(language)
+        let text =
+            "\(strings.cancelled) \(day(cancelledAt, language))."
+            + (replacedBy.map { " \(strings.replacedBy) \($0)." } ?? "")
+        return [.paragraph(DocumentText(own: text), .heading), .space(6), .rule(), .space(18)]
+    }
+
+    func facts(in language: DocumentLanguage) -> [LabeledValue] {
+        let strings = RegisterStrings(language)
+        let values = [
+            (strings.issued, issuedAt.map { day($0, language) } ?? ""),
+            (strings.replaces, replaces.joined(separator: ", ")),
+        ]
+        return values.filter { !$1.isEmpty }.map { LabeledValue(DocumentText(own: $0), DocumentText(own: $1)) }
+    }
+
+    private func day(_ time: Int64, _ language: DocumentLanguage) -> String {
+        LocalTime(milliseconds: time, zone: timeZone).date(in: language)
+    }
+}
+
+/// What an organization and its country add to a receipt.
+package struct ReceiptTerms: Sendable {
+    /// Replaces the usual title and the thanks.
+    package var title: String?
+    package var facts: [(label: String, value: String)] = []
+    package var notes: [String] = []
+    package var signatory: String?
+    /// Whether it says that it is no tax receipt.
+    package var isDisclaimed = false
+
+    package init() {}
+
+    func closing(in language: DocumentLanguage) -> [Block] {
+        let texts = notes + (isDisclaimed ? [RegisterStrings(language).noTaxReceipt] : [])
+        let blocks = texts.flatMap {
+            [Block.space(6), .paragraph(DocumentText(written: $0, lines: true), TextStyle(9.5), .left)]
+        }
+        guard let signatory else { return blocks }
+        return blocks + [.space(30), .rule(), .space(4), .paragraph(DocumentText(written: signatory), .body, .left)]
+    }
+}
