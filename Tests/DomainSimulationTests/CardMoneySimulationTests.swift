@@ -39,7 +39,8 @@ struct CardMoneySimulationTests {
             "checkout payments", "abandoned sessions", "dashboard refunds", "partial disputes", "partial returns",
             "converted transactions", "expired keys", "times that callbacks were lost", "foreign charges",
             "reconciliations", "payouts paid", "events cancelled", "write-offs", "debts", "withheld refunds",
-            "reclaimed refunds",
+            "reclaimed refunds", "two-part charges with deducted fees", "two-part charges with one dispute",
+            "two-part charges with one dashboard refund", "converted fees", "returned fees",
         ]
         var coverage = SimulationCoverage()
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }

@@ -48,6 +48,7 @@ SETS = {
     "backup": Set("backup and restore", "Backup/*.patch", "galasim run --workload backup", 200),
     "mixed": Set("meetings, support, reports and settings", "Mixed/*.patch", "galasim run --workload mixed", 200),
     "dispatch": Set("dispatch", "Dispatch/*.patch", "galasim run --workload dispatch", 200),
+    "books": Set("fees and two-part charges", "Books/*.patch", "galasim run --workload payments", 400),
     "people": Set("accounts, guests and payouts", "People/*.patch", "galasim run --workload people", 200),
     "indexes": Set("index upkeep and backfills", "Indexes/*.patch", "galasim run --workload indexes", 500),
     "placement": Set("placement of replicas", "Placement/*.patch", TESTS, None),

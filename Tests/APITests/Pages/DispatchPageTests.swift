@@ -232,6 +232,15 @@ extension Browser.Window {
         }
     }
 
+    @Test func theServiceFormSaysWhoGetsTheMoney() async throws {
+        try await DispatchAPI.run { api in
+            try await api.browser("mia").open(api.scene + "/services/new").shows(
+                "This site keeps 15",
+                "none of the money"
+            )
+        }
+    }
+
     @Test func aManagerKeepsServicesAndHelpers() async throws {
         try await DispatchAPI.run { api in
             let mia = try await api.browser("mia")

@@ -16,13 +16,27 @@ import Testing
     @Test func noPaymentBeginsBeforeTheWholeAmountIsShown() async throws {
         try await Self.run { scene, browser, held in
             let review = try await browser.send(held.form(), ["gift": "50"])
-            #expect(review.text.contains("second payment $50.00 To pay $86.00"), "\(review.text)")
+            #expect(review.text.contains("Your gift $50.00 To pay $86.00"), "\(review.text)")
             #expect(review.text.contains("Pay $86") && scene.world.sessions(at: scene.now).isEmpty)
             #expect(try await browser.send(review.form()).text.contains("$86 for A well"))
             #expect(
                 scene.world.sessions(at: scene.now).map(\.parameters.item)
-                    == ["3 tickets for A well (86.00 USD in all: your gift of 50.00 USD is a second charge)"]
+                    == ["3 tickets for A well, and a gift of 50.00 USD"]
             )
+        }
+    }
+
+    @Test func theCardThePageAndTheMailHaveTheAmountOfTheButton() async throws {
+        try await Self.run { scene, browser, held in
+            _ = try await browser.send(held.form(), ["gift": "50", "total": "8600"])
+            let paid = try await scene.payByCard(browser)
+            #expect(paid.text.contains("You paid $86 in all, including your gift of $50."), "\(paid.text)")
+            let mails = try await scene.mails()
+            #expect(
+                mails.contains { $0.contains("Your gift: 50.00 USD") && $0.contains("Total: 86.00 USD") },
+                "\(mails)"
+            )
+            #expect(scene.world.charges(at: scene.now).map(\.amount) == [8_600])
         }
     }
 
@@ -43,7 +57,7 @@ import Testing
             _ = try await browser.send(review.form())
             #expect(scene.world.sessions(at: scene.now).map(\.status) == [.expired, .open])
             let paid = try await scene.payByCard(browser)
-            #expect(paid.text.contains("You have three places") && !paid.text.contains("You added a gift"))
+            #expect(paid.text.contains("You have three places") && !paid.text.contains("including your gift"))
         }
     }
 }

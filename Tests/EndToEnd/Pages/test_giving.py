@@ -110,6 +110,7 @@ def test_the_button_says_what_is_charged(scene):
         visitor.sees("Do you mean $12,345?")
         page.get_by_label("Other amount").fill("25,-")
         page.get_by_label("Cover the card fee").check()
+        page.get_by_text("Adds $1.06 to a gift of $25,").wait_for()
         reach_card_page(visitor, r"^Give \$26\.06$")
         enter_card(visitor, GOOD)
         wait_for_heading(visitor, "Your $26.06 has arrived")

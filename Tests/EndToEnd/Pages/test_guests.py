@@ -80,7 +80,7 @@ def test_a_guest_buys_tickets_and_adds_a_gift(scene):
     organizer, address = Person(scene.cluster, "dinner-host", "Dee"), "diner@example.org"
     dinner = organizer.post("/v1/events", {"name": "Winter dinner", "currency": "USD", "startsAt": moment(2, 18)})["id"]
     organizer.post(f"/v1/events/{dinner}/ticket-types", {"name": "Seat", "price": 8_500})
-    with payer(scene, None, [5_000, 25_500]) as guest:
+    with payer(scene, None, [30_500]) as guest:
         begin(guest, "Winter dinner", address)
         guest.select(re.compile("Seat"), "3")
         scene.inspect(guest, "dinner")
@@ -89,7 +89,7 @@ def test_a_guest_buys_tickets_and_adds_a_gift(scene):
         guest.sees("$255.00", "$50.00", "To pay $305.00")
         scene.inspect(guest, "dinner-total")
         reach_card_page(guest, r"^Pay \$305$")
-        guest.page.get_by_text("305.00").wait_for()
+        guest.page.get_by_text("305.00").first.wait_for()
         enter_card(guest, GOOD)
         wait_for_heading(guest, "You have three places")
         scene.inspect(guest, "dinner-tickets")

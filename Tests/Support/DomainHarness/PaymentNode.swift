@@ -33,6 +33,7 @@ package struct PaymentNode: Sendable {
         gateway: any PaymentGateway,
         tickets: TicketSettings = TicketSettings(),
         outside: SimulatedOutbound? = nil,
+        limits: TopUpLimits = MoneyNode.limits,
         sleep: @escaping @Sendable (Duration) async throws -> Void
     ) {
         database = Database(backend)
@@ -45,7 +46,7 @@ package struct PaymentNode: Sendable {
             bodies: NoBodies(),
             signer: PlainSigner(),
             notifications: outside?.settings ?? NotificationSettings(),
-            payments: PaymentSettings(gateway: gateway, builtInGateway: SandboxGateway(), limits: MoneyNode.limits),
+            payments: PaymentSettings(gateway: gateway, builtInGateway: SandboxGateway(), limits: limits),
             tickets: tickets
         )
         // The workloads' users are unconfirmed, and their models expect each mail and file on the same day.

@@ -24,6 +24,7 @@ package final class PaymentWorkload: ServiceWorkload {
         ($0 as? any PaymentClientsProvider.Type)?.makePaymentClients()
     }
     private let users: [UserID]
+    private let deductsFees: Bool
     private let state: NIOLockedValueBox<State>
 
     private struct State {
@@ -51,6 +52,7 @@ package final class PaymentWorkload: ServiceWorkload {
         var generator = SeededGenerator(seed: seed &* 37 &+ 5)
         sandbox = SandboxWorld(name: "s\(seed)x")
         users = (1...2 + generator.next() % 3).map { UserID($0) }
+        deductsFees = seed % 4 == 3
         state = NIOLockedValueBox(State(generator: generator))
     }
 
@@ -71,6 +73,7 @@ package final class PaymentWorkload: ServiceWorkload {
             gateway: gateway,
             sleep: { try await node.sleep($0) }
         )
+        if deductsFees { platform.registry[ClusterSettings.self].set(.feesBorneBy, to: "recipient") }
         node.begin { await platform.workers.run() }
         return platform
     }

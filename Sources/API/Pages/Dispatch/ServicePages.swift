@@ -52,14 +52,25 @@ struct ServicePages: DispatchPageGroup {
         let heading: String
         /// The version being edited, so that concurrent changes are not silently overwritten.
         let version: String?
+        let commission: String
         let editor: ServiceForm.View
+    }
+
+    private var commission: String {
+        DispatchText.percent(basisPoints: platform.registry[ClusterSettings.self][.dispatchCommission])
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
         let desk = try await DispatchDesk(.services, call, platform)
         var form = call.form
         ServiceForm.suggest(nil, in: &form)
-        let view = Editor(back: desk.path, heading: "A new service", version: nil, editor: .init(form, zones: 0))
+        let view = Editor(
+            back: desk.path,
+            heading: "A new service",
+            version: nil,
+            commission: commission,
+            editor: .init(form, zones: 0)
+        )
         return .page("dispatch-service", view, title: view.heading, form: form)
     }
 
@@ -89,6 +100,7 @@ struct ServicePages: DispatchPageGroup {
             back: desk.path,
             heading: details.name,
             version: form.text("version") ?? "\(stored.version.rawValue)",
+            commission: commission,
             editor: .init(form, zones: details.zones.count)
         )
         return .page("dispatch-service", view, title: "Edit " + details.name, form: form)

@@ -30,6 +30,10 @@ struct MoneyPages: OrganizerPageGroup {
         let received: String
         let refunded: String
         let disputed: String?
+        let fees: String?
+        /// The income after refunds, chargebacks and fees.
+        let net: String
+        let awaitingFees: String?
         let paidOut: String
         let debtSettled: String?
         /// The balance, which can be negative.
@@ -65,6 +69,7 @@ struct MoneyPages: OrganizerPageGroup {
         /// The part of the ticket money that buyers can still get back.
         let refundable: String?
         let purses: [Fund]
+        let deductsFees: Bool
         let hasSales: Bool
         let payouts: [PayoutRow]
         let refunds: [RefundRow]
@@ -102,6 +107,7 @@ struct MoneyPages: OrganizerPageGroup {
             debt: text(balance.debt),
             refundable: text(outlook.refundableSales),
             purses: purses,
+            deductsFees: platform.payments.deductsFees,
             hasSales: hasSales,
             payouts: payouts.items.map { PayoutRow($0, clock) },
             refunds: refunds.items.map { RefundRow($0, clock) },
@@ -165,6 +171,9 @@ extension MoneyPages.Fund {
         received = text(funds.received)
         refunded = text(-funds.refunded)
         disputed = funds.disputed == 0 ? nil : text(-funds.disputed)
+        fees = funds.fees == 0 ? nil : text(-funds.fees)
+        net = text(funds.received - funds.refunded - funds.disputed - funds.fees)
+        awaitingFees = funds.awaitingFees == 0 ? nil : text(funds.awaitingFees)
         paidOut = text(-funds.paidOut)
         debtSettled = funds.debtSettled == 0 ? nil : text(funds.debtSettled)
         available = text(funds.available - funds.overdrawn)
@@ -188,7 +197,7 @@ extension MoneyPages.PayoutRow {
             case .cancelled: ("Taken back", "")
             case .failed: ("The bank refused it", "bad")
             }
-        reason = payout.reason
+        reason = payout.reason ?? payout.bankReference.map { "Bank reference: " + $0 }
         canBeCancelled = payout.status == .requested
     }
 }

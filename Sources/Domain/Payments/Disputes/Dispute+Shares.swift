@@ -28,12 +28,14 @@ extension Dispute {
     ) -> [Share] {
         var shares = ShareList(self.shares)
         // A refund that was booked after the chargeback has taken the same money from an event again.
+        var displaced: Int64 = 0
         for share in shares.all where share.isRecipient && !share.isLoss {
             let held = share.isSeller ? seller : recipients.first { share.isOf($0.event, $0.purse) }?.amount ?? 0
             let overlap = max(0, share.amount - max(0, held))
             shares.add(-overlap, to: share)
-            shares.add(overlap, to: .payer)
+            displaced += overlap
         }
+        take(displaced, of: payment, recipients, seller: seller, &shares)
         // This chargeback seemed to exceed the payment only because the return of another was not booked yet.
         if hasOthers, total == amount, let loss = shares.all.first(where: { $0.event == nil && $0.isLoss }) {
             let surplus = max(0, loss.amount - max(0, disputed - payment.money.amount))

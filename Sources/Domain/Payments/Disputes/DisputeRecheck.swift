@@ -2,7 +2,7 @@ internal import DomainCore
 internal import KVStore
 
 /// Apportions a payment's chargebacks again after a refund that was made earlier but booked later. The part that both
-/// have taken from an event passes to the payer, as if the refund had been booked first.
+/// have taken from an event passes to the others or the payer, as if the refund had been booked first.
 ///
 /// It also runs after a won dispute whose return was booked later than the withdrawal of the next one.
 struct DisputeRecheck: Job {

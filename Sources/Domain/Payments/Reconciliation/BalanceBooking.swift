@@ -29,6 +29,14 @@ struct BalanceBooking {
         self.entry.obstacle = obstacle.map { String($0.prefix(500)) }
     }
 
+    /// The number of funds whose fee reserves the booking may change.
+    fileprivate var feeShareCount: Int {
+        switch fee {
+        case .unlessBooked(let payment), .additional(let payment): payment.fees?.shares.count ?? 0
+        case .due, .booked: 0
+        }
+    }
+
     var home: Home { Home(of: Bucket(of: entry.id)) }
 
     /// Writes the entry, unless it has a final outcome already.
@@ -117,8 +125,15 @@ struct BalanceBooking {
 }
 
 extension Reconciliation {
+    /// Keeps a commit within a transaction's size if gifts have many causes.
+    private static let maxFeeShares = 200
+
     func commit(_ batch: [BalanceBooking]) async throws {
         if batch.isEmpty { return }
+        if batch.count > 1, batch.map(\.feeShareCount).reduce(0, +) > Self.maxFeeShares {
+            for booking in batch { try await commit([booking]) }
+            return
+        }
         let ids = try await services.ids.mint(at: batch.flatMap { [$0.home, $0.home] }).map { TransferID($0) }
         _ = try await services.database.transact { txn in
             var progress = try await progress(in: txn)

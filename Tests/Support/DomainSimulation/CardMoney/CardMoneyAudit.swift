@@ -11,6 +11,7 @@ struct CardMoneyAudit: Sendable {
     let sandbox: SandboxWorld
     let users: [UserID]
     let events: [EventID]
+    let mix: CardMoneyMix
 
     enum Result: Sendable {
         /// The figures are for coverage.
@@ -18,10 +19,10 @@ struct CardMoneyAudit: Sendable {
         case failed(String)
     }
 
-    private struct Violation: Error { let reason: String }
+    struct Violation: Error { let reason: String }
 
     /// A charge that the gateway has made for this cluster.
-    private struct Charge {
+    struct Charge {
         let intent: SandboxIntent
         let disputes: [SandboxDispute]
 
@@ -30,7 +31,7 @@ struct CardMoneyAudit: Sendable {
     }
 
     /// The state of the ledger and the gateway.
-    private struct Books {
+    struct Books {
         var charges: [Charge] = []
         var transactions: [SandboxTransaction] = []
         var payments: [Payment] = []
@@ -71,12 +72,15 @@ struct CardMoneyAudit: Sendable {
             try await checkPayers(books, node)
             let debts = try await checkDebts(books, node)
             let payouts = try checkPayouts(books)
-            return .passed([
-                ("balance transactions", books.transactions.count), ("payouts paid", payouts), ("debts", debts),
-                ("converted transactions", books.transactions.count { $0.rate != nil }),
-                ("withheld refunds", books.transfers.count { $0.record.label == .withheld }),
-                ("reclaimed refunds", books.transfers.count { $0.record.label == .reclaimed }),
-            ])
+            let parts = mix == .plain ? [] : try await PartsAudit(books: books, sandbox: sandbox, node: node).run()
+            return .passed(
+                parts + [
+                    ("balance transactions", books.transactions.count), ("payouts paid", payouts), ("debts", debts),
+                    ("converted transactions", books.transactions.count { $0.rate != nil }),
+                    ("withheld refunds", books.transfers.count { $0.record.label == .withheld }),
+                    ("reclaimed refunds", books.transfers.count { $0.record.label == .reclaimed }),
+                ]
+            )
         } catch let violation as Violation {
             return .failed(violation.reason)
         }
@@ -202,7 +206,8 @@ struct CardMoneyAudit: Sendable {
                 try require(own.target == .card, "a refund that a dispute overtook went to the wallet: \(facts)")
             }
             if cancelled.contains(payment.purpose.id) {
-                try require(received == paid, "a buyer of a cancelled event is not repaid: \(facts)")
+                let price = paid - (payment.giftPart?.amount ?? 0)
+                try require(received >= price, "a buyer of a cancelled event is not repaid: \(facts)")
             }
         }
     }

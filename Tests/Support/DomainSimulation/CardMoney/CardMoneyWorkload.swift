@@ -13,6 +13,8 @@ package import Simulation
 ///               ``GatewayActors``: dashboard refunds, disputes, exchange rates, an expiring key, lost callbacks
 ///     closing   open sessions expire, disputes and payouts are decided, and reconciliation books the rest
 ///     audit     ``CardMoneyAudit`` compares the ledger with the gateway's own records
+///
+/// If the seed is a multiple of four, events bear the fees, and buyers add gifts to their tickets: see ``PartsAudit``.
 package final class CardMoneyWorkload: ServiceWorkload {
     /// How long after the last fault the audit may still fail. A withheld refund is sent again after growing delays.
     private static let bound = Duration.seconds(900)
@@ -21,6 +23,7 @@ package final class CardMoneyWorkload: ServiceWorkload {
     private let minted = MintedIDs()
     private let users: [UserID]
     private let convertsCurrency: Bool
+    private let mix: CardMoneyMix
     private let others: MixedScenarios?
     private let gateway: SimulatedGateway
 
@@ -33,12 +36,17 @@ package final class CardMoneyWorkload: ServiceWorkload {
         var generator = SeededGenerator(seed: seed &* 43 &+ 11)
         sandbox = SandboxWorld(name: "m\(seed)x")
         users = (1...2 + generator.next() % 3).map { UserID($0) }
-        convertsCurrency = generator.next() % 3 == 0
+        mix = others == nil && seed % 4 == 0 ? .feesAndParts : .plain
+        convertsCurrency = generator.next() % (mix == .plain ? 3 : 2) == 0
         gateway = SimulatedGateway(sandbox, generator)
     }
 
     package func start(on node: SimulatedNode) -> PaymentNode {
-        let platform = gateway.services(on: node, minted, outside: others?.outside)
+        let platform = gateway.services(on: node, minted, outside: others?.outside, limits: mix.limits)
+        // One node keeps the default, so that payments are settled under another setting than they began with.
+        if mix == .feesAndParts, node.id.rawValue != 3 {
+            platform.registry[ClusterSettings.self].set(.feesBorneBy, to: "recipient")
+        }
         // Reports of a few rows then last long enough to meet faults.
         platform.registry[ClusterSettings.self].set(.reportsStepwise, to: true)
         node.begin { await platform.workers.run() }
@@ -59,7 +67,7 @@ package final class CardMoneyWorkload: ServiceWorkload {
         let isRunning: @Sendable () -> Bool = { [end = cluster.elapsed + .seconds(5)] in
             cluster.isFaultPhase || cluster.elapsed < end
         }
-        let payers = users.map { CardPayer(user: $0, sales: sales, sandbox: sandbox, client: client) }
+        let payers = users.map { CardPayer(user: $0, sales: sales, mix: mix, sandbox: sandbox, client: client) }
         let staff = EventStaff(sales: sales, payers: users, client: client)
         let outside = GatewayActors(sandbox: sandbox, convertsCurrency: convertsCurrency, client: client)
         var actors: [ScenarioActor] = [
@@ -67,6 +75,7 @@ package final class CardMoneyWorkload: ServiceWorkload {
             (400, outside.act), (600, { _ in try await outside.deliverCallbacks() }),
         ]
         for payer in payers { actors += [(300, payer.act), (500, { _ in try await payer.visitHostedPages() })] }
+        if mix == .feesAndParts { actors.append((1_500, staff.payOutAtOnce)) }
         actors += otherActors
         try await client.run(actors, while: isRunning)
         gateway.calm()
@@ -78,6 +87,7 @@ package final class CardMoneyWorkload: ServiceWorkload {
 
     private func open(_ client: CardMoneyClient) async throws -> [CardMoneySale]? {
         try await client.awaitLevel()
+        let price = Int64(60 * mix.scale)
         var sales: [CardMoneySale] = []
         for isRefundable in [true, false] {
             let event = try await client.create("event \(isRefundable)") { node, key, respond in
@@ -88,7 +98,7 @@ package final class CardMoneyWorkload: ServiceWorkload {
             guard let event = event.map({ EventID($0) }) else { return nil }
             let type = try await client.create("ticket type \(isRefundable)") { node, key, respond in
                 func details(_ event: Event) -> TicketTypeDetails {
-                    var details = TicketTypeDetails(name: "Seat", price: 60)
+                    var details = TicketTypeDetails(name: "Seat", price: price)
                     details.refundableUntil = isRefundable ? .latest : nil
                     details.placesPerUser = 100
                     return details
@@ -112,7 +122,7 @@ package final class CardMoneyWorkload: ServiceWorkload {
         _ sales: [CardMoneySale]
     ) async throws {
         let cluster = client.cluster
-        let audit = CardMoneyAudit(sandbox: sandbox, users: users, events: sales.map(\.event))
+        let audit = CardMoneyAudit(sandbox: sandbox, users: users, events: sales.map(\.event), mix: mix)
         let began = cluster.elapsed
         var pause = Duration.seconds(2)
         while true {
@@ -133,6 +143,16 @@ package final class CardMoneyWorkload: ServiceWorkload {
             }
         }
     }
+}
+
+enum CardMoneyMix: Sendable {
+    case plain
+    case feesAndParts
+
+    /// The factor for amounts. With small ones, the fee of one dispute would keep an event in debt for the whole run.
+    var scale: Int { self == .plain ? 1 : 101 }
+
+    var limits: TopUpLimits { self == .plain ? MoneyNode.limits : .usual }
 }
 
 /// An event and its one ticket type.

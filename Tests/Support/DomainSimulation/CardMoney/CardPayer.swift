@@ -13,6 +13,7 @@ struct CardPayer: Sendable {
 
     let user: UserID
     let sales: [CardMoneySale]
+    let mix: CardMoneyMix
     let sandbox: SandboxWorld
     let client: CardMoneyClient
 
@@ -27,7 +28,7 @@ struct CardPayer: Sendable {
     @Sendable func act(_ name: String) async throws {
         let source = anySource()
         let parts = sales.dropFirst(cluster.draw(2)).prefix(1 + cluster.draw(2)).map { sale in
-            Gift.Allocation(event: sale.event, amount: Int64(1 + cluster.draw(110)))
+            Gift.Allocation(event: sale.event, amount: Int64(1 + cluster.draw(110 * mix.scale)))
         }
         let gift = Gift(donor: user, allocations: parts, currency: PaymentNode.currency)
         switch cluster.draw(10) {
@@ -36,7 +37,7 @@ struct CardPayer: Sendable {
                 try await node.donations.give(gift, by: source, once: key) { respond($0.id.rawValue) }
             }
         case 3:
-            let money = Money(Int64(1 + cluster.draw(190)), PaymentNode.currency)
+            let money = Money(Int64(1 + cluster.draw(190 * mix.scale)), PaymentNode.currency)
             try await client.send("top-ups", name, as: user) { node, key, respond in
                 try await node.topUps.take(money, by: source, once: key) { respond($0.id.rawValue) }
             }
@@ -58,6 +59,12 @@ struct CardPayer: Sendable {
             try await node.tickets.reservations.reserve(draft, once: key) { respond($0.reservation.id.rawValue) }
         }
         guard let id = reserved.map({ ReservationID($0) }) else { return }
+        if mix == .feesAndParts, cluster.draw(4) != 0 {
+            let amount = Int64(1 + cluster.draw(90 * mix.scale))
+            try await client.attempt("the gift of \(id)") { node in
+                try await node.registry[AddedGifts.self].set(amount, inSamePayment: true, for: id, by: user)
+            }
+        }
         try await client.send("ticket payments", "\(name)-pay", as: user) { node, key, respond in
             let reservations = node.tickets.reservations
             guard let source else {

@@ -35,6 +35,21 @@ struct EventStaff: Sendable {
         }
     }
 
+    /// Pays out all gifts that are payable, before reconciliation can learn of their fees.
+    @Sendable func payOutAtOnce(_ name: String) async throws {
+        guard let event = client.pick(sales)?.event,
+            let outlook = try await client.attempt(
+                "the outlook of \(event)",
+                { try await $0.payouts.outlook(of: event) }
+            )
+        else { return }
+        try await requestPayout(from: .gifts, of: event, available: outlook.payableGifts, name)
+        for payout in try await openPayouts() where payout.event == event && payout.purse == .gifts {
+            try await decide(.approve, payout, overrides: true)
+            try await decide(.pay, payout, overrides: true)
+        }
+    }
+
     /// Cancels an event whose sales have left, which independent steps would rarely do.
     private func payAndCancel(_ event: EventID, _ name: String) async throws {
         for payout in try await openPayouts() where payout.event == event && payout.purse == .sales {

@@ -20,7 +20,12 @@ final class SimulatedGateway: Sendable {
     func calm() { behaviors.withLockedValue { $0 = nil } }
 
     /// Creates a node's services, connected to this gateway. The caller starts their job workers.
-    func services(on node: SimulatedNode, _ minted: MintedIDs, outside: SimulatedOutbound?) -> PaymentNode {
+    func services(
+        on node: SimulatedNode,
+        _ minted: MintedIDs,
+        outside: SimulatedOutbound?,
+        limits: TopUpLimits = MoneyNode.limits
+    ) -> PaymentNode {
         let dependencies = SnowflakeSource.Dependencies(now: { node.now }, sleep: { try await node.sleep($0) })
         let database = Database(node)
         let source = SnowflakeSource(database, leaseLength: .seconds(3), dependencies)
@@ -32,7 +37,7 @@ final class SimulatedGateway: Sendable {
             sleep: { try await node.sleep($0) }
         )
         let ids = RecordingIDs(source: source, minted: minted)
-        return PaymentNode(node, ids, gateway: gateway, outside: outside) { try await node.sleep($0) }
+        return PaymentNode(node, ids, gateway: gateway, outside: outside, limits: limits) { try await node.sleep($0) }
     }
 
     private func behavior() -> SandboxClient.Behavior {

@@ -13,24 +13,28 @@ addEventListener("pageshow", () => {
 
 // Shows the total and interval on the pay button: <span data-total="URL" data-label="Give $40">Give</span>.
 // The server words the label, so the button and the charge come from one parser. Until it has, no amount is shown.
+// The second line of its response is the hint about the card fee: <small data-fee>.
 for (const form of document.querySelectorAll("form:has([data-total])")) {
   const total = form.querySelector("[data-total]"), own = form.elements.own, plain = total.textContent;
+  const fee = form.querySelector("[data-fee]");
   const fields = () => new URLSearchParams([["lang", document.documentElement.lang], ...Array.from(new FormData(form))
     .filter(([name, value]) => value && /^(amount|own|to-.*|interval|source|fee)$/.test(name))]).toString();
   const labels = new Map();
   // A browser may have restored earlier input, for which the rendered label is wrong.
   const isUnchanged = input => /radio|checkbox/.test(input.type) ? input.checked === input.defaultChecked : input.value === input.defaultValue;
-  if (Array.from(form.querySelectorAll("input")).every(isUnchanged)) labels.set(fields(), total.dataset.label);
+  if (Array.from(form.querySelectorAll("input")).every(isUnchanged)) labels.set(fields(), [total.dataset.label, fee?.textContent]);
   let timer;
   const update = () => {
     const query = fields();
-    total.textContent = labels.get(query) ?? plain;
+    const [label, hint] = labels.get(query) ?? [plain];
+    total.textContent = label;
+    if (fee && hint) fee.textContent = hint;
     clearTimeout(timer);
     if (labels.has(query)) return;
     timer = setTimeout(async () => {
       const response = await fetch(`${total.dataset.total}?${query}`).catch(() => null);
       if (!response?.ok) return;
-      labels.set(query, await response.text());
+      labels.set(query, (await response.text()).split("\n"));
       if (query === fields()) update();
     }, 150);
   };

@@ -1,0 +1,183 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import DomainPayments
+
+/// A ticket for 15,000 with a gift of 5,000. Pairs of amounts are those of the sales and of the gifts.
+@Suite struct TwoPartChargeTests {
+    private let platform: FeePlatform
+    private let event: EventID
+    private let id: ReservationID
+    private let buyer = TestPlatform.donor
+
+    private var reservations: Reservations { platform.node.tickets.reservations }
+
+    init() async throws {
+        platform = FeePlatform()
+        event = try await platform.event()
+        let tickets = platform.node.tickets
+        func details(_ event: Event) -> TicketTypeDetails { TicketTypeDetails(name: "Seat", price: 15_000) }
+        let type = try await tickets.types.make(of: event, by: TestPlatform.organizer, once: nil, details) {
+            FeePlatform.answer($0.id)
+        }
+        let draft = ReservationDraft(event: event, items: [.init(type: TicketTypeID(type.ids[0]), quantity: 1)])
+        let held = try await tickets.reservations.reserve(draft, once: platform.key()) {
+            FeePlatform.answer($0.reservation.id)
+        }
+        id = ReservationID(held.ids[0])
+        try await setGift(5_000)
+    }
+
+    private func setGift(_ amount: Int64?) async throws {
+        try await platform.node.registry[AddedGifts.self].set(amount, inSamePayment: true, for: id, by: buyer)
+    }
+
+    /// - Parameter card: Nil for the wallet.
+    @discardableResult
+    private func pay(_ card: String? = "tok_ok") async throws -> IdempotentResult {
+        let (key, answer) = (try await platform.key(), FeePlatform.answer(id))
+        guard let card else { return try await reservations.pay(id, fromWallet: true, once: key) { _ in answer } }
+        return try await reservations.pay(id, fromCard: card, once: key) { _ in answer }
+    }
+
+    private func both(_ figure: (Refunds.Funds) -> Int64) async throws -> [Int64] {
+        try await platform.runJobs()
+        let balance = try await platform.balance(of: event)
+        return [balance.sales, balance.gifts].map(figure)
+    }
+
+    private func reservation() async throws -> Reservation {
+        try await reservations.reservation(id, for: buyer).reservation
+    }
+
+    private func gift() async throws -> Donation {
+        try #require(try await platform.node.donations.history(of: buyer, PageRequest()).items.first).record
+    }
+
+    @Test func oneChargePaysBothAndEachIsRefundedAlone() async throws {
+        try await pay()
+        #expect(try await both(\.received) == [15_000, 5_000] && platform.world.charges().map(\.amount) == [20_000])
+        #expect(try await both(\.fees) == [150, 50])
+        #expect(try await platform.refund(gift().id, .init(event: event, amount: 5_001)).refusal == "refund-too-large")
+        #expect(try await platform.refund(gift().id).status == 201)
+        #expect(try await reservation().status == .paid)
+        _ = try await reservations.refund(id, RefundDraft(), once: platform.key(TestPlatform.organizer)) { _ in
+            FeePlatform.answer(id)
+        }
+        #expect(try await both(\.refunded) == [15_000, 5_000])
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aWalletPaysBothOrNeither() async throws {
+        try await platform.topUp(19_999)
+        #expect(try await pay(nil).refusal == "insufficient-funds")
+        try await platform.topUp(1)
+        try await pay(nil)
+        #expect(try await platform.wallet() == 0)
+        #expect(try await both(\.received) == [15_000, 5_000])
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func afterADeclineTheGiftCanBeChanged() async throws {
+        #expect(try await pay("tok_declined").refusal == "payment-declined")
+        #expect(try await gift().status == .declined)
+        #expect(try await reservation().addedDonation == nil)
+        try await setGift(1)
+        try await pay()
+        #expect(try await both(\.received) == [15_000, 1])
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aClosedCauseRefusesThePaymentUntilTheGiftIsRemoved() async throws {
+        try await platform.bring(event, to: .closed)
+        #expect(try await pay().refusal == "event-closed")
+        try await setGift(nil)
+        try await pay()
+        #expect(platform.world.charges().map(\.amount) == [15_000])
+    }
+
+    @Test func theSumHasALimitAndNeedsLevelFour() async throws {
+        #expect(await #expect(throws: DomainError.self) { try await setGift(Money.greatestAmount) }?.kind == .invalid)
+        platform.model.level = .realMoney
+        await #expect(throws: DomainError.upgradeNotFinished) { try await setGift(1) }
+    }
+
+    @Test func aPaymentThatComesTooLateIsRefundedInFull() async throws {
+        platform.behaviors.set([.healthy, .responseLost])
+        try await pay()
+        try await platform.bring(event, to: .cancelled)
+        try await platform.pass(60)
+        #expect(try await gift().status == .declined && platform.world.charges().map(\.refunded) == [20_000])
+        #expect(try await both { $0.received + $0.fees } == [0, 0])
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aDashboardRefundIsDividedAndFailsAsAWhole() async throws {
+        try await pay()
+        let refund = try await platform.refundInDashboard(4_000)
+        try await platform.hear(refund)
+        #expect(try await both(\.refunded) == [3_000, 1_000])
+        platform.world.perform(.failRefund(refund))
+        try await platform.hear(refund)
+        #expect(try await platform.wallet() == 4_000)
+        try await platform.hear(platform.refundInDashboard())
+        #expect(try await both(\.refunded) == [15_000, 5_000])
+        #expect(try await platform.wallet() == 0)
+        #expect(try await reservation().status == .refunded)
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aDisputeAndItsFeeAreDividedEvenIfOneFundIsEmpty() async throws {
+        try await pay()
+        try await platform.payOut(4_950, of: event)
+        let dispute = try await platform.chargeBack(8_000)
+        #expect(try await both(\.disputed) == [6_000, 2_000])
+        let (snapshot, gift) = (try await platform.services.database.snapshot(), try await gift())
+        let parts = [
+            try await snapshot.money(of: [reservation()])[id],
+            try await snapshot.money(of: [gift])[gift.legs[0].transfer],
+        ]
+        #expect(parts.map(\.?.chargedBack) == [6_000, 2_000] && parts.map(\.?.fee) == [1_275, 425])
+        #expect(try await snapshot.returns(of: gift).chargedBack == 2_000 && gift.disputed == 2_000)
+        #expect(try await snapshot.returnsByLeg(of: [gift]) == [gift.legs[0].transfer: 2_000])
+        platform.world.win(dispute: dispute)
+        try await platform.hear(dispute)
+        #expect(try await both { $0.disputed + $0.fees } == [150, 50])
+        #expect(try await platform.breaches() == [])
+    }
+
+    /// Both divisions end in a tie, which the tickets win.
+    @Test func roundingTakesNothingFromThePayerIfARefundIsReportedAfterADispute() async throws {
+        try await pay()
+        let refund = try await platform.refundInDashboard(2)
+        try await platform.chargeBack(19_998)
+        try await platform.hear(refund)
+        #expect(try await both { $0.refunded + $0.disputed } == [15_000, 5_000])
+        #expect(try await platform.wallet() == 0)
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func aCancellationRefundsWhatIsLeftOfTheTicketsAndKeepsTheGift() async throws {
+        try await pay()
+        let dispute = try await platform.chargeBack(8_000)
+        platform.world.lose(dispute: dispute)
+        try await platform.hear(dispute)
+        try await platform.bring(event, to: .cancelled)
+        #expect(try await both(\.refunded) == [9_000, 0])
+        #expect(try await platform.payable(of: event) == 3_000 - 1_700)
+        #expect(try await platform.breaches() == [])
+    }
+
+    @Test func verifyFindsARefundThatNeitherPartRecords() async throws {
+        try await pay()
+        let old = try await platform.lastPayment()
+        var payment = old
+        payment.refunded = 1
+        _ = try await platform.services.database.transact { try await $0.save(payment, replacing: old) }
+        #expect(try await platform.breaches().contains { $0.contains("the gift in payment") })
+    }
+}
