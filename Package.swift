@@ -25,8 +25,8 @@ let capabilities: [Target] = [
     .capability(
         "Donors",
         uses: [
-            "Accounts", "Calendar", "Configuration", "Donations", "Events", "Ledger", "Notifications", "RecurringGifts",
-            "Tickets",
+            "Accounts", "Calendar", "Configuration", "Donations", "Events", "Ledger", "Notifications", "Payments",
+            "RecurringGifts", "Tickets",
         ]
     ),
     .capability(
@@ -46,12 +46,14 @@ let capabilities: [Target] = [
     ),
     .capability(
         "Analytics",
-        uses: ["Accounts", "Calendar", "Configuration", "Donations", "Events", "Ledger", "Payments", "Tickets"]
+        uses: [
+            "Accounts", "Calendar", "Configuration", "Donations", "Donors", "Events", "Ledger", "Payments", "Tickets",
+        ]
     ),
     .capability(
         "Queries",
         uses: [
-            "Accounts", "Calendar", "Dispatch", "Donations", "Events", "Guests", "Ledger", "Meetings", "Payments",
+            "Accounts", "Calendar", "Dispatch", "Donations", "Donors", "Events", "Ledger", "Meetings", "Payments",
             "Tickets",
         ]
     ),

@@ -2,7 +2,7 @@
 from sampling import Demo
 
 QUERY = """select month(at) as month, event, currency, count(*) as gifts, sum(amount) as given
-from gifts
+from all_gifts
 where at >= :from and at < :to
 group by month(at), event, currency
 order by month, given desc"""

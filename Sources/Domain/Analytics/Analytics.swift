@@ -3,6 +3,7 @@ internal import DomainCalendar
 internal import DomainConfiguration
 package import DomainCore
 internal import DomainDonations
+internal import DomainDonors
 internal import DomainEvents
 internal import DomainPayments
 internal import DomainTickets
@@ -21,6 +22,7 @@ package struct Analytics: Sendable {
     private let causes: Causes
     private let settings: ClusterSettings
     private let census = AgeCensus()
+    private let offline = OfflineDays()
 
     init(_ services: Services, organizers: any Organizers, events: Events, settings: ClusterSettings) {
         self.services = services
@@ -58,6 +60,7 @@ package struct Analytics: Sendable {
                 status: event.status,
                 raised: totals[event.id]?.raised ?? .zero(event.currency),
                 gifts: totals[event.id]?.count ?? 0,
+                offline: totals[event.id]?.offline ?? .zero(event.currency),
                 combined: totals[event.id]?.combined ?? .zero(event.currency),
                 combinedGifts: totals[event.id].map { $0.count + $0.offlineCount } ?? 0,
                 sold: tickets[index].sold,
@@ -107,6 +110,11 @@ package struct Analytics: Sendable {
             guard history.newEntries >= Self.storeThreshold, services.database.level >= .realMoney else { continue }
             // The result does not depend on this write.
             try? await history.store(in: services.database, timeout: .seconds(1))
+        }
+        for day in try await offline.days(of: event, in: snapshot) {
+            days[day.date, default: EventActivity.Day(date: day.date, raised: zero, sales: zero)].offlineGifts =
+                day.gifts
+            days[day.date]?.offlineAmount = day.amount
         }
         let tickets = try await TicketCounts(of: event, in: snapshot)
         for (period, count) in try await tickets.history(in: snapshot) { update(period) { $0.tickets += count } }

@@ -16,6 +16,7 @@ package struct EventFigures: Hashable, Sendable {
     package let status: Event.Status
     package let raised: Money
     package let gifts: Int64
+    package let offline: Money
     /// ``raised`` and ``gifts`` together with offline gifts.
     package let combined: Money
     package let combinedGifts: Int64
@@ -45,6 +46,13 @@ package struct EventActivity: Sendable {
         /// The tickets of that day that still take a place.
         package internal(set) var tickets: Int64 = 0
         package internal(set) var sales: Money
+        var offlineGifts: Int64 = 0
+        var offlineAmount: Int64 = 0
+
+        package var offline: Money { Money(offlineAmount, raised.currency) }
+        /// ``raised`` and ``gifts`` together with offline gifts.
+        package var combined: Money { Money(raised.amount &+ offlineAmount, raised.currency) }
+        package var combinedGifts: Int64 { gifts + offlineGifts }
     }
 }
 

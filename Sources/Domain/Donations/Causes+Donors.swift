@@ -1,7 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 package import DomainLedger
-internal import KVStore
+package import KVStore
 
 extension Causes {
     /// Returns the donations behind entries of a cause's history. They hold private data, also of anonymous donors.
@@ -15,25 +15,18 @@ extension Causes {
         let pairs = found.flatMap { stored in stored.record.legs.map { ($0.transfer, stored.record) } }
         return Dictionary(pairs) { first, _ in first }
     }
+}
 
+extension Snapshot {
     /// Returns the names of the donors who chose to show them.
-    package func publicNames(of postings: [Posting]) async throws -> [TransferID: String] {
-        try await publicNames(of: postings, donations(of: postings))
-    }
-
-    package func publicNames(
-        of postings: [Posting],
-        _ donations: [TransferID: Donation]
-    ) async throws -> [TransferID: String] {
-        let shown = postings.compactMap { posting in donations[posting.transfer].map { (posting.transfer, $0) } }
-            .filter { $1.options.showsName && !$1.isAnonymous }
+    package func publicNames(of donations: [Donation]) async throws -> [TransferID: String] {
+        let shown = donations.filter { $0.options.showsName && !$0.isAnonymous }
         if shown.isEmpty { return [:] }
-        let users = try await services.database.snapshot().disclose(shown.map { .acting($1.donor) })
         var names: [TransferID: String] = [:]
-        for ((transfer, donation), user) in zip(shown, users) {
+        for (donation, user) in zip(shown, try await disclose(shown.map { .acting($0.donor) })) {
             // A donor whose erasure has begun has no record.
             guard let name = user.name else { continue }
-            names[transfer] = donation.guest?.name ?? name
+            for leg in donation.legs { names[leg.transfer] = donation.guest?.name ?? name }
         }
         return names
     }

@@ -67,7 +67,9 @@ struct DonationRevised: Job {
                 }
             }
             let revisions = jobs.map(\.revision)
-            let releases = zip(changes, revisions).flatMap { causes.matchings(for: $0, revision: $1) }
+            let releases = zip(changes, revisions).flatMap {
+                causes.matchings(for: $0, revision: $1, at: group.database.level)
+            }
             return try await listeners.report(changes, matching: releases, group)
         }
     }
@@ -109,12 +111,15 @@ struct ReceivingCauses {
     /// Returns the matching jobs for a change: none for a cause without pledges.
     ///
     /// - Parameter revision: 0 for the settlement.
-    func matchings(for change: DonationChange, revision: UInt64) -> [GiftMatching] {
-        guard !pledges.isEmpty, !change.donation.options.fulfillsPledge else { return [] }
+    func matchings(for change: DonationChange, revision: UInt64, at level: FeatureLevel) -> [GiftMatching] {
+        let isPayment = change.donation.options.fulfillsPledge
+        guard !pledges.isEmpty, !isPayment || revision > 0 || level >= .paidPledges else { return [] }
         return change.parts.compactMap { part in
             guard let known = pledges[part.leg.event] else { return nil }
             // A release does not compare times, which come from different nodes' clocks.
-            guard revision > 0 || known.all.contains(where: { $0.covers(change.givenAt) }) else { return nil }
+            guard revision > 0 || isPayment || known.all.contains(where: { $0.covers(change.givenAt) }) else {
+                return nil
+            }
             return GiftMatching(part.leg, of: change.donation, revision: revision)
         }
     }

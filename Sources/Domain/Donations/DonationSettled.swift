@@ -55,7 +55,7 @@ struct DonationSettled: Job {
             let receipts = try await notifier.notify(donations.map { try receipt($0, causes) }, recipients, group)
             let webhookEvents = webhookEvents(donations, causes)
             let changes = donations.map { receiving.change(of: $0, isSettlement: true, difference: \.amount) }
-            let matchings = changes.flatMap { receiving.matchings(for: $0, revision: 0) }
+            let matchings = changes.flatMap { receiving.matchings(for: $0, revision: 0, at: group.database.level) }
             let report = try await listeners.report(changes, matching: matchings, group)
             return { txn in
                 try await report(txn)

@@ -16,6 +16,12 @@ extension RecordView {
 }
 
 extension Snapshot {
+    /// Returns donations by their ids alone, without the unknown ones.
+    package func donations(withIDs ids: [DonationID]) async throws(TransactionError) -> [Stored<Donation>] {
+        let donors: [DonorOf?] = try await optionalRecords(at: ids.map(DonationKeys.donor(of:)))
+        return try await donations(zip(ids, donors).compactMap { id, found in found.map { (id, $0.donor) } })
+    }
+
     /// Returns donations in order. Throws if one is missing.
     package func donations(
         _ ids: [(id: DonationID, donor: UserID)]

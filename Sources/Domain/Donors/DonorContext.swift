@@ -12,6 +12,7 @@ struct DonorContext: Sendable {
     let secrets: any SecretMaker
     let settings: ClusterSettings
     let notifications: NotificationSettings
+    let bookObservers: [any DonorBookObserver.Type]
 
     var database: Database { services.database }
 

@@ -16,13 +16,12 @@ extension DonorsCapability {
     package static let tables: [any DeclaredTables] = [
         OfflineGift.table,
         GiftImport.table,
-        TableDeclaration(
-            .contacts,
-            "donor-contacts",
-            key: "organization │ newest contact first",
-            value: .record(DonorContact.self),
-            personalData: .deleted
-        ),
+        ImportLinks.table,
+        DonorRecord.table,
+        MovedGift.table,
+        IndexedDonation.table,
+        OfflineDays.table,
+        DonorContact.table,
         TableDeclaration(
             .contactIndexes,
             "contact-books",
@@ -109,6 +108,16 @@ extension DonorsCapability {
     ]
 }
 
+extension DonorContact {
+    static let table = TableDeclaration(
+        .contacts,
+        "donor-contacts",
+        key: "organization │ newest contact first",
+        value: .record(DonorContact.self),
+        personalData: .deleted
+    )
+}
+
 extension OfflineGift: TableRecord {
     static let byEvent = TableIndex<OfflineGift>(
         .offlineGiftIndexes,
@@ -136,7 +145,7 @@ extension OfflineGift: TableRecord {
             value: .record(OfflineGift.self),
             personalData: .erased("an organization's books; a user's own lose their references and notes")
         ),
-        indexes: [byEvent, byContact],
+        indexes: [byEvent, byContact, byWord, voidByDonor],
         key: { DonorKeys.gift($0.id, of: $0.organization) }
     )
 }

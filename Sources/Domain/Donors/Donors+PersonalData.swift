@@ -6,7 +6,14 @@ internal import KVStore
 /// Contacts and messages belong to an organization. A user's own are those of their personal organization.
 extension DonorsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
-        .export("contacts", under: { DonorKeys.contacts(of: .personal($0)) }, row(_:)),
+        .export("contacts") { context in
+            let page = try await context.snapshot.contacts(of: .personal(context.user), context.page)
+            return (page.items.map(row(_:)), page.next)
+        },
+        .export("donorRecords") { context in
+            let page = try await context.snapshot.donorRecords(of: context.user, context.page)
+            return (page.items.map(row(_:)), page.next)
+        },
         .export("organizerMessages", under: { DonorKeys.messages(of: .personal($0)) }, row(ofMessage:)),
         .export("offlineGifts", under: offlineGifts(of:)) { (gift: OfflineGift) in
             [
@@ -23,6 +30,15 @@ extension DonorsCapability: PersonalDataProvider {
             (gift.reference, gift.note) = (nil, nil)
             if gift != stored.record { context.replace(stored, with: gift) }
         },
+        IndexedDonation.erasure,
+        .step("own-donor-records") { context in
+            try await delete(context.snapshot.donorRecords(of: context.user, recordPage(context)), context)
+        },
+        .step("donor-records") { context in
+            let list = DonorKeys.rows(.donorRecords, of: .personal(context.user))
+            let page: Page<Stored<DonorRecord>> = try await context.snapshot.records(under: list, recordPage(context))
+            return try await delete(page.map(\.record), context)
+        },
         .each("donor-contacts", under: { DonorKeys.contacts(of: .personal($0)) }, deleteContact),
         .delete(under: { DonorKeys.rows(.contactIndexes, of: .personal($0)) }),
         .delete(under: { DonorKeys.contacts(of: .personal($0)) }),
@@ -34,10 +50,12 @@ extension DonorsCapability: PersonalDataProvider {
         DonorKeys.rows(.offlineGifts, of: .personal(user))
     }
 
-    @Sendable private static func row(_ contact: DonorContact) -> ExportValue {
+    @Sendable private static func row(_ contact: DonorRecord) -> ExportValue {
         [
             "id": .init(contact.id), "name": .text(contact.details.name), "email": .init(contact.details.email),
             "address": .init(contact.details.address), "allowContact": .init(contact.details.allowsContact),
+            "firstName": .init(contact.details.firstName), "lastName": .init(contact.details.lastName),
+            "organizationId": .init(contact.organization),
         ]
     }
 
@@ -47,6 +65,16 @@ extension DonorsCapability: PersonalDataProvider {
             "subject": .text(message.draft.subject), "text": .text(message.draft.text),
             "createdAt": .init(message.createdAt),
         ]
+    }
+
+    private static func recordPage(_ context: ErasureContext) -> PageRequest {
+        PageRequest(limit: 10, after: context.cursor)
+    }
+
+    /// A record's deletion may change the others of its donor, so each has its own commit.
+    private static func delete(_ page: Page<DonorRecord>, _ context: ErasureContext) async throws -> [UInt8]? {
+        try await context.registry[DonorDirectory.self].context.change(page.items) { book, id in book.delete(id) }
+        return page.next
     }
 
     /// Deletes a contact together with its index entry, which verification requires.

@@ -7,5 +7,7 @@ extension DonorsCapability: RightsProvider {
         Grant("offline-receipts", endsWith: [.hiding], jobs: [OfflineReceiptJob.kind]),
     ]
 
-    package static let unconditionalJobs: [JobKind] = [ImportJob.kind, ImportExpiry.kind]
+    package static let unconditionalJobs: [JobKind] = [
+        ImportJob.kind, ImportExpiry.kind, GiftsReceived.kind, DonorRenamed.kind,
+    ]
 }

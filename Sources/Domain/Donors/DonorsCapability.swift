@@ -2,6 +2,7 @@ internal import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
+internal import DomainRecurringGifts
 internal import KVStore
 
 /// An organization's lists of gifts and donors, its offline gifts and their import, and its messages.
@@ -12,18 +13,29 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
             organizers: registry[(any Organizers).self],
             secrets: registry[(any SecretMaker).self],
             settings: registry[ClusterSettings.self],
-            notifications: registry[NotificationSettings.self]
+            notifications: registry[NotificationSettings.self],
+            bookObservers: registry.capabilities.compactMap { $0 as? any DonorBookObserver.Type }
         )
         let (imports, messages) = (GiftImports(context: context), OrganizerMessages(context: context))
         let receipts = OfflineReceiptJob.handler(Notifier(settings: context.notifications))
-        registry.add(DonorLists(context: context))
+        registry.add(DonorLists(context: context, receipts: registry.giftReceipts))
         registry.add(DonorContacts(context: context))
+        registry.add(
+            DonorDirectory(
+                context: context,
+                recurring: registry[RecurringGifts.self],
+                bounces: registry[Notifications.self].bounces
+            ),
+            jobHandlers: [GiftsReceived.handler(context, among: registry.capabilities), DonorRenamed.handler(context)]
+        )
         registry.add(OfflineGifts(context: context), jobHandlers: [receipts])
         registry.add(imports, jobHandlers: imports.handlers)
         registry.add(messages, jobHandlers: [messages.handler])
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [OfflineGiftRule()] }
+    package static var backfillScans: [BackfillScan] { donorScans + [IndexedDonation.scan] }
+
+    package static func verificationRules() -> [any VerificationRule] { [OfflineGiftRule(), DonorRecordRule()] }
 
     /// All of these can be deleted, and most are stored under an organization, which a request record does not name.
     package static let requestSubjects = [

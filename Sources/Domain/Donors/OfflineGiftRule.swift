@@ -4,7 +4,7 @@ internal import KVStore
 
 /// Verifies the memo accounts:
 ///
-/// - An event's offline total is the sum and the number of its gifts that are not void.
+/// - An event's offline total is the net sum and the number of its gifts that are not void.
 /// - A contact has sums only if it has gifts.
 /// - Each contact has one identity.
 ///
@@ -40,7 +40,12 @@ struct OfflineGiftRule: GlobalVerificationRule {
             } else {
                 differences[EventID(owner), default: Difference()].count -= value
             }
-        case .offlineGifts: add(try item.record())
+        case .offlineGifts:
+            let gift = try item.record(OfflineGift.self)
+            if gift.refunded > gift.money.amount {
+                report.breach(Self.rule, "the refunds of gift \(gift.id) exceed it")
+            }
+            add(gift)
         case .offlineGiftIndexes: break
         case .contacts:
             let contact = try item.record(DonorContact.self)
@@ -62,7 +67,7 @@ struct OfflineGiftRule: GlobalVerificationRule {
     private mutating func add(_ gift: OfflineGift) {
         count += 1
         guard !gift.isVoid else { return }
-        differences[gift.event, default: Difference()].amount += Int128(gift.money.amount)
+        differences[gift.event, default: Difference()].amount += Int128(gift.net.amount)
         differences[gift.event, default: Difference()].count += 1
     }
 

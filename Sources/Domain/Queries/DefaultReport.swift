@@ -20,7 +20,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
 
     package var query: String {
         switch self {
-        case .donations: Self.list("currency, amount, returned, donor, source, message", of: .gifts)
+        case .donations: Self.list(Self.giftColumns, of: .allGifts)
         case .sales: Self.list("currency, amount, returned, type, status, holder", of: .tickets)
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
         case .refunds: Self.list("currency, amount, status, reason", of: .refunds)
@@ -34,9 +34,14 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// The query for a cluster whose older nodes know no `all_gifts`.
+    package var level3Query: String { self == .donations ? Self.list(Self.giftColumns, of: .gifts) : query }
+
     package var plan: QueryPlan {
         do { return try QueryPlan(query) } catch { preconditionFailure("a default query is invalid: \(error)") }
     }
+
+    private static let giftColumns = "currency, amount, returned, donor, source, message"
 
     private static func list(_ columns: String, of table: QueryTable, by time: QueryField = .at) -> String {
         """

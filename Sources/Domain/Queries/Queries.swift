@@ -1,6 +1,7 @@
 package import DomainAccounts
 package import DomainCalendar
 package import DomainCore
+package import DomainDonors
 package import KVStore
 
 /// Whose data a query reads, and the values of its parameters.
@@ -43,11 +44,13 @@ package struct Queries: Sendable {
 
     private let services: Services
     private let organizers: any Organizers
+    private let receipts: (any GiftReceiptProvider.Type)?
     let admission = QueryAdmission()
 
-    package init(_ services: Services, organizers: any Organizers) {
+    package init(_ services: Services, organizers: any Organizers, receipts: (any GiftReceiptProvider.Type)? = nil) {
         self.services = services
         self.organizers = organizers
+        self.receipts = receipts
     }
 
     /// Starts or resumes a run. The caller must have checked who may read the organization's data, and the scope
@@ -67,7 +70,15 @@ package struct Queries: Sendable {
         if let from = scope.from, let to = scope.to, to < from {
             throw .invalid("/to", "out-of-range", "must not be before from")
         }
-        return QueryRun(plan, scope, zone, in: snapshot, limits: limits, after: cursor ?? QueryCursor())
+        return QueryRun(
+            plan,
+            scope,
+            zone,
+            in: snapshot,
+            receipts: receipts,
+            limits: limits,
+            after: cursor ?? QueryCursor()
+        )
     }
 
     /// Runs `work`, which reads for a waiting caller, within the same limits as ``run(_:_:by:)``.

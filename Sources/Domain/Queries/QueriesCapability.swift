@@ -1,12 +1,15 @@
 internal import DomainAccounts
 package import DomainCore
+internal import DomainDonors
 
 /// The query language over an organization's data. It stores nothing.
 package enum QueriesCapability: Capability {
     package static let tables: [any DeclaredTables] = []
 
     package static func register(in registry: inout ServiceRegistry) {
-        registry.add(Queries(registry.services, organizers: registry[(any Organizers).self]))
+        registry.add(
+            Queries(registry.services, organizers: registry[(any Organizers).self], receipts: registry.giftReceipts)
+        )
     }
 }
 

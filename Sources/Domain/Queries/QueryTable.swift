@@ -1,5 +1,6 @@
 /// A table that queries can read. Each has the rows of one organization.
 package enum QueryTable: String, Hashable, Sendable, CaseIterable {
+    case allGifts = "all_gifts"
     case gifts
     case tickets
     case refunds
@@ -10,7 +11,8 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     /// What a row is, for users.
     package var about: String {
         switch self {
-        case .gifts: "A row for each settled gift."
+        case .allGifts: "A row for each gift: online, offline or imported."
+        case .gifts: "A row for each online gift. Cheques, cash and imported gifts are only in all_gifts."
         case .tickets: "A row for each ticket."
         case .refunds: "A row for each refund."
         case .movements: "A row for each posted transfer of an event's account."
@@ -27,12 +29,28 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         let event: [(QueryField, String)] = [(.eventId, "The event's id"), (.event, "The event's name")]
         let currency = (QueryField.currency, "The currency, such as EUR")
         let returned = (QueryField.returned, "The part that was refunded or charged back")
+        let gift: [(QueryField, String)] = [
+            currency, (.amount, "The amount given"), returned,
+            (.donor, "The donor's name; null if anonymous or deleted"), (.message, "The donor's message"),
+        ]
+        let donorID = (QueryField.donorId, "The donor's id, which tells namesakes apart; null if anonymous")
         switch self {
         case .gifts:
-            return [(.id, "The transaction's id"), (.at, "When it was settled")] + event + [
-                currency, (.amount, "The amount given"), returned,
-                (.donor, "The donor's name; null if anonymous or deleted"), (.message, "The donor's message"),
-                (.source, "wallet or card"),
+            return [(.id, "The transaction's id"), (.at, "When it was settled")] + event + gift
+                + [(.source, "wallet or card"), donorID]
+        case .allGifts:
+            let first: [(QueryField, String)] = [
+                (.id, "The id of the transaction or the offline gift"),
+                (.at, "When it was settled; for an offline gift, the start of its day"),
+            ]
+            return first + event + gift + [
+                (.source, "wallet, card, cash, cheque, transfer or other"), donorID,
+                (.date, "The day on its receipt, such as 2027-03-28"), (.net, "The amount less what was returned"),
+                (.coveredFee, "The part of the amount that the donor added for the card fee"),
+                (.fee, "The gateway's fee, whoever bears it; null until it is known"),
+                (.receipt, "The receipt's number; null if anonymous"),
+                (.gatewayId, "The gateway's id of the charge; null if anonymous"),
+                (.reference, "A cheque's number, or an id on another platform"),
             ]
         case .tickets:
             return [(.id, "The ticket's id"), (.at, "When it was sold")] + event + [
@@ -80,7 +98,8 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
 enum QueryField: String, Hashable, Sendable {
     case id, at, eventId, event
     case currency, amount, returned
-    case donor, message, source
+    case donor, donorId, message, source
+    case date, net, coveredFee, fee, receipt, gatewayId, reference
     case type, status, holder, usedAt, gate
     case reason, account, kind
     case meetingId, meeting, answer, attendee
@@ -90,7 +109,7 @@ enum QueryField: String, Hashable, Sendable {
     var type: QueryType {
         switch self {
         case .at, .usedAt, .closedAt: .time
-        case .amount, .returned, .discount, .tax, .tip, .commission, .earnings: .money
+        case .amount, .returned, .discount, .tax, .tip, .commission, .earnings, .net, .coveredFee, .fee: .money
         case .minutes: .integer
         default: .text
         }

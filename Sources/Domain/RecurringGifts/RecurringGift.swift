@@ -58,7 +58,7 @@ public struct RecurringGift: Record, Hashable {
         case paused = 3
         /// The first donation was declined, so no others were made.
         case declined = 4
-        /// Ended by the donor.
+        /// Ended by the donor, or by the organization that it went to.
         case ended = 5
 
         /// The name used in the API.

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import DomainDonations
 internal import DomainEvents
@@ -21,6 +22,8 @@ struct RecurringGiftNotification: Job {
         case cardUnusable = 5
         /// A dispute about one of its donations was lost.
         case disputed = 6
+        /// An organization has ended its shares.
+        case endedByOrganization = 7
     }
 
     let gift: RecurringGiftID
@@ -30,6 +33,8 @@ struct RecurringGiftNotification: Job {
     let time: Instant
     /// The recurring gift's revision when this job was scheduled.
     let giftRevision: UInt64
+    /// Set for ``Content/endedByOrganization``.
+    var organization: OrganizationID?
     var subject: UInt64 { gift.rawValue }
     var revision: UInt64 { giftRevision << 3 | content.rawValue }
     var unknownFields = UnknownFields()
@@ -48,6 +53,7 @@ struct RecurringGiftNotification: Job {
         content = try reader.choice(3)
         time = try reader.instant(4)
         giftRevision = try reader.number(5)
+        organization = try reader.id(ifPresent: 6)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -56,6 +62,7 @@ struct RecurringGiftNotification: Job {
         writer.choice(3, content)
         writer.instant(4, time)
         writer.number(5, giftRevision)
+        writer.id(6, organization)
     }
 
     private var notice: Notice {
@@ -66,6 +73,7 @@ struct RecurringGiftNotification: Job {
         case .upcoming: Notices.recurringGiftUpcoming
         case .cardUnusable: Notices.recurringGiftNeedsCard
         case .disputed: Notices.recurringGiftDisputed
+        case .endedByOrganization: Notices.recurringGiftEnded
         }
     }
 
@@ -79,15 +87,18 @@ struct RecurringGiftNotification: Job {
             if job.content == .upcoming, !isDue { return { _ in } }
             let gift = recurring.gift
             let events = try await run.snapshot.requiredEvents(gift.allocations.map(\.event))
-            let causes = zip(gift.allocations, events).map { allocation, event in
+            var names = zip(gift.allocations, events).map { allocation, event in
                 NoticeArgument("causes", .share(of: event.details.name, Money(allocation.amount, gift.currency)))
+            }
+            if let id = job.organization {
+                names = [NoticeArgument("sender", .text(try await run.snapshot.displayName(of: id) ?? ""))]
             }
             let message = Notifier.Message(
                 user: job.donor,
                 notice: job.notice,
                 subject: NoticeSubject("recurring-gift", job.gift.rawValue),
                 facts: [NoticeArgument("amount", .money(gift.total)), NoticeArgument("time", .instant(job.time))]
-                    + causes,
+                    + names,
                 cause: .recipient
             )
             return try await notifier.notify(message, run)

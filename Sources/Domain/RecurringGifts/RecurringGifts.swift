@@ -239,14 +239,19 @@ public struct RecurringGifts: Sendable {
                 throw DomainError.notFound
             }
             var gift = old
-            guard try gift.take(.end) else { return }
-            if old.status == .active { gift.invalidateTimer() }
-            if old.status == .processing { try await closeCheckout(of: gift, in: txn) }
-            // A payment in progress still needs the card, which is then deleted once the payment is decided.
-            if let card = gift.card, gift.undecided == nil {
-                try txn.schedule(CardDeletion(card, of: id), at: Home(namedBy: id), due: services.now)
-            }
-            try await txn.save(gift, replacing: old)
+            try await end(&gift, in: txn)
+            if gift != old { try await txn.save(gift, replacing: old) }
+        }
+    }
+
+    func end(_ gift: inout RecurringGift, in txn: Transaction) async throws {
+        let status = gift.status
+        guard try gift.take(.end) else { return }
+        if status == .active { gift.invalidateTimer() }
+        if status == .processing { try await closeCheckout(of: gift, in: txn) }
+        // A payment in progress still needs the card, which is then deleted once the payment is decided.
+        if let card = gift.card, gift.undecided == nil {
+            try txn.schedule(CardDeletion(card, of: gift.id), at: Home(namedBy: gift.id), due: services.now)
         }
     }
 

@@ -29,6 +29,7 @@ package enum RecurringGiftsCapability: NotificationProvider {
     package static let templates = [
         Notices.recurringGiftFailed, Notices.recurringGiftPaused, Notices.recurringGiftStopped,
         Notices.recurringGiftUpcoming, Notices.recurringGiftNeedsCard, Notices.recurringGiftDisputed,
+        Notices.recurringGiftEnded,
     ]
 }
 

@@ -34,14 +34,15 @@ package enum ReportSource: Hashable, Sendable {
     /// Looks up the query's text.
     ///
     /// - Throws: `invalid` if the organization has no such definition.
-    func resolve(for organization: OrganizationID, in view: some RecordView) async throws -> ReportContent {
+    func resolve(for organization: OrganizationID, in txn: Transaction) async throws -> ReportContent {
         switch self {
         case .builtIn(let report):
-            return ReportContent(title: report.title, query: report.query, reference: reference)
+            let query = txn.level >= .extendedReports ? report.query : report.level3Query
+            return ReportContent(title: report.title, query: query, reference: reference)
         case .query(let text):
             return ReportContent(title: ReportContent.untitled, query: text, reference: nil)
         case .definition(let id):
-            guard let found = try await view.record(ReportDefinition.self, at: ReportKeys.definition(id))?.record,
+            guard let found = try await txn.record(ReportDefinition.self, at: ReportKeys.definition(id))?.record,
                 found.organization == organization
             else { throw DomainError.unknownReport }
             return ReportContent(title: found.name, query: found.query, reference: reference, version: found.version)

@@ -14,11 +14,13 @@ extension RouteAccess.Part {
             "POST /v1/events/:event/pledges": .users(foreign: 403), "GET /v1/events/:event/pledges": .optionalToken,
             "GET /v1/events/:event/pledges/:pledge": .optionalToken,
             "DELETE /v1/events/:event/pledges/:pledge": .users(foreign: 403),
+            "PUT /v1/events/:event/pledges/:pledge/marked-paid": .users(foreign: 403),
             "GET /v1/events/:event/supporters": .users(foreign: 200),
             "PUT /v1/reservations/:reservation/gift": .users(foreign: 404),
             "DELETE /v1/reservations/:reservation/gift": .users(foreign: 404),
         ],
         bodies: [
+            "PUT /v1/events/:event/pledges/:pledge/marked-paid": #"{"amount": 1}"#,
             "POST /v1/events/:event/pledges": #"{"sponsor": "A", "limit": 1}"#,
             "PUT /v1/reservations/:reservation/gift": #"{"amount": 500}"#,
         ]
@@ -87,6 +89,39 @@ extension CheckoutScene {
             #expect(try await scene.matched() == 1_200)
             try await scene.refund(600, of: first)
             #expect(try await scene.matched() == 600)
+        }
+    }
+
+    @Test func aPaidPledgeIsNoLongerShownAsExtra() async throws {
+        try await CheckoutScene.run { scene in
+            let (older, newer) = (try await scene.pledge(3_000), try await scene.pledge(50_000))
+            try await scene.donate(10_000, key: "a")
+            let payment = try await scene.donate(7_000, #", "fulfillsPledge": true"#, key: "sponsor")
+            #expect(try await [scene.get(older)["due"].int, scene.get(newer)["due"].int] == [3_000, 0])
+
+            let browser = try await scene.organizerBrowser()
+            let page = try await browser.open("/organize/\(scene.event)/matching")
+            #expect(page.text.contains("$70 paid") && page.text.contains("link to pay $30"), "\(page.text)")
+            #expect(page.html.contains(#"name="paid" value="3000""#))
+            let marked = try await browser.send(
+                page.form(),
+                ["end": "", "mark": scene.get(older)["id"].string ?? "", "paid": "3000"]
+            )
+            #expect(marked.text.contains("$30 paid") && !marked.text.contains("link to pay"), "\(marked.text)")
+            let cause = try await browser.open("/causes/\(scene.event)").text
+            #expect(cause.contains("$170") && !cause.contains("matched by sponsors"), "\(cause)")
+
+            try await scene.refund(500, of: payment)
+            #expect(try await scene.get(newer)["due"].int == 500)
+            #expect(try await scene.matched() == 10_000)
+            for (amount, status) in [(3_001, 422), (0, 200)] {
+                let body = #"{"amount": \#(amount)}"#
+                #expect(
+                    try await scene.client.send(.put, older + "/marked-paid", as: scene.organizer, body: body).status
+                        == status
+                )
+            }
+            #expect(try await scene.get(older)["due"].int == 3_000)
         }
     }
 

@@ -161,6 +161,20 @@ import Testing
         }
     }
 
+    @Test func aRemovedQuestionKeepsItsAnswersInTheExport() async throws {
+        try await Self.run { evening in
+            let (uri, ticket) = ("/v1/events/\(evening.event)", try await evening.ticket().0)
+            _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [{"label": "Meal"}]}"#)
+            let answers = #"{"answers": [{"questionId": 1, "answer": "Fish"}]}"#
+            #expect(try await evening.send(.put, "/v1/tickets/\(ticket)/attendee", answers).status < 300)
+            for (questions, title) in [("", "Meal (removed)"), (#"{"label": "meal"}"#, "meal")] {
+                _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [\#(questions)]}"#)
+                let rows = try await evening.world.get(uri + "/guests/export").text.split(separator: "\r\n")
+                #expect(rows.first?.hasSuffix("Reservation,\(title)") == true && rows.last?.hasSuffix(",Fish") == true)
+            }
+        }
+    }
+
     @Test func aShortCodeAdmitsOnceUntilThatIsUndone() async throws {
         try await Self.run { evening in
             let (id, code) = try await evening.ticket()

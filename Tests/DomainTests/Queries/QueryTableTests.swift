@@ -38,16 +38,19 @@ import Testing
             }
             let totals = try await world.node.registry[Causes.self].totals(of: event)
             let balance = try await world.node.refunds.balance(of: event, for: world.owner, isPrivileged: false)
-            #expect(sum("amount", rows(.donations)) - sum("returned", rows(.donations)) == totals.raised.amount)
-            #expect(rows(.donations).count == totals.count)
+            #expect(sum("amount", rows(.donations)) - sum("returned", rows(.donations)) == totals.combined.amount)
+            #expect(rows(.donations).count == totals.count + totals.offlineCount)
+            let days = try await world.node.registry[Analytics.self].activity(of: event, for: world.owner).days
+            #expect(days.reduce(0) { $0 + $1.combined.amount } == totals.combined.amount)
             #expect(sum("amount", rows(.refunds)) == balance.gifts.refunded + balance.sales.refunded)
             let accounts: [(String, DefaultReport, Refunds.Funds, LedgerAccount)] = [
                 ("gifts", .donations, balance.gifts, .cause(event)),
                 ("sales", .sales, balance.sales, .eventSales(event)),
             ]
             for (name, report, funds, account) in accounts {
-                #expect(sum("amount", rows(report)) == funds.received)
-                #expect(sum("returned", rows(report)) == funds.refunded + funds.disputed)
+                let online = rows(report).filter { $0["source"] != .text("cheque") }
+                #expect(sum("amount", online) == funds.received)
+                #expect(sum("returned", online) == funds.refunded + funds.disputed)
                 var held: Int64 = 0
                 for home in try await snapshot.homes(of: event).all where name == "gifts" || home == Home(of: event) {
                     let holds = try await snapshot.allRecords(

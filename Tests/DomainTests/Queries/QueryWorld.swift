@@ -277,6 +277,27 @@ struct QueryWorld: Sendable {
         try await meet("Board", at: nil, [.accepted, .maybe])
         try await meet("Rehearsal", at: gala, [.rejected])
         try await hire(for: gala)
+        for (index, name) in ["ada", nil, "Cy"].enumerated() {
+            let day = try #require(CalendarDate("2027-03-\(31 - index)"))
+            var entry = OfflineGiftEntry(
+                amount: 900,
+                date: day,
+                method: .cheque,
+                donor: name.map { ContactDetails(name: $0) }
+            )
+            entry.reference = name.map { "Cheque of \($0)" }
+            if index == 2 {
+                entry.refunds = [
+                    OfflineRefund(date: day.adding(days: 3), amount: 40, recordedAt: node.registry.services.now)
+                ]
+            }
+            let draft = OfflineGifts.Draft(event: well, entry: entry, contact: nil, sendsReceipt: false)
+            try await send(as: owner) { key, respond in
+                try await node.registry[OfflineGifts.self].record(draft, for: .personal(owner), by: owner, once: key) {
+                    respond($0.id.rawValue)
+                }
+            }
+        }
         return [well, tokyo, gala, empty]
     }
 

@@ -64,7 +64,7 @@ def test_reports_are_downloaded_written_and_scheduled(scene):
         visitor.press("Preview")
         visitor.sees("Line 2, column 3")
         assert page.locator("main mark").inner_text() == "amuont", "the wrong word is not marked"
-        page.locator("summary", has_text="gifts").click()
+        page.locator("summary", has_text="all_gifts").click()
         scene.inspect(visitor, "a query with a mistake")
         query.fill("select at, donor, message, currency,\n  amount from gifts")
         visitor.press("Preview")

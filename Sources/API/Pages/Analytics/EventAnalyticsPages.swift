@@ -130,8 +130,8 @@ struct ActivityView: Sendable {
             func sum(_ value: (EventActivity.Day) -> Int64) -> Int64 { days.map(value).reduce(0, &+) }
             return Row(
                 day: title,
-                gifts: count(sum(\.gifts)),
-                raised: MoneyText.short(Money(sum(\.raised.amount), currency)),
+                gifts: count(sum(\.combinedGifts)),
+                raised: MoneyText.short(Money(sum(\.combined.amount), currency)),
                 tickets: count(sum(\.tickets)),
                 sales: MoneyText.short(Money(sum(\.sales.amount), currency))
             )
@@ -141,8 +141,8 @@ struct ActivityView: Sendable {
         used = count(activity.used)
         sellsTickets = hasSales || activity.sold > 0
         var charts: [DayChart] = []
-        if !sellsTickets || activity.days.contains(where: { $0.gifts > 0 }) {
-            charts.append(DayChart("Raised a day", window, money: \.raised, currency))
+        if !sellsTickets || activity.days.contains(where: { $0.combinedGifts > 0 }) {
+            charts.append(DayChart("Raised a day", window, money: \.combined, currency))
         }
         if sellsTickets { charts.append(DayChart("Tickets a day", window, value: \.tickets, text: count)) }
         self.charts = charts

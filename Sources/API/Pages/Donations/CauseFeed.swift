@@ -47,7 +47,7 @@ struct CauseFeed: Sendable {
             count: count(totals),
             cord: PageTemplates.render("cord", progress),
             matching: PageTemplates.render("matching", MatchingView(totals, isOpen: event.acceptsDonations)),
-            gifts: try await gifts(of: key.event, platform)
+            gifts: try await gifts(of: event, platform)
         )
     }
 
@@ -56,30 +56,44 @@ struct CauseFeed: Sendable {
     }
 
     /// Renders the latest gifts for signed-in users and the screen. Names only the donors who asked for it.
-    func gifts(of event: EventID) async throws -> String { try await Self.gifts(of: event, platform) }
+    func gifts(of event: Event) async throws -> String { try await Self.gifts(of: event, platform) }
 
     private struct GiftRows {
         struct Row {
             let donor: String?
             let amount: String
-            let at: Moment
+            /// An offline gift has only a day.
+            let at: Moment?
+            let day: String
         }
 
         let gifts: [Row]
     }
 
-    private static func gifts(of event: EventID, _ platform: Platform) async throws -> String {
-        let gifts = try await platform.causes.latestGifts(of: event, limit: giftsShown)
-        let names = try await platform.causes.publicNames(of: gifts.map(\.0))
-        let rows = gifts.map { posting, kept in
+    private static func gifts(of event: Event, _ platform: Platform) async throws -> String {
+        let (gifts, now) = (try await latestGifts(platform.gifts(to: event, .publicName)), platform.services.now)
+        let rows = gifts.prefix(giftsShown).map { gift in
             GiftRows.Row(
-                donor: names[posting.transfer],
-                amount: MoneyText.short(kept),
-                at: Moment(posting.at.instant, now: platform.services.now)
+                donor: gift.publicName,
+                amount: MoneyText.short(gift.net),
+                at: gift.source == .online ? Moment(gift.createdAt, now: now) : nil,
+                day: TimeText.Parts(date: gift.date, hour: 0, minute: 0).day(now: TimeText.parts(now))
             )
         }
-        let thanks = try await DonorThanks.row(of: event, platform)
-        return thanks + PageTemplates.render("gift-rows", GiftRows(gifts: rows))
+        return DonorThanks.row(of: gifts) + PageTemplates.render("gift-rows", GiftRows(gifts: rows))
+    }
+
+    /// Returns the latest gifts of which the cause still has something.
+    private static func latestGifts(_ reader: GiftReader) async throws -> [ReceivedGift] {
+        var (found, after): ([ReceivedGift], [UInt8]?) = ([], nil)
+        // Few gifts are refunded, so the second, larger read is rare.
+        for size in [DonorThanks.giftsRead, PageRequest.usualLimit] {
+            let page = try await reader.page(ReceivedGiftFilter(), PageRequest(limit: size, after: after))
+            found += page.items.filter { $0.net.amount > 0 }
+            after = page.next
+            if after == nil || found.count >= giftsShown { break }
+        }
+        return Array(found.prefix(DonorThanks.giftsRead))
     }
 
     /// Returns a feed that sends the current state and then all later changes.

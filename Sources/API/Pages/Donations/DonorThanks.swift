@@ -1,19 +1,15 @@
-internal import APIRoutes
 internal import Domain
-internal import KVStore
 
 /// The row above a cause's latest gifts that names recent donors who asked for it. They agreed to show their name, not
 /// their amount, so the names are not next to the gifts.
 struct DonorThanks: Sendable {
-    private static let giftsRead = 12
+    static let giftsRead = 12
 
     let names: String
 
     /// Returns the row's HTML, or nothing if there is nobody to name.
-    static func row(of event: EventID, _ platform: Platform) async throws -> String {
-        let gifts = try await platform.causes.history(of: event, PageRequest(limit: giftsRead)).page.items
-        let known = try await platform.causes.publicNames(of: gifts)
-        let names = Set(known.values).sorted()
+    static func row(of gifts: [ReceivedGift]) -> String {
+        let names = Set(gifts.compactMap(\.publicName)).sorted()
         if names.isEmpty { return "" }
         // Isolated, so that a name written from right to left does not reorder the others.
         let text = names.map { "\u{2068}" + $0 + "\u{2069}" }.joined(separator: ", ")

@@ -25,6 +25,8 @@ struct GiftPages: OrganizerPageGroup {
         let amount: String
         let note: String?
         let canRefund: Bool
+        /// The page of an offline gift.
+        let details: String?
         let message: String?
         /// The donor's options.
         let notes: [String]
@@ -41,30 +43,24 @@ struct GiftPages: OrganizerPageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let (viewer, page) = try await platform.causes.history(
-            of: event.id,
-            for: call.user(),
+        let page = try await platform.gifts(to: event, .donor).page(
+            ReceivedGiftFilter(),
             call.page(limit: Self.pageSize)
         )
-        let names = try await lookup.names(page.items.compactMap { $0.donor(for: viewer).map(NamedUser.acting) })
-        let guests = try await platform.services.database.snapshot().guestNames(of: page.items, for: viewer)
         let clock = EventTimeFormatter(event, platform.services.now)
-        let erased = try await platform.services.database.snapshot().erased(among: Array(names.keys))
-        let donations = try await platform.causes.donations(of: page.items)
-        let returns = try await platform.causes.returns(of: page.items, to: event.id)
+        let erased = try await platform.services.database.snapshot().erased(among: page.items.compactMap(\.payer))
         let rows = page.items.map { gift in
-            let kept = KeptAmount(gift.entry.money, returns[gift.transfer])
-            let donation = donations[gift.transfer]
-            return Row(
-                id: gift.transfer.description,
-                who: gift.donor(for: viewer).flatMap { guests[gift.transfer] ?? names[$0] } ?? "Anonymous",
-                when: clock.text(gift.at.instant),
-                amount: MoneyText.exact(kept.money),
-                note: kept.note,
-                canRefund: kept.money.amount > 0,
-                message: gift.message(for: viewer),
-                notes: donation.map(Self.notes) ?? [],
-                hasReceipt: gift.donor(for: viewer).map(erased.contains) ?? false
+            Row(
+                id: "\(gift.id)",
+                who: gift.donorText,
+                when: gift.timeText(clock),
+                amount: MoneyText.exact(gift.net),
+                note: gift.returnsText,
+                canRefund: gift.source == .online && gift.net.amount > 0,
+                details: gift.offline.map { "/organizations/\($0.organization)/offline-gifts/\($0.id)" },
+                message: gift.message,
+                notes: Self.notes(gift),
+                hasReceipt: gift.payer.map(erased.contains) ?? false
             )
         }
         let view = All(
@@ -76,11 +72,11 @@ struct GiftPages: OrganizerPageGroup {
         return .page("event-gifts", view, title: "Gifts to " + event.details.name)
     }
 
-    private static func notes(_ donation: Donation) -> [String] {
+    private static func notes(_ gift: ReceivedGift) -> [String] {
         let notes: [String?] = [
-            donation.options.tribute.map { "In honour of \($0)" },
-            donation.options.fulfillsPledge ? "Pays a matching pledge" : nil,
-            donation.options.coveredFee > 0 ? "Covers the card fee" : nil,
+            gift.tribute.map { "In honour of \($0)" },
+            gift.fulfillsPledge ? "Pays a matching pledge" : nil,
+            gift.coveredFee > 0 ? "Covers the card fee" : nil,
         ]
         return notes.compactMap(\.self)
     }
@@ -97,32 +93,31 @@ struct GiftPages: OrganizerPageGroup {
     }
 
     /// Returns the gift named in the path. Throws 404 if it was not made to `event`.
-    private func gift(_ call: PageCall, to event: EventID) async throws -> Stored<Transfer> {
-        let found = try await platform.causes.transaction(call.id("transaction"), for: call.user(), isPrivileged: false)
-        guard found.transfer.record.credit == .cause(event) else { throw Problem.notFound() }
-        return found.transfer
+    private func gift(_ call: PageCall, to event: Event) async throws -> ReceivedGift {
+        let id: TransferID = try call.id("transaction")
+        guard let found = try await platform.gifts(to: event, []).gift(id.rawValue), found.source == .online else {
+            throw Problem.notFound()
+        }
+        return found
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let found = try await gift(call, to: event.id)
-        let transfer = found.record
-        let clock = EventTimeFormatter(event, platform.services.now)
-        let kept = KeptAmount(transfer.money, try await platform.causes.returns(of: transfer))
+        let gift = try await gift(call, to: event)
         let view = One(
             name: event.details.name,
             event: event.id.description,
-            amount: MoneyText.exact(kept.money),
-            note: kept.note,
+            amount: MoneyText.exact(gift.net),
+            note: gift.returnsText,
             sign: MoneyText.sign(event.currency),
-            when: clock.text(transfer.begun ?? found.version.instant)
+            when: gift.timeText(EventTimeFormatter(event, platform.services.now))
         )
         return .page("event-gift", view, title: "Refund a gift")
     }
 
     @Sendable private func refund(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let transfer = try await gift(call, to: event.id).record
+        let transfer = TransferID(try await gift(call, to: event).id)
         let (amount, reason) = try call.read { form in
             (
                 form.amount("amount", "How much", in: event.currency),
@@ -130,11 +125,11 @@ struct GiftPages: OrganizerPageGroup {
             )
         }
         let body = JSONInput.array([amount.map { .integer($0) } ?? .null, reason.map { .string($0) } ?? .null])
-        let key = try call.key(for: .refundTransaction.with(transfer.id), choosing: body)
+        let key = try call.key(for: .refundTransaction.with(transfer), choosing: body)
         do {
             _ = try await call.runIdempotent {
                 try await platform.refunds.refund(
-                    transfer.id,
+                    transfer,
                     amount: amount,
                     reason: reason,
                     by: call.user(),

@@ -18,6 +18,11 @@ struct MatchingPages: OrganizerPageGroup {
         let limit: String
         let state: String
         let canEnd: Bool
+        let paid: String?
+        let due: String?
+        /// The value of ``MatchingPledge/markedPaid`` at which nothing is due.
+        let settlement: Int64
+        let isMarked: Bool
         /// The donation form, filled in for the sponsor; nil while there is nothing to pay.
         let payment: String?
     }
@@ -34,7 +39,8 @@ struct MatchingPages: OrganizerPageGroup {
         let event = try await lookup.event(call).record
         let rows = try await platform.pledges.pledges(of: event.id).reversed().map { pledge in
             let matched = Money(pledge.matched, event.currency)
-            let form = "/causes/\(event.id)?amount=\(MoneyText.plain(matched))&pledge=on#give"
+            let due = Money(pledge.due, event.currency)
+            let form = "/causes/\(event.id)?amount=\(MoneyText.plain(due))&pledge=on#give"
             return Row(
                 id: "\(pledge.id)",
                 sponsor: pledge.sponsor,
@@ -42,7 +48,11 @@ struct MatchingPages: OrganizerPageGroup {
                 limit: MoneyText.short(pledge.limit),
                 state: pledge.ended != nil ? "Ended" : pledge.remaining == 0 ? "Used up" : "Matching",
                 canEnd: pledge.ended == nil,
-                payment: pledge.matched > 0 && event.acceptsDonations ? call.site(or: platform.site) + form : nil
+                paid: pledge.paid > 0 ? MoneyText.short(Money(pledge.paid, event.currency)) : nil,
+                due: pledge.due > 0 ? MoneyText.short(due) : nil,
+                settlement: pledge.markedPaid + pledge.due,
+                isMarked: pledge.markedPaid > 0,
+                payment: pledge.due > 0 && event.acceptsDonations ? call.site(or: platform.site) + form : nil
             )
         }
         let view = View(
@@ -60,6 +70,12 @@ struct MatchingPages: OrganizerPageGroup {
         do {
             if let id = call.form.text("end").flatMap({ PledgeID($0) }) {
                 try await call.repeating { try await platform.pledges.end(id, of: event.id, by: call.user()) }
+            } else if let id = call.form.text("mark").flatMap({ PledgeID($0) }),
+                let amount = call.form.text("paid").flatMap({ Int64($0) })
+            {
+                try await call.repeating {
+                    _ = try await platform.pledges.markPaid(amount, on: id, of: event.id, by: call.user())
+                }
             } else {
                 try await add(call, to: event)
             }

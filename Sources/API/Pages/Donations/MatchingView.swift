@@ -2,7 +2,7 @@ internal import Domain
 
 /// What sponsors have matched and still match, for the template `matching`.
 struct MatchingView: Sendable {
-    /// Nil if nothing was matched.
+    /// What sponsors still have to pay, or nil. Their payments are part of the total.
     let matched: String?
     let offer: Offer?
 
@@ -14,7 +14,8 @@ struct MatchingView: Sendable {
     /// - Parameter isOpen: Whether the cause takes gifts. If not, no pledge is offered.
     init(_ totals: Causes.Totals, isOpen: Bool = true) {
         let currency = totals.raised.currency
-        matched = totals.matched > 0 ? MoneyText.short(Money(totals.matched, currency)) : nil
+        let due = totals.pledges.reduce(0) { $0 + $1.due }
+        matched = due > 0 ? MoneyText.short(Money(due, currency)) : nil
         let available = isOpen ? totals.pledges.filter(\.isAvailable) : []
         let remaining = MoneyText.short(Money(available.reduce(0) { $0 + $1.remaining }, currency))
         let sponsors = available.map(\.sponsor).joined(separator: ", ")

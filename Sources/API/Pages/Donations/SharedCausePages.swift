@@ -131,7 +131,7 @@ struct SharedCausePages: PageGroup {
 
     @Sendable private func showScreen(_ call: PageCall) async throws -> PageReply {
         let event = try await event(call)
-        async let gifts = feed.gifts(of: event.id)
+        async let gifts = feed.gifts(of: event)
         let totals = try await platform.causes.totals(of: event.id)
         // The guests in the room have their tickets already.
         let path = event.details.slug.map { "/c/\($0)" + (event.details.starts == nil ? "" : "/give") }

@@ -39,23 +39,21 @@ struct Dashboard: Sendable {
 
     private func latest(sales: [VisibleReservation]) async throws -> DashboardView.Latest {
         let clock = EventTimeFormatter(event, platform.services.now)
-        let gifts = try await platform.causes.history(of: event.id, for: user, PageRequest(limit: Self.latestCount))
-        let donors = gifts.page.items.compactMap { $0.donor(for: gifts.viewer) }
-        let names = try await lookup.names(donors.map(NamedUser.acting) + sales.map(\.reservation.namedHolder))
-        let giftReturns = try await platform.causes.returns(of: gifts.page.items, to: event.id)
+        let reader = try await platform.gifts(to: event, .donor)
+        let gifts = try await ListCursor(pageSize: Self.latestCount) { try await reader.page(ReceivedGiftFilter(), $0) }
+            .collect(limit: Self.latestCount) { !$0.isVoid }
+        let names = try await lookup.names(sales.map(\.reservation.namedHolder))
         let snapshot = try await platform.services.database.snapshot()
-        let guests = try await snapshot.guestNames(of: gifts.page.items, for: gifts.viewer)
         let saleReturns = try await snapshot.returns(of: sales.map(\.reservation), at: event.id)
-        var rows: [(at: Instant, row: DashboardView.Latest.Row)] = gifts.page.items.map { gift in
-            let donor = gift.donor(for: gifts.viewer).flatMap { guests[gift.transfer] ?? names[$0] }
-            let kept = KeptAmount(gift.entry.money, giftReturns[gift.transfer])
+        var rows: [(at: Instant, row: DashboardView.Latest.Row)] = gifts.items.map { gift in
             let row = DashboardView.Latest.Row(
-                who: donor ?? "Anonymous",
-                what: "\(clock.text(gift.at.instant)), gift",
-                note: kept.note,
-                amount: MoneyText.short(kept.money)
+                who: gift.donorText,
+                what: "\(gift.timeText(clock)), gift",
+                note: gift.returnsText,
+                amount: MoneyText.short(gift.net)
             )
-            return (gift.at.instant, row)
+            // A gift that was recorded later belongs to its own day.
+            return (min(gift.createdAt, reader.zone.startOfDay(gift.date.adding(days: 1))), row)
         }
         rows += sales.map { sale in
             let reservation = sale.reservation
@@ -85,12 +83,12 @@ struct Dashboard: Sendable {
         let parts = try await parts()
         let activity = try await analytics.activity(of: event.id, for: user)
         let chart = DayChart(
-            parts.figures.offline == nil ? "Gifts a day" : "Online gifts a day",
+            "Gifts a day",
             DayWindow(activity, length: Self.chartDays),
-            money: \.raised,
+            money: \.combined,
             event.currency
         )
-        let hasGifts = activity.days.contains { $0.gifts > 0 }
+        let hasGifts = activity.days.contains { $0.combinedGifts > 0 }
         return DashboardView(
             name: event.details.name,
             nav: OrganizerNav(event.id, at: .overview),

@@ -18,7 +18,7 @@ struct DashboardView: Sendable {
 
     struct Figures: Hashable, Sendable {
         let raised: String
-        /// The part of ``raised`` that was given offline, which the chart leaves out; nil if there is none.
+        /// The part of ``raised`` that was given offline; nil if there is none.
         let offline: String?
         let goal: String?
         /// The percentage of the goal reached, at most 100; nil if there is no goal.

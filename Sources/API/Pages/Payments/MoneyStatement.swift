@@ -52,21 +52,3 @@ struct KeptAmount: Sendable {
         note = returned.total > 0 ? texts.joined(separator: ", ") : nil
     }
 }
-
-extension Causes {
-    /// Returns the latest gifts of which a cause still has something, with that amount.
-    func latestGifts(of event: EventID, limit: Int) async throws -> [(gift: Posting, kept: Money)] {
-        var found: [(gift: Posting, kept: Money)] = []
-        var after: [UInt8]?
-        // Few gifts are refunded, so the second, larger read is rare.
-        for size in [limit, PageRequest.usualLimit] {
-            let page = try await history(of: event, PageRequest(limit: size, after: after)).page
-            let returned = try await returns(of: page.items, to: event)
-            let gifts = page.items.map { (gift: $0, kept: KeptAmount($0.entry.money, returned[$0.transfer]).money) }
-            found += gifts.filter { $0.kept.amount > 0 }
-            after = page.next
-            if after == nil || found.count >= limit { break }
-        }
-        return Array(found.prefix(limit))
-    }
-}

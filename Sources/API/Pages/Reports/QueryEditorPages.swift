@@ -10,7 +10,7 @@ struct QueryEditorPages: PageGroup {
     private static let previewRows = 20
     private static let example = """
         select month(at) as month, currency, count(*) as gifts, sum(amount) as given
-        from gifts
+        from all_gifts
         where at >= :from and at < :to
         group by month(at), currency
         order by month

@@ -19,7 +19,10 @@ enum AnalyticsSchemas {
         [
             .id("id") { $0.id },
             .text("name") { $0.name },
-            .member("raised", .money) { $0.raised },
+            .member("raised", .money, "Online gifts.") { $0.raised },
+            .member("offline", .money, "Gifts received outside the platform.") { $0.offline },
+            .member("total", .money, "`raised` plus `offline`: the amount that the pages show.") { $0.combined },
+            .integer("totalGifts", "The number of online and offline gifts.") { $0.combinedGifts },
             .integer("gifts", "The number of donations.") { $0.gifts },
             .integer("sold", aboutSold) { $0.sold },
             .integer("used", "Tickets that were checked in.") { $0.used },
@@ -44,7 +47,10 @@ enum AnalyticsSchemas {
         [
             .member("day", .date) { $0.date },
             .integer("gifts") { $0.gifts },
-            .member("raised", .money) { $0.raised },
+            .member("raised", .money, "Online gifts.") { $0.raised },
+            .member("offline", .money, "Gifts received outside the platform.") { $0.offline },
+            .member("total", .money, "`raised` plus `offline`: the amount that the pages show.") { $0.combined },
+            .integer("totalGifts", "The number of online and offline gifts.") { $0.combinedGifts },
             .integer("tickets", "Tickets of that day that still take a place.") { $0.tickets },
             .member("sales", .money) { $0.sales },
         ]

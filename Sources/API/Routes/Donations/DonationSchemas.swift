@@ -52,6 +52,7 @@ package enum DonationSchemas {
             .flag("allowContact") { $0.allowsContact },
             .integer("coveredFee", "The part of the amount that covers the card fee.") { $0.coveredFee },
             .flag("fulfillsPledge") { $0.fulfillsPledge },
+            .member("taxReceipt", TaxDetails.schema, .orAbsent) { $0.taxDetails },
         ]
     )
 
@@ -162,6 +163,8 @@ package enum DonationSchemas {
             },
             .member("at", .timestamp, "The snapshot timestamp, for use in `?at=`.") { $0.at },
             .member("offline", .money, "Gifts received outside the platform. Not part of `raised`.") { $0.offline },
+            .member("total", .money, "`raised` plus `offline`: the amount that the pages show.") { $0.combined },
+            .integer("totalGifts", "The number of online and offline gifts.") { $0.count + $0.offlineCount },
         ]
     )
 
@@ -212,6 +215,11 @@ package struct GiftRequest: Sendable {
             .rareFlag,
             or: false,
             "True if a sponsor pays a matching pledge. The donation is not matched."
+        )
+        request.options.taxDetails = body.alternative(
+            "taxReceipt",
+            .object(TaxDetails.read),
+            "The donor's name and home address, for a tax receipt. The donation cannot be anonymous."
         )
         request.coversFee = body.optional("coverFee", .rareFlag, or: false, "True to add the card fee to the shares.")
         body.check(

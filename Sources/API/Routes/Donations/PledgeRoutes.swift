@@ -79,6 +79,16 @@ struct PledgeRoutes: RouteGroup {
                 try await pledges.end(call.id("pledge"), of: call.id("event"), by: call.user())
             },
             Route(
+                .put("/v1/events/{event}/pledges/{pledge}/marked-paid"),
+                "Sets what the sponsor has paid in another way, such as by cheque. For the event's organizers.",
+                details: "It records no gift. Donations with `fulfillsPledge` are counted automatically.",
+                for: .users(foreign: 403),
+                body: PledgeSchemas.readMarkedPaid,
+                reply: .value(PledgeSchemas.pledge)
+            ) { call in
+                try await pledges.markPaid(call.body, on: call.id("pledge"), of: call.id("event"), by: call.user())
+            },
+            Route(
                 .get("/v1/events/{event}/supporters"),
                 "Lists an event's donations with the donors' options, newest first.",
                 for: .users(foreign: 200),
@@ -88,7 +98,9 @@ struct PledgeRoutes: RouteGroup {
                 try await events.event(event, visibleTo: call.actor())
                 let (viewer, page) = try await causes.history(of: event, for: call.user(), call.page)
                 let donations = try await causes.donations(of: page.items)
-                let names = try await causes.publicNames(of: page.items, donations)
+                let names = try await causes.services.database.snapshot().publicNames(
+                    of: page.items.compactMap { donations[$0.transfer] }
+                )
                 return page.map { posting in
                     let options = viewer == .organizer ? donations[posting.transfer]?.options : nil
                     return PledgeSchemas.Supporter(posting: posting, name: names[posting.transfer], options: options)
@@ -111,6 +123,10 @@ package enum PledgeSchemas {
         }
     }
 
+    @Sendable static func readMarkedPaid(_ body: inout Body) -> Int64 {
+        body.required("amount", IntegerRule(range: 0...Money.greatestAmount, unit: ""), "Minor units, up to the limit.")
+    }
+
     static let pledge = ResponseSchema<MatchingPledge>(
         "MatchingPledge",
         [
@@ -118,6 +134,8 @@ package enum PledgeSchemas {
             .integer("matched", "The part of the limit that donations have used.") { $0.matched },
             .currency("currency") { $0.limit.currency }, .time("createdAt") { $0.made },
             .time("endedAt", .orAbsent) { $0.ended },
+            .integer("paid", "What the sponsor has paid, including `markedPaid`.") { $0.paid },
+            .integer("markedPaid") { $0.markedPaid }, .integer("due", "Matched and not yet paid.") { $0.due },
         ]
     )
 

@@ -75,7 +75,7 @@ package struct QueryTextRule: Rule {
     package init() {}
 
     package var schema: Schema { .string(length: 1...QueryPlan.maxCharacters) }
-    package var example: JSONInput { .string("select currency, sum(amount) as given from gifts group by currency") }
+    package var example: JSONInput { .string("select currency, sum(amount) as given from all_gifts group by currency") }
 
     package func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> String? {
         // For any other type, this records the usual error.

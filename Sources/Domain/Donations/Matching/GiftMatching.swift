@@ -1,7 +1,7 @@
 internal import DomainCore
 internal import KVStore
 
-/// Matches a settled gift, or releases what a refund or a lost dispute has taken from it.
+/// Matches a settled gift or counts a sponsor's payment, or releases what a refund or a lost dispute has taken from it.
 ///
 /// The job runs in the event's home, so one worker updates a cause's pledges in batches and donations never contend for
 /// them. A pledge and the shares of its gifts change in one commit.
@@ -63,7 +63,10 @@ struct GiftMatching: Job {
         guard let leg = stored.record.legs.first(where: { $0.transfer == transfer }) else { return }
         let key = PledgeKeys.gift(transfer, to: event)
         if revision == 0 {
-            let shares = pledges.take(leg.matchable, at: stored.record.made ?? stored.version.instant)
+            let (isPayment, givenAt) = (
+                stored.record.options.fulfillsPledge, stored.record.made ?? stored.version.instant
+            )
+            let shares = isPayment ? pledges.pay(leg.matchable) : pledges.take(leg.matchable, at: givenAt)
             guard !shares.isEmpty else { return }
             // Another node may have run the job of a newer refund, and found nothing to release.
             txn.check(donationKey.bytes, .hasVersion(stored.version))

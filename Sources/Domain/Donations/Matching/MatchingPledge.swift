@@ -16,12 +16,21 @@ package struct MatchingPledge: Record, Hashable {
     package let limit: Money
     /// The minor units that gifts have used, from 0 to the limit.
     package internal(set) var matched: Int64 = 0
+    /// What the sponsor's donations have paid, up to the limit. Belongs to feature level 4, as does ``markedPaid``.
+    var paidOnline: Int64 = 0
+    /// What the organizers have marked as paid in another way.
+    package internal(set) var markedPaid: Int64 = 0
     package let made: Instant
     /// The time at which the organizers ended it.
     package internal(set) var ended: Instant?
     package var unknownFields = UnknownFields()
 
     package var remaining: Int64 { limit.amount - matched }
+
+    package var paid: Int64 { min(limit.amount, paidOnline + markedPaid) }
+
+    /// What the sponsor has matched and not paid yet.
+    package var due: Int64 { max(0, matched - paid) }
 
     /// Whether a gift that is made now is matched, at least in part.
     package var isAvailable: Bool { ended == nil && remaining > 0 }
@@ -44,6 +53,8 @@ package struct MatchingPledge: Record, Hashable {
         matched = try reader.signed(5)
         made = try reader.instant(6)
         ended = try reader.instant(ifPresent: 7)
+        paidOnline = try reader.signed(ifPresent: 8) ?? 0
+        markedPaid = try reader.signed(ifPresent: 9) ?? 0
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -54,6 +65,8 @@ package struct MatchingPledge: Record, Hashable {
         writer.signed(5, matched)
         writer.instant(6, made)
         writer.instant(7, ended)
+        writer.signed(8, paidOnline == 0 ? nil : paidOnline)
+        writer.signed(9, markedPaid == 0 ? nil : markedPaid)
     }
 }
 
@@ -79,13 +92,32 @@ struct CausePledges: Record, Hashable {
         return shares
     }
 
+    /// Divides a sponsor's payment, which names no pledge. It goes to the pledge with exactly that amount due, or else to
+    /// the amounts due, oldest first. The rest pays open pledges in advance.
+    mutating func pay(_ amount: Int64) -> [MatchedGift.Share] {
+        let claims: [(MatchingPledge) -> Int64] = [
+            { $0.due == amount ? amount : 0 }, { $0.due }, { $0.ended == nil ? $0.limit.amount - $0.paid : 0 },
+        ]
+        var (shares, left) = ([MatchedGift.Share](), amount)
+        for claim in claims {
+            for index in all.indices {
+                let share = min(left, claim(all[index]))
+                guard share > 0 else { continue }
+                all[index].paidOnline += share
+                left -= share
+                shares.append(MatchedGift.Share(all[index].id, share))
+            }
+        }
+        return shares
+    }
+
     /// Gives back what a gift has used beyond `amount`, newest pledge first.
     mutating func release(_ gift: inout MatchedGift, downTo amount: Int64) {
         var excess = gift.amount - amount
         for position in gift.shares.indices.reversed() where excess > 0 {
             guard let index = all.firstIndex(where: { $0.id == gift.shares[position].pledge }) else { continue }
             let released = min(excess, gift.shares[position].amount)
-            all[index].matched -= released
+            if gift.isPayment { all[index].paidOnline -= released } else { all[index].matched -= released }
             gift.shares[position].amount -= released
             excess -= released
         }
@@ -97,13 +129,14 @@ struct CausePledges: Record, Hashable {
     func write(to writer: inout RecordWriter) { writer.records(1, all) }
 }
 
-/// What one gift has used of a cause's pledges.
+/// What one gift has used of a cause's pledges, or what a sponsor's gift has paid of them.
 struct MatchedGift: Record, Hashable {
     let donation: DonationID
     let donor: UserID
     /// The donation's revision that the shares reflect.
     var revision: UInt64
     var shares: [Share]
+    let isPayment: Bool
     var unknownFields = UnknownFields()
 
     struct Share: Record, Hashable {
@@ -134,6 +167,7 @@ struct MatchedGift: Record, Hashable {
         donor = donation.donor
         revision = donation.revision
         self.shares = shares
+        isPayment = donation.options.fulfillsPledge
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -141,6 +175,7 @@ struct MatchedGift: Record, Hashable {
         donation = try reader.id(2)
         donor = try reader.id(3)
         revision = try reader.number(4)
+        isPayment = try reader.flag(ifPresent: 5) ?? false
     }
 
     func write(to writer: inout RecordWriter) {
@@ -148,6 +183,7 @@ struct MatchedGift: Record, Hashable {
         writer.id(2, donation)
         writer.id(3, donor)
         writer.number(4, revision)
+        writer.flag(5, isPayment ? true : nil)
     }
 }
 

@@ -81,6 +81,33 @@ package struct MatchingPledges: Sendable {
         }
     }
 
+    /// Sets what the sponsor has paid other than by a donation with `fulfillsPledge`. It records no gift. Idempotent.
+    ///
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    @discardableResult
+    package func markPaid(
+        _ amount: Int64,
+        on id: PledgeID,
+        of event: EventID,
+        by user: UserID
+    ) async throws -> MatchingPledge {
+        guard services.database.level >= .paidPledges else { throw DomainError.upgradeNotFinished }
+        return try await services.database.transact { txn in
+            let cause = try await organized(event, by: user, in: txn)
+            var pledges = try await stored(event, in: txn)
+            guard let index = pledges.all.firstIndex(where: { $0.id == id }) else { throw DomainError.notFound }
+            guard (0...pledges.all[index].limit.amount).contains(amount) else {
+                throw DomainError.invalid("/amount", "out-of-range", "must be from 0 to the pledge's limit")
+            }
+            guard pledges.all[index].markedPaid != amount else { return pledges.all[index] }
+            pledges.all[index].markedPaid = amount
+            txn.put(pledges, at: PledgeKeys.pledges(of: event))
+            let action = ActivityAction("pledge-marked-paid", "changed what is paid of a matching pledge")
+            try await record(action, pledges.all[index], cause, by: user, txn)
+            return pledges.all[index]
+        }.value
+    }
+
     /// Returns an event's pledges, oldest first. They are public.
     package func pledges(of event: EventID) async throws -> [MatchingPledge] {
         try await stored(event, in: services.database.snapshot()).all
@@ -90,7 +117,7 @@ package struct MatchingPledges: Sendable {
     package func matched(of donation: Donation) async throws -> Int64 {
         let keys = donation.legs.map { PledgeKeys.gift($0.transfer, to: $0.event) }
         let found: [Stored<MatchedGift>] = try await services.database.snapshot().existingRecords(at: keys)
-        return found.reduce(0) { $0 + $1.record.amount }
+        return found.reduce(0) { $0 + ($1.record.isPayment ? 0 : $1.record.amount) }
     }
 
     private func record(
@@ -126,4 +153,9 @@ package struct MatchingPledges: Sendable {
 extension RequestSubject.Kind {
     /// The id is that of the event.
     static let pledges = RequestSubject.Kind(152, isPreexisting: true)
+}
+
+extension FeatureLevel {
+    /// Pledges count what their sponsors have paid.
+    static let paidPledges: FeatureLevel = 4
 }

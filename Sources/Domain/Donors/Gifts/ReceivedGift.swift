@@ -1,12 +1,26 @@
+internal import DomainCalendar
 package import DomainCore
+package import DomainDonations
+internal import DomainLedger
+internal import DomainPayments
 package import DomainRecurringGifts
+internal import KVStore
 
-/// A row of an organization's list of gifts: one cause's share of a donation, or an offline gift.
+/// A gift as its organization sees it: one cause's share of a donation, or an offline gift. ``GiftReader`` makes them.
+///
+/// An anonymous donation has no number but ``id``, because the others lead to its donor.
 package struct ReceivedGift: Sendable {
     package enum Source: String, Hashable, Sendable, CaseIterable {
         case online, offline
 
         package var name: String { rawValue }
+    }
+
+    /// A box, because reports copy millions of gifts and the records are large.
+    private final class Origin: Sendable {
+        let record: DonorGift
+
+        init(_ record: DonorGift) { self.record = record }
     }
 
     package static let methods = ["card", "wallet"] + OfflineGift.Method.allCases.map(\.name)
@@ -16,6 +30,7 @@ package struct ReceivedGift: Sendable {
     package let source: Source
     package let event: EventID
     package let cause: String
+    /// The gross amount, including ``coveredFee``.
     package let money: Money
     /// In the organization's time zone.
     package let date: CalendarDate
@@ -24,41 +39,104 @@ package struct ReceivedGift: Sendable {
     /// One of ``methods``.
     package let method: String
     package let isAnonymous: Bool
+    /// The donor's message, or the note of an offline gift.
+    package let message: String?
+    /// Includes refunds in progress.
+    package let refunded: Int64
+    /// What the cause bears of chargebacks.
+    package internal(set) var chargedBack: Int64 = 0
+    /// What the platform bore of them below feature level 3.
+    var absorbed: Int64 = 0
+    /// Oldest first.
+    package internal(set) var returns: [GiftReturn] = []
+    /// Its share of the gateway's fee, whoever bears it; nil until the gateway has reported it.
+    package internal(set) var fee: Int64?
+    package internal(set) var gatewayID: String?
+    package internal(set) var receiptNumber: String?
     /// Nil for an anonymous gift and for a deleted contact.
     package internal(set) var donor: ListedDonor?
-    package internal(set) var refunded: Int64 = 0
-    package internal(set) var chargedBack: Int64 = 0
-    package internal(set) var isVoid = false
-    /// The donor's message, or the note of an offline gift.
-    package internal(set) var message: String?
-    package internal(set) var tribute: String?
-    package internal(set) var reference: String?
+    /// The name that the donor has agreed to show.
+    package internal(set) var publicName: String?
     /// Nil for a single gift, and for every anonymous one.
     package internal(set) var recurring: RecurringGift.Status?
+    private let origin: Origin?
 
-    /// What the organization has kept.
+    /// The gross amount less refunds and chargebacks. Totals are sums of it, so fees are not deducted.
     package var net: Money { Money(isVoid ? 0 : max(0, money.amount - refunded - chargedBack), money.currency) }
+
+    /// What the donor has got back, whoever bore it. Tax documents deduct this. It needs ``GiftDetails/returns``.
+    package var returnedToDonor: Int64 { min(money.amount, money.amount - net.amount + absorbed) }
+
+    package var offline: OfflineGift? { if case .offline(let gift) = record { gift } else { nil } }
+    package var isVoid: Bool { offline?.isVoid ?? false }
+    package var reference: String? { offline?.reference }
+    package var tribute: String? { online?.options.tribute }
+    package var fulfillsPledge: Bool { online?.options.fulfillsPledge ?? false }
+    package var donation: DonationID? { namedDonation?.id }
+    package var payment: PaymentID? { namedDonation?.payment }
+    package var payer: UserID? { namedDonation?.donor }
+
+    /// Its share of what the donor added for the card fee.
+    package var coveredFee: Int64 {
+        guard let online, online.options.coveredFee > 0 else { return 0 }
+        let shares = LargestRemainder.divide(online.options.coveredFee, by: online.legs.map(\.amount))
+        return zip(online.legs, shares).first { $0.0.event == event }?.1 ?? 0
+    }
+
+    var record: DonorGift? { origin?.record }
+    /// Holds the donor even of an anonymous gift.
+    var online: Donation? { if case .online(let stored, _) = record { stored.record } else { nil } }
+    var namedDonation: Donation? { isAnonymous ? nil : online }
+
+    init(_ record: DonorGift, cause: String, in zone: NamedTimeZone) {
+        (id, event, origin) = (record.id, record.event, Origin(record))
+        self.cause = cause
+        switch record {
+        case .online(let stored, let leg):
+            let donation = stored.record
+            source = .online
+            money = Money(leg.amount, donation.currency)
+            createdAt = donation.made ?? stored.version.instant
+            date = zone.date(at: createdAt)
+            method = donation.payment == nil ? "wallet" : "card"
+            (isAnonymous, message, refunded) = (donation.isAnonymous, donation.message, leg.refunded)
+            fee = donation.payment == nil ? 0 : nil
+        case .offline(let gift):
+            source = .offline
+            (money, createdAt, date, method) = (gift.money, gift.recordedAt, gift.date, gift.method.name)
+            (isAnonymous, message, refunded) = (gift.contact == nil, gift.note, gift.refunded)
+            returns = gift.refunds.map { GiftReturn(kind: .refund, date: $0.date, amount: $0.amount) }
+                .sorted { $0.date < $1.date }
+            fee = 0
+        }
+    }
+
+    /// A gift without returns, as far as its ledger entry describes it. See ``GiftScan``.
+    init(_ posting: Posting, to event: EventID, cause: String, in zone: NamedTimeZone) {
+        (id, source, origin) = (posting.transfer.rawValue, .online, nil)
+        self.event = event
+        self.cause = cause
+        (money, createdAt, date) = (posting.entry.money, posting.at.instant, zone.date(at: posting.at.instant))
+        method = posting.isByCard ? "card" : "wallet"
+        (isAnonymous, message, refunded) = (posting.entry.isAnonymous, posting.entry.message, 0)
+    }
 }
 
-/// Selects among an organization's gifts.
-package struct ReceivedGiftFilter: Sendable {
-    package var event: EventID?
-    /// The id of a user or a contact.
-    package var donor: UInt64?
-    package var source: ReceivedGift.Source?
-    /// The first and the last day.
-    package var from: CalendarDate?
-    package var to: CalendarDate?
-    package var search = TextSearch("")
-
-    package init() {}
-
-    func matches(_ gift: ReceivedGift) -> Bool {
-        guard gift.source == source ?? gift.source, gift.date >= from ?? gift.date, gift.date <= to ?? gift.date else {
-            return false
-        }
-        if search.isEmpty { return true }
-        return !gift.isAnonymous
-            && search.matches((gift.donor?.searchTexts ?? []) + [gift.reference, gift.message, gift.tribute])
+/// Money that went back to a donor. A dispute that was won leaves none.
+package struct GiftReturn: Hashable, Sendable {
+    package enum Kind: String, Hashable, Sendable, CaseIterable {
+        case refund, chargeback
     }
+
+    package let kind: Kind
+    /// In the organization's time zone.
+    package let date: CalendarDate
+    package let amount: Int64
+}
+
+extension Posting {
+    /// The donor, even of an anonymous donation.
+    var payer: UserID? { if case .wallet(let user) = entry.counterpart { user } else { entry.giver } }
+
+    var isByCard: Bool { if case .wallet = entry.counterpart { false } else { true } }
 }

@@ -13,6 +13,7 @@ package struct DonorLists: Sendable {
     private static let maxScans = 20
 
     let context: DonorContext
+    let receipts: (any GiftReceiptProvider.Type)?
 
     /// What the organization's pages show around their lists.
     package struct Overview: Sendable {
@@ -32,29 +33,18 @@ package struct DonorLists: Sendable {
         )
     }
 
-    /// Returns a page of gifts, latest first. With a filter, it may be short or empty and still have a next page.
-    package func gifts(
-        of organization: OrganizationID,
-        _ filter: ReceivedGiftFilter,
-        _ page: PageRequest,
-        for user: UserID
-    ) async throws -> Page<ReceivedGift> {
-        let scope = try await scope(organization, filter.event, user)
-        return try await Self.gifts(in: scope, filter, page)
-    }
-
     package func donors(
         of organization: OrganizationID,
         matching search: TextSearch,
         _ page: PageRequest,
         for user: UserID
     ) async throws -> Page<DonorSummary> {
-        try await Self.donors(in: scope(organization, nil, user), search, page)
+        try await Self.donors(in: scope(organization, user), search, page)
     }
 
     /// - Parameter id: The id of a user or a contact.
     package func donor(_ id: UInt64, of organization: OrganizationID, for user: UserID) async throws -> DonorSummary {
-        let scope = try await scope(organization, nil, user)
+        let scope = try await scope(organization, user)
         guard var found = try await scope.donor(id) else { throw DomainError.notFound }
         found.donor.withdrawConsent(ifAmong: try await scope.unsubscribed(among: [found.donor]))
         return found
@@ -63,42 +53,20 @@ package struct DonorLists: Sendable {
     // MARK: Exports
 
     /// Logs an export, and returns a reader whose pages are all from one snapshot.
-    package func exportGifts(
-        of organization: OrganizationID,
-        _ filter: ReceivedGiftFilter,
-        for user: UserID
-    ) async throws -> Export<ReceivedGift> {
-        let scope = try await scope(organization, filter.event, user)
-        try await context.services.recordActivity(.giftsExported, by: user, for: organization, event: filter.event)
-        return { try await Self.gifts(in: scope, filter, PageRequest(limit: 500, after: $0)) }
-    }
-
     package func exportDonors(
         of organization: OrganizationID,
         matching search: TextSearch,
         for user: UserID
     ) async throws -> Export<DonorSummary> {
-        let scope = try await scope(organization, nil, user)
+        let scope = try await scope(organization, user)
         try await context.services.recordActivity(.donorsExported, by: user, for: organization)
         return { try await Self.donors(in: scope, search, PageRequest(limit: 500, after: $0)) }
     }
 
     // MARK: Paging
 
-    private func scope(_ organization: OrganizationID, _ event: EventID?, _ user: UserID) async throws -> DonorScope {
-        try await DonorScope(organization, event: event, context.snapshot(for: user, of: organization), context)
-    }
-
-    private static func gifts(
-        in scope: DonorScope,
-        _ filter: ReceivedGiftFilter,
-        _ page: PageRequest
-    ) async throws -> Page<ReceivedGift> {
-        let found = try await fill(page, where: filter.matches) { try await scope.gifts(filter, $0) }
-        let unsubscribed = try await scope.unsubscribed(among: found.items.compactMap(\.donor))
-        var items = found.items
-        for index in items.indices { items[index].donor?.withdrawConsent(ifAmong: unsubscribed) }
-        return Page(items: items, places: found.places, next: found.next)
+    private func scope(_ organization: OrganizationID, _ user: UserID) async throws -> DonorScope {
+        try await DonorScope(organization, event: nil, context.snapshot(for: user, of: organization), context)
     }
 
     private static func donors(
@@ -106,7 +74,7 @@ package struct DonorLists: Sendable {
         _ search: TextSearch,
         _ page: PageRequest
     ) async throws -> Page<DonorSummary> {
-        let found = try await fill(page, where: { _ in true }, { try await scope.donors(matching: search, $0) })
+        let found = try await fill(page) { try await scope.donors(matching: search, $0) }
         let unsubscribed = try await scope.unsubscribed(among: found.items.map(\.donor))
         var items = found.items
         for index in items.indices { items[index].donor.withdrawConsent(ifAmong: unsubscribed) }
@@ -115,14 +83,13 @@ package struct DonorLists: Sendable {
 
     private static func fill<Item>(
         _ page: PageRequest,
-        where isIncluded: (Item) -> Bool,
         _ read: (PageRequest) async throws -> Page<Item>
     ) async throws -> Page<Item> {
         var (items, places): ([Item], [[UInt8]]) = ([], [])
         var (after, size) = (page.after, page.limit)
         for _ in 0..<maxScans + 4 {
             let part = try await read(PageRequest(limit: size, after: after))
-            for (item, place) in zip(part.items, part.places) where isIncluded(item) {
+            for (item, place) in zip(part.items, part.places) {
                 if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
                 items.append(item)
                 places.append(place)

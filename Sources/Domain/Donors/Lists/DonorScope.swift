@@ -14,11 +14,8 @@ struct DonorScope: Sendable {
     let snapshot: Snapshot
     let organization: OrganizationID
     let zone: NamedTimeZone
-    /// The names of the events.
-    let causes: [EventID: String]
-    /// The prefixes of the causes' ledger histories, and of their offline gifts.
+    /// The prefixes of the causes' ledger histories.
     let histories: [DomainKey]
-    let offlineLists: [DomainKey]
     private let tokens: MailTokens
 
     /// - Parameter event: Limits the scope to one event.
@@ -34,35 +31,16 @@ struct DonorScope: Sendable {
         self.snapshot = snapshot
         self.organization = organization
         self.zone = NamedTimeZone(storedOrUTC: zone)
-        causes = Dictionary(events.map { ($0.id, $0.details.name) }) { first, _ in first }
         histories = zip(events, homes).flatMap { event, homes in
             homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
         }
-        offlineLists = events.map { DonorKeys.gifts(to: $0.id, of: organization) }
         tokens = MailTokens(context.notifications, secrets: context.secrets)
     }
 
     /// Returns a page of the causes' ledger entries of all kinds, newest first.
     func postings(_ page: PageRequest) async throws -> Page<Posting> {
-        let found = try await merged(histories, page)
+        let found = try await snapshot.merged(histories, page)
         return Page(items: try found.items.map { try Posting($0) }, places: found.places, next: found.next)
-    }
-
-    /// Merges any number of lists, a few hundred to a request.
-    func merged(_ lists: [DomainKey], _ page: PageRequest) async throws -> Page<EntryPage.Entry> {
-        var found: [(place: [UInt8], entry: EntryPage.Entry)] = []
-        // Entries after this cursor may be preceded by some that have not been read.
-        var horizon: [UInt8]?
-        for start in stride(from: 0, to: lists.count, by: 256) {
-            let part = try await snapshot.entries(under: Array(lists[start...].prefix(256)), page)
-            found += zip(part.places, part.items).map { ($0, $1) }
-            if let next = part.next, horizon.map({ next.lexicographicallyPrecedes($0) }) ?? true { horizon = next }
-        }
-        found.removeAll { horizon?.lexicographicallyPrecedes($0.place) ?? false }
-        found.sort { $0.place.lexicographicallyPrecedes($1.place) }
-        let kept = found.prefix(page.limit)
-        let next = found.count > kept.count ? kept.last?.place : horizon
-        return Page(items: kept.map(\.entry), places: kept.map(\.place), next: next)
     }
 
     /// Returns the addresses that have unsubscribed from the organization's messages.

@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonations
 package import DomainRecurringGifts
 
 /// A donor as an organization sees them: a user, a guest or a contact.
@@ -7,7 +8,7 @@ package struct ListedDonor: Hashable, Sendable {
         case user, guest, contact
     }
 
-    /// The id of the user or the contact.
+    /// See ``DonorID``.
     package let id: UInt64
     package let kind: Kind
     /// Nil if the user is erased or is an operator account.
@@ -16,35 +17,31 @@ package struct ListedDonor: Hashable, Sendable {
     package let address: String?
     /// Whether they have agreed to messages, and have not unsubscribed since.
     package internal(set) var allowsContact: Bool
+    /// The names and addresses of all their records.
+    let searchTexts: [String?]
 
-    init(_ user: UserID, name: String?, email: String?, allowsContact: Bool) {
-        id = user.rawValue
-        kind = user.isGuest ? .guest : .user
-        self.name = name
-        self.email = email
-        address = nil
-        self.allowsContact = allowsContact
+    package init(_ donor: Donor) {
+        (id, kind, name) = (donor.id.rawValue, donor.kind, donor.name)
+        (email, address, allowsContact) = (donor.details.email, donor.details.address, donor.details.allowsContact)
+        searchTexts = donor.records.flatMap(\.searchTexts)
     }
-
-    init(_ contact: DonorContact) {
-        id = contact.id.rawValue
-        kind = .contact
-        name = contact.details.name
-        email = contact.details.email
-        address = contact.details.address
-        allowsContact = contact.details.allowsContact
-    }
-
-    var searchTexts: [String?] { [name, email, address] }
 }
 
 /// A row of an organization's list of donors. Anonymous gifts have no part in it.
 package struct DonorSummary: Sendable {
     package internal(set) var donor: ListedDonor
+    /// The same donor with all their records, and regardless of unsubscribing.
+    package internal(set) var whole: Donor
     package internal(set) var giftCount = 0
     /// Less refunds and chargebacks.
     package internal(set) var given = DonorSums()
     package internal(set) var lastGift: CalendarDate?
     /// The most active status among their recurring gifts to the organization.
     package internal(set) var recurring: RecurringGift.Status?
+    /// The id of their newest donation.
+    var lastOnlineGift: UInt64?
+    /// One donation of each recurring gift.
+    var series: [Donation] = []
+    /// With the amount that goes to the organization.
+    var recurringGifts: [(gift: RecurringGift, share: Money)] = []
 }

@@ -52,6 +52,7 @@ extension OrganizerMessages {
         let language: Language
         /// Whether the address is known to be the person's own.
         let isConfirmed: Bool
+        var tracking: MailTracking?
     }
 
     var handler: JobHandler { .commit(OrganizerMessageJob.self) { job, run in try await plan(job, run) } }
@@ -119,12 +120,22 @@ extension OrganizerMessages {
             let page = try await snapshot.ticketHolders(of: event, after: message.cursor)
             (found, next) = (try await recipients(page.holders, snapshot), page.next)
         } else {
-            let page = try await scope.gifts(ReceivedGiftFilter(), PageRequest(limit: 100, after: message.cursor))
-            let donors = page.items.filter { !$0.isVoid }.compactMap(\.donor).filter(\.allowsContact)
+            let gifts = try await GiftReader(
+                of: message.organization,
+                event: message.draft.event,
+                in: snapshot,
+                details: .donor
+            )
+            let page = try await gifts.page(ReceivedGiftFilter(), PageRequest(limit: 100, after: message.cursor))
+            let ids = page.items.filter { !$0.isVoid }.compactMap(\.donor).map { DonorID($0.id) }
+            let donors = try await snapshot.donors(ids, of: message.organization).compactMap(\.self)
+                .filter(\.details.allowsContact)
             let language = try await snapshot.language(ofUser: message.author)
-            found = try await recipients(donors.filter { $0.kind != .contact }.map { UserID($0.id) }, snapshot)
-            found += donors.filter { $0.kind == .contact }.compactMap(\.email).map {
-                Recipient(address: $0, language: language, isConfirmed: false)
+            found = try await recipients(donors.compactMap(\.recipient), snapshot)
+            found += donors.filter { $0.recipient == nil }.compactMap { donor in
+                donor.details.email.map {
+                    Recipient(address: $0, language: language, isConfirmed: false, tracking: donor.mailTracking)
+                }
             }
             next = page.next
         }
@@ -187,7 +198,8 @@ extension OrganizerMessages {
                 language: recipient.language,
                 isLimited: !recipient.isConfirmed,
                 isOptional: true,
-                cause: .account(message.author, for: message.organization)
+                cause: .account(message.author, for: message.organization),
+                tracking: recipient.tracking
             )
             mail.sender = message.organization
             return mail

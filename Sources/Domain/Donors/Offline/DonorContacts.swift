@@ -7,10 +7,10 @@ package struct DonorContacts: Sendable {
     let context: DonorContext
 
     package func contact(
-        _ id: DonorContactID,
+        _ id: DonorID,
         of organization: OrganizationID,
         for user: UserID
-    ) async throws -> Stored<DonorContact> {
+    ) async throws -> Stored<DonorRecord> {
         try await context.snapshot(for: user, of: organization).contact(id, of: organization)
     }
 
@@ -20,57 +20,67 @@ package struct DonorContacts: Sendable {
         in organization: OrganizationID,
         by user: UserID,
         once key: RequestKey?,
-        answer: (DonorContact) -> RecordedResponse
+        answer: (DonorRecord) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try context.requireLevel()
-        let contact = DonorContact(try await context.services.ids.mint(), details)
-        return try await Requests(context.services).run(key, RequestSubject(.contact, contact.id)) { txn in
+        let id: DonorID = try await context.services.ids.mint()
+        return try await Requests(context.services).run(key, RequestSubject(.contact, id)) { txn in
             try await context.authorize(user, for: organization, in: txn)
             try details.validate()
-            try await claimIdentity(of: contact, organization, txn)
-            txn.put(contact, at: DonorKeys.contact(contact.id, of: organization))
-            try await txn.touchContactBook(of: organization)
-            return answer(contact)
+            let book = try await DonorBook(of: organization, in: txn, context)
+            try await book.loadCandidates(for: [details])
+            guard book.contact(matching: details) == nil else { throw DomainError.contactExists }
+            try book.requireStorable(details)
+            book.createContact(id, details, statedAt: book.now)
+            try await book.save()
+            return answer(try await txn.contact(id, of: organization).record)
         }
     }
 
     /// - Parameter version: The version that the caller has read, or nil to change whichever is current.
     /// - Throws: ``DomainError`` `contact-exists`, `precondition-failed` or `invalid`.
     package func change(
-        _ id: DonorContactID,
+        _ id: DonorID,
         of organization: OrganizationID,
         seen version: Timestamp?,
         by user: UserID,
         _ edit: (inout ContactDetails) -> Void
-    ) async throws -> Stored<DonorContact> {
+    ) async throws -> Stored<DonorRecord> {
         let committed = try await context.database.transact { txn in
             try await context.authorize(user, for: organization, in: txn)
             let found = try await txn.contact(id, of: organization)
             guard version ?? found.version == found.version else { throw DomainError.stale }
-            var contact = found.record
-            edit(&contact.details)
-            try contact.details.validate()
-            let old = found.record.details.identity(context.secrets)
-            if old != contact.details.identity(context.secrets) {
-                try await claimIdentity(of: contact, organization, txn)
-                txn.delete(DonorKeys.identity(old, of: organization))
+            let old = found.record.details
+            var details = old
+            edit(&details)
+            try details.validate()
+            let book = try await DonorBook(of: organization, in: txn, context)
+            let donor = try await book.reader.requiredDonor(id)
+            if details.identity != old.identity {
+                try await book.loadCandidates(for: [details])
+                if let other = book.contact(matching: details), book[other]?.root != donor.id {
+                    throw DomainError.contactExists
+                }
             }
-            txn.put(contact, at: DonorKeys.contact(id, of: organization))
-            try await txn.touchContactBook(of: organization)
-            return contact
+            try book.correct(id, from: old, to: details)
+            if details.identity != old.identity { book.join(id) }
+            try await book.save()
+            return try await txn.contact(id, of: organization)
         }
-        return Stored(committed.value, version: committed.timestamp)
+        // A transaction reads its own write with the highest version.
+        return committed.value.version == .max
+            ? Stored(committed.value.record, version: committed.timestamp) : committed.value
     }
 
     /// Deletes a contact's name and addresses. Their gifts stay, without a donor. Idempotent.
-    package func delete(_ id: DonorContactID, of organization: OrganizationID, by user: UserID) async throws {
+    package func delete(_ id: DonorID, of organization: OrganizationID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
             try await context.authorize(user, for: organization, in: txn)
-            let key = DonorKeys.contact(id, of: organization)
-            guard let contact = try await txn.record(DonorContact.self, at: key)?.record else { return }
-            txn.delete(key)
-            txn.delete(DonorKeys.identity(contact.details.identity(context.secrets), of: organization))
-            try await txn.touchContactBook(of: organization)
+            let book = try await DonorBook(of: organization, in: txn, context)
+            try await book.reader.load([id])
+            guard book[id]?.kind == .contact else { return }
+            book.delete(id)
+            try await book.save()
             try await context.services.recordActivity(
                 .contactDeleted,
                 by: user,
@@ -80,25 +90,12 @@ package struct DonorContacts: Sendable {
             )
         }
     }
-
-    private func claimIdentity(
-        of contact: DonorContact,
-        _ organization: OrganizationID,
-        _ txn: Transaction
-    ) async throws {
-        let key = DonorKeys.identity(contact.details.identity(context.secrets), of: organization)
-        guard try await txn.get(key.bytes) == nil else {
-            throw DomainError(.conflict, "contact-exists", "Another contact has this name and e-mail address.")
-        }
-        txn.put(DonorReference(contact.id), at: key)
-    }
 }
 
-extension RecordView {
-    package func contact(_ id: DonorContactID, of organization: OrganizationID) async throws -> Stored<DonorContact> {
-        guard let found = try await record(DonorContact.self, at: DonorKeys.contact(id, of: organization)) else {
-            throw DomainError.notFound
-        }
-        return found
-    }
+extension DomainError {
+    static let contactExists = DomainError(
+        .conflict,
+        "contact-exists",
+        "Another contact has this name and e-mail address."
+    )
 }

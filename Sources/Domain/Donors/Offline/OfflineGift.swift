@@ -32,8 +32,8 @@ package struct OfflineGift: Record, Hashable {
     /// The day on which the organization received it; 1970 at the earliest.
     package let date: CalendarDate
     package let method: Method
-    /// Nil for an anonymous gift. The contact may have been deleted since.
-    package let contact: DonorContactID?
+    /// Its donor record, which may have been merged or deleted since. Nil for an anonymous gift.
+    package internal(set) var contact: DonorContactID?
     /// A cheque's number, or the gift's id on another platform.
     package internal(set) var reference: String?
     package internal(set) var note: String?
@@ -42,9 +42,16 @@ package struct OfflineGift: Record, Hashable {
     package internal(set) var importID: GiftImportID?
     /// The key of its ``ImportedRow``.
     var row: DonorDigest?
+    package internal(set) var refunds: [OfflineRefund]
+    /// Whether the cause's public pages may show the donor's name.
+    package internal(set) var showsName: Bool
     package var unknownFields = UnknownFields()
 
     package var isVoid: Bool { voidedAt != nil }
+    /// In minor units.
+    package var refunded: Int64 { refunds.reduce(0) { $0 + $1.amount } }
+    /// What the organization has kept.
+    package var net: Money { Money(isVoid ? 0 : money.amount - refunded, money.currency) }
 
     init(
         _ id: OfflineGiftID,
@@ -65,6 +72,8 @@ package struct OfflineGift: Record, Hashable {
         reference = entry.reference
         note = entry.note
         recordedAt = now
+        refunds = entry.refunds
+        showsName = entry.showsName
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -81,6 +90,8 @@ package struct OfflineGift: Record, Hashable {
         voidedAt = try reader.instant(ifPresent: 11)
         importID = try reader.id(ifPresent: 12)
         row = try reader.bytes(ifPresent: 13).map { DonorDigest(bytes: $0) }
+        refunds = try reader.records(14)
+        showsName = try reader.flag(ifPresent: 15) ?? false
         guard date.year >= 1970 else { throw RecordError("field 5 is before 1970") }
     }
 
@@ -98,6 +109,8 @@ package struct OfflineGift: Record, Hashable {
         writer.instant(11, voidedAt)
         writer.id(12, importID)
         writer.bytes(13, row?.bytes)
+        writer.records(14, refunds)
+        writer.flag(15, showsName ? true : nil)
     }
 }
 
@@ -111,6 +124,9 @@ package struct OfflineGiftEntry: Hashable, Sendable {
     package var donor: ContactDetails?
     package var reference: String?
     package var note: String?
+    /// These two need feature level 4.
+    package var refunds: [OfflineRefund] = []
+    package var showsName = false
 
     package init(
         amount: Int64,

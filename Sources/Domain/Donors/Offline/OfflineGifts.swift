@@ -11,7 +11,7 @@ package struct OfflineGifts: Sendable {
     package struct Draft: Sendable {
         package var event: EventID
         package var entry: OfflineGiftEntry
-        /// An existing contact, in place of the entry's donor.
+        /// An existing donor, in place of the entry's donor.
         package var contact: DonorContactID?
         /// Whether the donor gets the receipt by mail.
         package var sendsReceipt: Bool
@@ -34,27 +34,33 @@ package struct OfflineGifts: Sendable {
         answer: (OfflineGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try context.requireLevel()
-        let ids = try await context.services.ids.mint(2)
-        let id = OfflineGiftID(ids[0])
+        if draft.entry.showsName, context.database.level < .donorRecords { throw DomainError.upgradeNotFinished }
+        let id: OfflineGiftID = try await context.services.ids.mint()
         return try await Requests(context.services).run(key, RequestSubject(.offlineGift, id)) { txn in
             try await context.authorize(user, for: organization, in: txn)
             let now = try await txn.now()
             try draft.entry.validate(at: now)
             let event = try await context.eventForGifts(draft.event, of: organization, in: txn)
-            var contact = try await contact(of: draft, newID: DonorContactID(ids[1]), organization, txn)
-            let gift = OfflineGift(
+            let book = try await DonorBook(of: organization, in: txn, context)
+            try book.requireStorable(draft.entry.donor)
+            if let id = draft.contact {
+                guard let donor = try await book.reader.donors([id])[0], donor.name != nil else {
+                    throw DomainError.invalid("/contactId", "unknown-contact", "must be a donor of the organization")
+                }
+                if donor.kind != .contact { try await book.prepare([donor]) }
+            }
+            let new = OfflineGift(
                 id,
                 draft.entry,
-                from: contact?.id,
+                from: draft.contact,
                 to: event.id,
                 of: organization,
                 in: event.currency,
                 at: now
             )
-            contact?.add(gift)
-            if let contact { txn.put(contact, at: DonorKeys.contact(contact.id, of: organization)) }
-            try await txn.save(gift, replacing: nil)
-            try txn.addOffline(gift.money.amount, count: 1, to: event.id, ceiling: OfflineGift.maxTotal)
+            let gift = try await book.add([(new, draft.contact == nil ? draft.entry.donor : nil)])[0]
+            let contact = gift.contact.flatMap(book.reader.donor)
+            try await book.save()
             if draft.sendsReceipt { try await scheduleReceipt(of: gift, to: contact, by: user, txn) }
             try await conclude(.offlineGiftRecorded, gift, by: user, txn)
             return answer(gift)
@@ -76,17 +82,12 @@ package struct OfflineGifts: Sendable {
             try await context.authorize(user, for: organization, in: txn)
             let key = DonorKeys.gift(id, of: organization)
             guard let old = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
-            var gift = old
-            if gift.isVoid { return answer(gift) }
-            gift.voidedAt = try await txn.now()
-            try await txn.save(gift, replacing: old)
-            if let key = gift.contact.map({ DonorKeys.contact($0, of: organization) }),
-                var contact = try await txn.record(DonorContact.self, at: key)?.record
-            {
-                contact.remove(gift)
-                txn.put(contact, at: key)
+            if old.isVoid { return answer(old) }
+            let book = try await DonorBook(of: organization, in: txn, context)
+            guard let gift = try await book.update(ids: [id], { $0.voidedAt = book.now }).first else {
+                throw DomainError.notFound
             }
-            try txn.addOffline(-gift.money.amount, count: -1, to: gift.event)
+            try await book.save()
             try await conclude(.offlineGiftVoided, gift, by: user, txn)
             return answer(gift)
         }
@@ -108,7 +109,6 @@ package struct OfflineGifts: Sendable {
         by user: UserID,
         _ txn: Transaction
     ) async throws {
-        try await txn.touchContactBook(of: gift.organization)
         try await context.services.recordActivity(
             action,
             by: user,
@@ -120,35 +120,9 @@ package struct OfflineGifts: Sendable {
         )
     }
 
-    /// Returns the draft's contact. A known one takes over a new postal address and a new consent.
-    private func contact(
-        of draft: Draft,
-        newID: DonorContactID,
-        _ organization: OrganizationID,
-        _ txn: Transaction
-    ) async throws -> DonorContact? {
-        if let id = draft.contact {
-            guard let found = try await txn.record(DonorContact.self, at: DonorKeys.contact(id, of: organization))
-            else {
-                throw DomainError.invalid("/contactId", "unknown-contact", "must be a contact of the organization")
-            }
-            return found.record
-        }
-        guard let details = draft.entry.donor else { return nil }
-        let key = DonorKeys.identity(details.identity(context.secrets), of: organization)
-        guard let known = try await txn.record(DonorReference.self, at: key)?.record else {
-            txn.put(DonorReference(newID), at: key)
-            return DonorContact(newID, details)
-        }
-        var contact = try await txn.contact(DonorContactID(known.id), of: organization).record
-        contact.details.address = details.address ?? contact.details.address
-        contact.details.allowsContact = details.allowsContact || contact.details.allowsContact
-        return contact
-    }
-
     private func scheduleReceipt(
         of gift: OfflineGift,
-        to contact: DonorContact?,
+        to contact: Donor?,
         by user: UserID,
         _ txn: Transaction
     ) async throws {
@@ -169,7 +143,7 @@ package struct OfflineGifts: Sendable {
 package struct OfflineReceipt: Sendable {
     package let gift: OfflineGift
     /// Nil if the gift is anonymous or the contact is deleted.
-    package let contact: DonorContact?
+    package let contact: Donor?
     package let event: Event
 }
 
@@ -178,13 +152,11 @@ extension Snapshot {
         guard let gift = try await record(OfflineGift.self, at: DonorKeys.gift(id, of: organization))?.record,
             let event = try await event(gift.event)
         else { return nil }
-        return OfflineReceipt(gift: gift, contact: try await contacts(of: [gift])[0], event: event)
-    }
-
-    /// Returns a page of an organization's contacts, newest first.
-    package func contacts(of organization: OrganizationID, _ page: PageRequest) async throws -> Page<DonorContact> {
-        let found: Page<Stored<DonorContact>> = try await records(under: DonorKeys.contacts(of: organization), page)
-        return Page(items: found.items.map(\.record), places: found.places, next: found.next)
+        return OfflineReceipt(
+            gift: gift,
+            contact: try await donors(of: [.offline(gift)], in: organization)[0],
+            event: event
+        )
     }
 
     /// Returns a page of a contact's gifts that are not void, latest date first.

@@ -13,6 +13,8 @@ package struct PartMoney: Hashable, Sendable {
     package var gatewayFee: Int64? = 0
     /// Oldest first. A chargeback that was reversed is left out.
     package var returns: [DatedReturn] = []
+    /// Further chargebacks, which the platform bore in place of the event below feature level 3.
+    package var absorbed: Int64 = 0
 
     package init() {}
 
@@ -70,6 +72,9 @@ extension Snapshot {
             for (credit, var part) in zip(paid.credits, parts) {
                 part.returns = refunds.reversed().compactMap { $0.returned(of: credit) }
                 if let payment { part.returns += disputes.compactMap { $0.returned(of: credit, payment) } }
+                for share in disputes.flatMap(\.shares) where share.isLoss && share.isOf(credit.event, credit.fund) {
+                    part.absorbed += share.amount
+                }
                 part.returns.sort { $0.at < $1.at }
                 found[credit.transfer] = part
             }

@@ -1,4 +1,6 @@
 internal import DomainCalendar
+internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// The rows that one step of a run has produced.
@@ -18,8 +20,11 @@ package struct QueryBatch: Sendable {
 /// first collect the whole table. They resume by collecting it again and skipping the rows that were returned.
 package struct QueryRun: Sendable {
     package let formatter: QueryFormatter
+    /// The sum of the movements before the period, as far as this run has read their times and amounts.
+    private(set) var openingBalance = DonorSums()
 
     private let plan: QueryPlan
+    private let start: Instant?
     private let limits: QueryLimits
     private let evaluator: QueryEvaluator
     private let filter: QueryPlan.Test?
@@ -38,6 +43,7 @@ package struct QueryRun: Sendable {
         _ scope: QueryScope,
         _ zone: NamedTimeZone,
         in snapshot: Snapshot,
+        receipts: (any GiftReceiptProvider.Type)?,
         limits: QueryLimits,
         after cursor: QueryCursor
     ) {
@@ -45,12 +51,21 @@ package struct QueryRun: Sendable {
         var limits = limits
         limits.scanEntries = max(2, limits.scanEntries / (1 + plan.items.count / 16))
         self.plan = plan
+        start = scope.from
         self.limits = limits
         self.cursor = cursor
         formatter = QueryFormatter(zone)
         evaluator = QueryEvaluator(scope, zone)
         filter = plan.filter.map(evaluator.bound)
-        table = TableReader(plan, of: scope.organization, in: snapshot, limits: limits, after: cursor.position)
+        table = TableReader(
+            plan,
+            of: scope.organization,
+            in: snapshot,
+            zone,
+            receipts: receipts,
+            limits: limits,
+            after: cursor.position
+        )
         if plan.isGrouped || !plan.order.isEmpty || plan.offset > 0 {
             collector = QueryCollector(plan, evaluator, capacity: limits.groups)
         }
@@ -63,8 +78,20 @@ package struct QueryRun: Sendable {
         if isFinished { return nil }
         if cursor.rows == plan.limit { return batch([], percent: 100, isLast: true) }
         if let collected { return try nextBatch(of: collected) }
-        let rows = try await table.next().filter { try evaluator.passes(filter, QueryRow(source: $0)) }
+        let sources = try await table.next()
+        if plan.table == .movements { addToOpeningBalance(sources) }
+        let rows = try sources.filter { try evaluator.passes(filter, QueryRow(source: $0)) }
         return collector == nil ? try stream(rows) : try collect(rows)
+    }
+
+    private mutating func addToOpeningBalance(_ rows: [[QueryValue]]) {
+        guard let start, let at = plan.fields.firstIndex(of: .at), let amount = plan.fields.firstIndex(of: .amount)
+        else { return }
+        for row in rows {
+            if case .time(let time) = row[at], time < start, case .money(let money) = row[amount] {
+                openingBalance.add(money)
+            }
+        }
     }
 
     private mutating func stream(_ sources: [[QueryValue]]) throws(QueryLimitError) -> QueryBatch {

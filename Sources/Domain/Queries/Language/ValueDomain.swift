@@ -1,6 +1,7 @@
 internal import DomainCalendar
 internal import DomainCore
 internal import DomainDispatch
+internal import DomainDonors
 internal import DomainLedger
 internal import DomainMeetings
 internal import DomainPayments
@@ -18,11 +19,14 @@ enum ValueDomain: Equatable {
     init(_ field: QueryField, of table: QueryTable) {
         self =
             switch (field, table) {
-            case (.id, _), (.eventId, _), (.meetingId, _): .id
+            case (.id, _), (.eventId, _), (.meetingId, _), (.donorId, _): .id
+            case (.date, _): .period(.day)
+            case (.net, _), (.coveredFee, _): .unsigned
             case (.currency, _): .currency
             case (.amount, .movements): .unrestricted
             case (.amount, _), (.returned, _), (.discount, _), (.tax, _), (.tip, _), (.minutes, _): .unsigned
             case (.source, .gifts): .choice(["wallet", "card"])
+            case (.source, .allGifts): .choice(ReceivedGift.methods)
             case (.source, .orders): .choice(OrderPayment.Method.allCases.map(\.name) + ["waived"])
             case (.status, .tickets): .choice(Ticket.Status.allCases.map(\.name))
             case (.status, .refunds): .choice(Refund.Status.allCases.map(\.name))

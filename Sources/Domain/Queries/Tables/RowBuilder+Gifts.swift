@@ -25,7 +25,11 @@ extension RowBuilder {
     }
 
     /// An offline gift has only a day. It begins in the query's zone, so that it is in the same month in every zone.
-    func offlineGifts(_ entries: [EntryPage.Entry], in zone: NamedTimeZone, _ scan: GiftScan) async throws -> [[QueryValue]] {
+    func offlineGifts(
+        _ entries: [EntryPage.Entry],
+        in zone: NamedTimeZone,
+        _ scan: GiftScan
+    ) async throws -> [[QueryValue]] {
         try await scan.gifts(of: entries.records(of: OfflineGift.self).filter { !$0.isVoid }).map { gift in
             row { $0 == .at ? .time(zone.startOfDay(gift.date)) : Self.value(of: $0, in: gift) }
         }

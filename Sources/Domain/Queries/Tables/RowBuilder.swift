@@ -8,19 +8,14 @@ internal import KVStore
 /// Turns a page of entries into source rows. It reads further records in batches, and only for the columns in use.
 struct RowBuilder: Sendable {
     let snapshot: Snapshot
-    /// See ``QueryLimits/cachedRefunds``.
-    let cachedRefunds: Int
-    /// The ids of the refunded donations of the latest event; nil if there are too many.
-    var refundedDonations: (event: EventID, ids: Set<UInt64>?)?
 
     private let fields: [QueryField]
     private var names: [NamedUser: QueryValue] = [:]
     private static let maxCachedNames = 50_000
 
-    init(_ fields: [QueryField], in snapshot: Snapshot, cachedRefunds: Int) {
+    init(_ fields: [QueryField], in snapshot: Snapshot) {
         self.fields = fields
         self.snapshot = snapshot
-        self.cachedRefunds = cachedRefunds
     }
 
     func needs(_ field: QueryField) -> Bool { fields.contains(field) }

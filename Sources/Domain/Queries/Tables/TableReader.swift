@@ -1,5 +1,7 @@
+internal import DomainCalendar
 internal import DomainCore
 internal import DomainDispatch
+internal import DomainDonors
 internal import DomainEvents
 internal import DomainLedger
 internal import DomainMeetings
@@ -19,7 +21,10 @@ struct TableReader: Sendable {
     private let table: QueryTable
     private let organization: OrganizationID
     private let limits: QueryLimits
+    private let zone: NamedTimeZone
+    private let receipts: (any GiftReceiptProvider.Type)?
     private var builder: RowBuilder
+    private var gifts: GiftScan?
     /// Nil until the first read.
     private var sections: [TableSection]?
     /// The sum of the weights of the sections before each section, and of all.
@@ -32,14 +37,18 @@ struct TableReader: Sendable {
         _ plan: QueryPlan,
         of organization: OrganizationID,
         in snapshot: Snapshot,
+        _ zone: NamedTimeZone,
+        receipts: (any GiftReceiptProvider.Type)?,
         limits: QueryLimits,
         after position: TablePosition
     ) {
         table = plan.table
         self.organization = organization
+        self.zone = zone
+        self.receipts = receipts
         self.limits = limits
         self.position = position
-        builder = RowBuilder(plan.fields, in: snapshot, cachedRefunds: limits.cachedRefunds)
+        builder = RowBuilder(plan.fields, in: snapshot)
     }
 
     var isAtEnd: Bool { sections.map { position.section >= $0.count } ?? false }
@@ -55,7 +64,7 @@ struct TableReader: Sendable {
     }
 
     /// Returns the rows of one page. The position changes only if it succeeds.
-    mutating func next() async throws(TransactionError) -> [[QueryValue]] {
+    mutating func next() async throws -> [[QueryValue]] {
         if sections == nil {
             let found = try await TableSection.all(of: table, organization, in: snapshot)
             for section in found { weightsBefore.append(weightsBefore[weightsBefore.count - 1] + section.weight) }
@@ -84,6 +93,7 @@ struct TableReader: Sendable {
         }
         switch section {
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
+        case .offlineGifts: return forward(GiftScan.offlineGifts(of: organization))
         case .orders: return reversed([OrderKeys.orders(of: organization)])
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
@@ -99,14 +109,28 @@ struct TableReader: Sendable {
     private mutating func rows(
         from entries: [EntryPage.Entry],
         of section: TableSection
-    ) async throws(TransactionError) -> [[QueryValue]] {
+    ) async throws -> [[QueryValue]] {
         switch (section, table) {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
         case (.orders(let events), _): try await builder.orders(entries, events: events)
         case (.event(let event), .tickets): try await builder.tickets(entries, of: event)
         case (.event(let event), .refunds): try await builder.refunds(entries, of: event)
         case (.event(let event), .movements): try builder.movements(entries, of: event)
-        case (.event(let event), _): try await builder.gifts(entries, of: event)
+        case (.event(let event), _): try await builder.gifts(entries, of: event, giftScan())
+        case (.offlineGifts, _): try await builder.offlineGifts(entries, in: zone, giftScan())
         }
+    }
+
+    private mutating func giftScan() async throws -> GiftScan {
+        if let gifts { return gifts }
+        let new = try await GiftScan(
+            of: organization,
+            in: snapshot,
+            builder.giftNeeds,
+            receipts: receipts,
+            cachedRefunds: limits.cachedRefunds
+        )
+        gifts = new
+        return new
     }
 }

@@ -12,9 +12,9 @@ struct EventSummary: Sendable {
     var homes: CauseHomes
     /// The number of gifts. Read only for the tables that list them.
     var gifts = 0
-    /// Whether the fund that the table concerns has paid for refunds.
+    /// Whether its sales have paid for refunds. Read only for the table of tickets.
     var hasRefunds = false
-    /// Whether that fund bears chargebacks.
+    /// Whether they bear chargebacks.
     var hasChargebacks = false
 
     init(_ event: Event) {
@@ -25,15 +25,22 @@ struct EventSummary: Sendable {
     }
 }
 
-/// The part of a table that belongs to one event or meeting, or all orders.
+/// The part of a table that belongs to one event or meeting, or all orders or offline gifts.
 enum TableSection: Sendable {
     case event(EventSummary)
     case meeting(MeetingID, of: EventSummary?)
     /// With the names of the organization's events.
     case orders(events: [EventID: String])
+    case offlineGifts(count: Int)
 
     /// The number of entries, or 0 if it is unknown.
-    var expectedEntries: Int { if case .event(let event) = self { event.gifts } else { 0 } }
+    var expectedEntries: Int {
+        switch self {
+        case .event(let event): event.gifts
+        case .offlineGifts(let count): count
+        case .meeting, .orders: 0
+        }
+    }
 
     /// The section's share of the work, in entries. Starting a section takes about as long as reading a hundred.
     var weight: Int { 100 + expectedEntries }
@@ -54,11 +61,12 @@ enum TableSection: Sendable {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
         case .orders: return [.orders(events: Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0.name) }))]
         case .refunds: break
-        case .tickets: try await readReturns(of: &events, from: .sales, in: snapshot)
-        case .movements: try await readHomes(of: &events, in: snapshot)
-        case .gifts:
+        case .tickets: try await readReturns(of: &events, in: snapshot)
+        case .movements, .gifts: try await readHomes(of: &events, in: snapshot)
+        case .allGifts:
             try await readHomes(of: &events, in: snapshot)
-            try await readReturns(of: &events, from: .gifts, in: snapshot)
+            let offline = try await snapshot.offlineTotals(of: ids).reduce(0) { $0 + Int($1.count) }
+            return events.map { .event($0) } + (offline > 0 ? [.offlineGifts(count: offline)] : [])
         }
         return events.map { .event($0) }
     }
@@ -78,13 +86,12 @@ enum TableSection: Sendable {
 
     private static func readReturns(
         of events: inout [EventSummary],
-        from fund: Fund,
         in snapshot: Snapshot
     ) async throws(TransactionError) {
         let keys = events.flatMap { event in
             [
-                EventFunds.spent(.refunded, from: fund, of: event.id),
-                EventFunds.spent(.disputed, from: fund, of: event.id),
+                EventFunds.spent(.refunded, from: .sales, of: event.id),
+                EventFunds.spent(.disputed, from: .sales, of: event.id),
             ]
         }
         let amounts = try await snapshot.counters(keys)

@@ -18,6 +18,10 @@ struct ReportWriter: Sendable {
     /// Nil for a PDF file.
     private let encoder: QueryEncoder?
     private var tableBytes = 0
+    /// Nil unless it is a default report.
+    private var totals: ReportTotals?
+    /// The columns of a PDF file. That of a default report names the event without its id.
+    private let printed: [Int]
 
     /// Bounds the memory and the rendering time of a PDF file whose cells are long.
     private static let tableBytesLimit = 16 << 20
@@ -28,6 +32,9 @@ struct ReportWriter: Sendable {
         at = snapshot.timestamp
         guard report.format.fits(plan) else { throw ReportFailure.tooManyColumns }
         let isPDF = report.format == .pdf
+        let builtIn = report.content.reference.flatMap { DefaultReport(rawValue: $0) }
+        totals = builtIn.map { ReportTotals($0) }
+        printed = plan.columns.enumerated().filter { builtIn == nil || $1.name != "eventId" }.map(\.offset)
         progress = report.progress.cursor == nil ? ReportProgress() : report.progress
         query = try queries.start(
             plan,
@@ -58,7 +65,8 @@ struct ReportWriter: Sendable {
             guard progress.bytes + buffer.count <= ReportLimits.fileBytes else { throw .tooLarge }
         } else {
             for row in rows {
-                let cells = row.map(query.formatter.text)
+                totals?.add(row)
+                let cells = printed.map { query.formatter.text(row[$0]) }
                 tableBytes += cells.reduce(0) { $0 + $1.utf8.count }
                 table.append(cells)
             }
@@ -98,8 +106,8 @@ struct ReportWriter: Sendable {
         ]
         return PrintableReport(
             title: report.content.title,
-            notes: notes.compactMap { $0 } + report.warnings.map(\.text),
-            columns: plan.columns.map { ($0.name, $0.type == .integer || $0.type == .money) },
+            notes: notes.compactMap { $0 } + (totals?.lines(after: query) ?? []) + report.warnings.map(\.text),
+            columns: printed.map { plan.columns[$0] }.map { ($0.name, $0.type == .integer || $0.type == .money) },
             rows: table,
             time: at.instant,
             isTest: isTest

@@ -66,13 +66,15 @@ package struct GuestList: Sendable {
 
     /// Checks that a user may export an event's list, and records the export in the organization's activity log.
     ///
-    /// - Returns: The event's time zone and questions.
+    /// - Returns: The event's time zone and questions, followed by the removed ones.
     package func beginExport(of id: EventID, by user: UserID) async throws -> (zone: String?, [TicketQuestion]) {
         let snapshot = try await context.services.database.snapshot()
         let event = try await context.event(id, organizedBy: user, or: .notFound, in: snapshot)
         let sales = try await snapshot.record(TicketSales.self, at: TicketKeys.sales(of: id))?.record
         try await context.services.recordActivity(.guestsExported, by: user, for: event.organizationID, event: id)
-        return (event.details.timeZone, sales?.questions?.questions ?? [])
+        let asked = sales?.questions ?? TicketQuestions()
+        let removed = asked.archived.map { TicketQuestion(id: $0.id, $0.label + " (removed)") }
+        return (event.details.timeZone, asked.questions + removed)
     }
 
     private func reader(of id: EventID, for user: UserID) async throws -> Reader {

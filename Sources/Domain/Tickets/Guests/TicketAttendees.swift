@@ -31,8 +31,9 @@ package struct TicketAttendees: Sendable {
                 throw DomainError(.conflict, "no-ticket-types", "The event needs a ticket type first.")
             }
             var sales = offer.sales
-            let new = try questions.replacing(sales.questions ?? TicketQuestions(), types: offer.types.map(\.id))
-            if new == sales.questions ?? TicketQuestions() { return new }
+            let old = sales.questions ?? TicketQuestions()
+            let new = try questions.replacing(old, types: offer.types.map(\.id), at: txn.level)
+            if new == old { return new }
             sales.questions = new
             try await services.recordActivity(.ticketQuestionsChanged, by: user, for: owner, event: event, in: txn)
             txn.put(sales, at: TicketKeys.sales(of: event))

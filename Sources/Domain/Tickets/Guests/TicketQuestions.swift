@@ -1,15 +1,19 @@
 package import DomainCore
+internal import KVStore
 
 /// What an organizer asks about each ticket of an event. Part of ``TicketSales``; belongs to feature level 3.
 package struct TicketQuestions: Record, Hashable {
     /// Whether each ticket needs a name. Otherwise a name is optional.
     package var requiresNames = false
     package var questions: [TicketQuestion] = []
+    /// Removed questions, latest last. Their answers stay in the export. Belongs to feature level 4.
+    private(set) var archived: [TicketQuestion] = []
     /// The highest id given to a question. Ids are not reused, because tickets keep the answers to removed questions.
     private(set) var lastID: UInt64 = 0
     package var unknownFields = UnknownFields()
 
     package static let limit = 10
+    private static let archiveLimit = 50
 
     package init(requiresNames: Bool = false, questions: [TicketQuestion] = []) {
         self.requiresNames = requiresNames
@@ -21,9 +25,13 @@ package struct TicketQuestions: Record, Hashable {
     package func questions(for type: TicketTypeID) -> [TicketQuestion] { questions.filter { $0.type ?? type == type } }
 
     /// Returns these questions as the successors of `old`. One without an id takes that of the old question with its
-    /// label, so that a repeated request changes nothing.
+    /// label, so that a repeated request changes nothing, and a question that is added again gets its answers back.
     @inline(never)
-    func replacing(_ old: TicketQuestions, types: [TicketTypeID]) throws(DomainError) -> TicketQuestions {
+    func replacing(
+        _ old: TicketQuestions,
+        types: [TicketTypeID],
+        at level: FeatureLevel
+    ) throws(DomainError) -> TicketQuestions {
         var faults = ValidationErrorCollector()
         if questions.count > Self.limit {
             faults.add("/questions", "out-of-range", "must be at most \(Self.limit) questions")
@@ -37,8 +45,8 @@ package struct TicketQuestions: Record, Hashable {
                 faults.add(pointer + "/label", "duplicate", "must differ from the other questions")
             }
             if question.id == 0 {
-                let same = old.questions.first { known in
-                    known.label == question.label && !questions.contains { $0.id == known.id }
+                let same = (old.questions + old.archived.reversed()).first { known in
+                    known.label.searchable == question.label.searchable && !questions.contains { $0.id == known.id }
                 }
                 if same == nil { new.lastID += 1 }
                 new.questions[position].id = same?.id ?? new.lastID
@@ -49,6 +57,9 @@ package struct TicketQuestions: Record, Hashable {
             }
         }
         try faults.finish()
+        let known = level >= .archivedQuestions ? old.archived + old.questions : old.archived
+        let removed = known.filter { question in !new.questions.contains { $0.id == question.id } }
+        new.archived = removed.suffix(Self.archiveLimit).map { TicketQuestion(id: $0.id, $0.label) }
         return new
     }
 
@@ -56,13 +67,19 @@ package struct TicketQuestions: Record, Hashable {
         requiresNames = try reader.flag(1)
         questions = try reader.records(2)
         lastID = try reader.number(3)
+        archived = try reader.records(4)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.flag(1, requiresNames)
         writer.records(2, questions)
         writer.number(3, lastID)
+        writer.records(4, archived)
     }
+}
+
+extension FeatureLevel {
+    fileprivate static let archivedQuestions: FeatureLevel = 4
 }
 
 package struct TicketQuestion: Record, Hashable {

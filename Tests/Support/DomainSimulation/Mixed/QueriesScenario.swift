@@ -125,8 +125,8 @@ struct QueriesScenario: Scenario {
         case .donations:
             let totals = try await node.registry[Causes.self].totals(of: event, at: snapshot.timestamp)
             return [
-                ("the count", Int64(rows.count), totals.count),
-                ("raised", sum("amount") - sum("returned"), totals.raised.amount),
+                ("the count", Int64(rows.count), totals.count + totals.offlineCount),
+                ("raised", sum("amount") - sum("returned"), totals.combined.amount),
             ]
         case .sales:
             let balance = try await snapshot.balance(of: .eventSales(event), PaymentNode.currency)

@@ -1,0 +1,77 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainNotifications
+internal import KVStore
+
+extension DonorLists {
+    /// The most gifts that ``sum(of:_:for:)`` reads.
+    private static let maxSummed = 2_000
+
+    /// Returns a page of gifts, latest first. With a filter, it may be short or empty and still have a next page.
+    package func gifts(
+        of organization: OrganizationID,
+        _ filter: ReceivedGiftFilter,
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> Page<ReceivedGift> {
+        try await withCurrentConsent(reader(of: organization, filter, for: user), filter, page)
+    }
+
+    /// Logs an export, and returns a reader whose pages are all from one snapshot.
+    package func exportGifts(
+        of organization: OrganizationID,
+        _ filter: ReceivedGiftFilter,
+        for user: UserID
+    ) async throws -> Export<ReceivedGift> {
+        let reader = try await reader(of: organization, filter, for: user)
+        try await context.services.recordActivity(.giftsExported, by: user, for: organization, event: filter.event)
+        return { try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: $0)) }
+    }
+
+    /// Returns the sum of the net amounts, or nil if there are too many gifts for a waiting caller.
+    package func sum(
+        of organization: OrganizationID,
+        _ filter: ReceivedGiftFilter,
+        for user: UserID
+    ) async throws -> DonorSums? {
+        let found = try await reader(of: organization, filter, for: user, details: []).all(filter).collect(
+            limit: Self.maxSummed
+        )
+        return found.next == nil ? found.items.reduce(into: DonorSums()) { $0.add($1.net) } : nil
+    }
+
+    private func reader(
+        of organization: OrganizationID,
+        _ filter: ReceivedGiftFilter,
+        for user: UserID,
+        details: GiftDetails = [.donor, .payment, .returns, .receipt]
+    ) async throws -> GiftReader {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        return try await GiftReader(
+            of: organization,
+            event: filter.event,
+            in: snapshot,
+            details: details,
+            receipts: receipts
+        )
+    }
+
+    private func withCurrentConsent(
+        _ reader: GiftReader,
+        _ filter: ReceivedGiftFilter,
+        _ page: PageRequest
+    ) async throws -> Page<ReceivedGift> {
+        let found = try await reader.page(filter, page)
+        let unsubscribed = try await reader.snapshot.unsubscribed(
+            among: found.items.compactMap(\.donor).filter(\.allowsContact).compactMap(\.email),
+            from: reader.organization,
+            .events,
+            MailTokens(context.notifications, secrets: context.secrets)
+        )
+        return found.map { gift in
+            var gift = gift
+            gift.donor?.withdrawConsent(ifAmong: unsubscribed)
+            return gift
+        }
+    }
+}

@@ -1,0 +1,125 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainDonations
+internal import DomainPayments
+internal import DomainRecurringGifts
+package import KVStore
+
+/// The members of a ``ReceivedGift`` that cost further reads.
+package struct GiftDetails: OptionSet, Sendable {
+    package let rawValue: Int
+
+    package init(rawValue: Int) { self.rawValue = rawValue }
+
+    /// The donor, and the status of a recurring gift.
+    package static let donor = GiftDetails(rawValue: 1)
+    /// The gateway's fee and id.
+    package static let payment = GiftDetails(rawValue: 2)
+    /// The dates of refunds and chargebacks. Their sums are always read.
+    package static let returns = GiftDetails(rawValue: 4)
+    package static let receipt = GiftDetails(rawValue: 8)
+    package static let publicName = GiftDetails(rawValue: 16)
+    package static let all: GiftDetails = [.donor, .payment, .returns, .receipt, .publicName]
+}
+
+/// The capability that numbers the receipts of gifts. It is never asked about an anonymous donation.
+package protocol GiftReceiptProvider: Capability {
+    /// Returns the number of each gift's current receipt, or nil if it has none.
+    static func receiptNumbers(
+        of gifts: [ReceivedGift],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> [String?]
+
+    /// Returns the ids of the gifts on a receipt.
+    static func gifts(
+        withReceiptNumber typed: String,
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> [UInt64]
+}
+
+extension ServiceRegistry {
+    package var giftReceipts: (any GiftReceiptProvider.Type)? {
+        capabilities.compactMap { $0 as? any GiftReceiptProvider.Type }.first
+    }
+}
+
+extension GiftReader {
+    /// Adds the details, in a few batched reads.
+    func completed(_ rows: [ReceivedGift]) async throws -> [ReceivedGift] {
+        if rows.isEmpty { return [] }
+        var gifts = rows
+        if details.isDisjoint(with: [.payment, .returns]) {
+            try await addChargebacks(to: &gifts)
+        } else {
+            try await addMoney(to: &gifts)
+        }
+        if details.contains(.donor) {
+            try await addDonors(to: &gifts)
+            try await addRecurring(to: &gifts)
+        }
+        if details.contains(.publicName) { try await addPublicNames(to: &gifts) }
+        if details.contains(.receipt), let receipts {
+            let known = gifts.indices.filter { !gifts[$0].isAnonymous || gifts[$0].source == .offline }
+            let numbers = try await receipts.receiptNumbers(of: known.map { gifts[$0] }, of: organization, in: snapshot)
+            for (index, number) in zip(known, numbers) { gifts[index].receiptNumber = number }
+        }
+        return gifts
+    }
+
+    func addDonors(to gifts: inout [ReceivedGift], where isWanted: (ReceivedGift) -> Bool = { _ in true }) async throws
+    {
+        let missing = gifts.indices.filter { gifts[$0].donor == nil && !gifts[$0].isAnonymous && isWanted(gifts[$0]) }
+        if missing.isEmpty { return }
+        let donors = try await snapshot.listedDonors(of: missing.compactMap { gifts[$0].record }, in: organization)
+        for (index, donor) in zip(missing, donors) { gifts[index].donor = donor }
+    }
+
+    private func addRecurring(to gifts: inout [ReceivedGift]) async throws {
+        let statuses = try await snapshot.recurringStatuses(of: gifts.compactMap(\.namedDonation))
+        for index in gifts.indices {
+            gifts[index].recurring = gifts[index].namedDonation?.recurringGift.flatMap { statuses[$0] }
+        }
+    }
+
+    /// An online donor has agreed to the name that they gave, not to one that the organization has recorded.
+    private func addPublicNames(to gifts: inout [ReceivedGift]) async throws {
+        let names = try await snapshot.publicNames(of: gifts.compactMap(\.namedDonation))
+        try await addDonors(to: &gifts) { $0.offline?.showsName == true }
+        for (index, gift) in gifts.enumerated() {
+            gifts[index].publicName = gift.offline?.showsName == true ? gift.donor?.name : names[TransferID(gift.id)]
+        }
+    }
+
+    private func addMoney(to gifts: inout [ReceivedGift]) async throws {
+        var seen: Set<DonationID> = []
+        let parts = try await snapshot.money(of: gifts.compactMap(\.online).filter { seen.insert($0.id).inserted })
+        for index in gifts.indices {
+            guard let part = parts[TransferID(gifts[index].id)] else { continue }
+            (gifts[index].fee, gifts[index].chargedBack) = (part.gatewayFee, part.chargedBack)
+            gifts[index].absorbed = part.absorbed
+            gifts[index].gatewayID = gifts[index].isAnonymous ? nil : part.gatewayID
+            gifts[index].returns = part.returns.map {
+                GiftReturn(
+                    kind: $0.refund == nil ? .chargeback : .refund,
+                    date: zone.date(at: $0.at),
+                    amount: $0.amount
+                )
+            }
+        }
+    }
+
+    /// Reads the disputes, because donations from below feature level 3 do not record them.
+    private func addChargebacks(to gifts: inout [ReceivedGift]) async throws {
+        let cards = gifts.indices.filter { gifts[$0].online?.payment != nil }
+        for (event, own) in Dictionary(grouping: cards, by: { gifts[$0].event }).sorted(by: { $0.key < $1.key }) {
+            let payments = own.compactMap { gifts[$0].online }.compactMap { donation in
+                donation.payment.map { (id: $0, payer: donation.donor) }
+            }
+            let amounts = try await snapshot.chargebacks(of: payments, borneBy: event, from: .gifts)
+            for (index, payment) in zip(own, payments) { gifts[index].chargedBack = amounts[payment.id] ?? 0 }
+        }
+    }
+}

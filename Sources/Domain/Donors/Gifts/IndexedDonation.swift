@@ -1,0 +1,123 @@
+internal import DomainCore
+internal import DomainDonations
+internal import DomainEvents
+internal import DomainLedger
+internal import DomainPayments
+internal import KVStore
+
+/// What finds a settled donation, other than its donor and its ids. It has no amounts.
+///
+/// The job after the settlement writes it, so the donation's own commit pays for no index. A wallet gift without a text
+/// has none, and an anonymous gift has at most a ``delay``.
+struct IndexedDonation: Record {
+    /// A card gift that is settled within this time needs no ``delay``.
+    static let usualDelay = Duration.seconds(1_800)
+
+    let id: DonationID
+    let donor: UserID
+    var organizations: [OrganizationID] = []
+    /// The message and the tribute.
+    var texts: [String] = []
+    var gatewayID: String?
+    var delay: (given: Instant, settled: Instant)?
+    var unknownFields = UnknownFields()
+
+    private init(_ donation: Donation) {
+        (id, donor) = (donation.id, donation.donor)
+        if !donation.isAnonymous { texts = [donation.message, donation.options.tribute].compactMap(\.self) }
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        donor = try reader.id(2)
+        organizations = try reader.records(3, as: DonorReference.self).map { OrganizationID($0.id) }
+        texts = try reader.texts(4)
+        gatewayID = try reader.text(ifPresent: 5)
+        if let given = try reader.instant(ifPresent: 6) { delay = (given, try reader.instant(7)) }
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.id(2, donor)
+        writer.records(3, organizations.map { DonorReference($0) })
+        writer.texts(4, texts)
+        writer.text(5, gatewayID)
+        writer.instant(6, delay?.given)
+        writer.instant(7, delay?.settled)
+    }
+}
+
+extension IndexedDonation {
+    /// Returns the writes for the donations that have just been settled.
+    static func index(_ changes: [DonationChange], _ group: JobGroup) async throws -> JobChanges {
+        let settled = changes.filter { $0.isSettlement && mayHaveRecord($0.donation) }
+        let records = try await missing(for: settled.map(\.donation), in: group.snapshot)
+        return { txn in
+            guard !records.isEmpty, try await txn.maintains(.giftSearch) else { return }
+            for record in records { try await record.add(in: txn) }
+        }
+    }
+
+    static let scan = BackfillScan(.giftSearch, over: DonationsCapability.tables[0]) { rows, snapshot, database in
+        let donations = try rows.map { try Stored<Donation>($0.entry, at: $0.key).record }.filter(mayHaveRecord)
+        var rest = try await missing(for: donations, in: snapshot)[...]
+        while !rest.isEmpty {
+            var operations = 0
+            let batch = rest.prefix { record in
+                operations += 2 + 2 * record.organizations.count + byWord.entries(record).count
+                return operations <= TransactionLimits.operations
+            }
+            _ = try await database.transact { txn in
+                for record in batch { try await record.add(in: txn) }
+            }
+            rest = rest.dropFirst(batch.count)
+        }
+    }
+
+    static let erasure = PersonalDataPart.each("donation-words", under: Table.indexedDonations.rows(of:)) {
+        (stored: Stored<IndexedDonation>, context) in
+        var record = stored.record
+        record.texts = []
+        if !stored.record.texts.isEmpty { context.replace(stored, with: record) }
+    }
+
+    /// The job and the backfill may both add a record. They write the same rows, unless the donor's erasure has begun in
+    /// between; then the one with texts is refused.
+    private func add(in txn: Transaction) async throws {
+        if !texts.isEmpty { txn.requireNotErased(donor) }
+        try await txn.save(self, replacing: nil)
+    }
+
+    private static func mayHaveRecord(_ donation: Donation) -> Bool {
+        donation.status == .succeeded
+            && (donation.payment != nil || donation.message != nil || donation.options.tribute != nil)
+    }
+
+    private static func missing(for all: [Donation], in snapshot: Snapshot) async throws -> [IndexedDonation] {
+        if all.isEmpty { return [] }
+        let stored = try await snapshot.entries(at: all.map { key($0.id, of: $0.donor) })
+        let donations = zip(all, stored).filter { $1 == nil }.map(\.0)
+        var records = donations.map { IndexedDonation($0) }
+        let erased = try await snapshot.erased(among: records.filter { !$0.texts.isEmpty }.map(\.donor))
+        let events = try await snapshot.requiredEvents(Set(donations.flatMap { $0.legs.map(\.event) }).sorted())
+        let owners = Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0.organizationID) })
+        for (index, donation) in donations.enumerated() {
+            records[index].organizations = Set(donation.legs.compactMap { owners[$0.event] }).sorted()
+            if erased.contains(donation.donor) { records[index].texts = [] }
+        }
+
+        let cards = donations.enumerated().compactMap { index, donation in
+            donation.payment.map { (index: index, id: (id: $0, payer: donation.donor), leg: donation.legs[0]) }
+        }
+        let payments = try await snapshot.payments(cards.map(\.id))
+        let transfers: [Stored<Transfer>] =
+            try await snapshot.records(at: cards.map { LedgerKeys.transfer($0.leg.transfer, in: $0.leg.home) })
+        for (index, (payment, transfer)) in zip(cards.map(\.index), zip(payments, transfers)) {
+            if !donations[index].isAnonymous { records[index].gatewayID = payment.record.intent }
+            if let given = donations[index].made, transfer.version.instant > given.advanced(by: usualDelay) {
+                records[index].delay = (given, transfer.version.instant)
+            }
+        }
+        return records.filter { !$0.texts.isEmpty || $0.gatewayID != nil || $0.delay != nil }
+    }
+}

@@ -1,0 +1,96 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// Decides which records are the same donor without asking: those with the same name and mail address or, without a
+/// mail address, the same name and no other postal address.
+extension DonorBook {
+    /// The records that are read for one identity.
+    private static let maxCandidates = 16
+
+    func loadCandidates(for all: [ContactDetails]) async throws {
+        var (ids, seen) = ([DonorID](), Set<DomainKey>())
+        if storesRecords {
+            let lists = all.flatMap { details -> [DomainKey] in
+                guard let lists = DonorKeys.matches(details, in: .name, of: organization) else { return [] }
+                return details.email == nil && details.address != nil
+                    ? [lists.identity, lists.address] : [lists.identity]
+            }
+            let distinct = lists.filter { seen.insert($0).inserted }
+            ids = try await reader.snapshot.donorIDs(under: distinct, limit: Self.maxCandidates)
+        }
+        if context != nil, !all.isEmpty, try await reader.snapshot.state(of: .donorRecords) != .readable {
+            let known = try await reader.snapshot.optionalRecords(DonorReference.self, at: all.compactMap(identityKey))
+            ids += known.compactMap { $0.map { DonorID($0.id) } }
+        }
+        try await reader.load(ids)
+        for id in Set(ids).sorted() { addCandidate(id) }
+    }
+
+    private func addCandidate(_ id: DonorID) {
+        guard let identity = self[id]?.details.identity, candidates[identity]?.contains(id) != true else { return }
+        candidates[identity, default: []].append(id)
+    }
+
+    /// Returns the contact that has these details. If several namesakes could, it is none of them.
+    func contact(matching details: ContactDetails) -> DonorID? {
+        let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
+        guard storesRecords, details.email == nil else { return known.first?.id }
+        let address = details.address?.foldedWords
+        if let same = known.first(where: { $0.details.address?.foldedWords == address }) { return same.id }
+        guard Set(known.map(\.root)).count == 1, let donor = reader.donor(known[0].id) else { return nil }
+        return address == nil || donor.details.address?.foldedWords ?? address == address ? known[0].id : nil
+    }
+
+    func createContact(_ id: DonorID, _ details: ContactDetails, statedAt time: Instant) {
+        self[id] = DonorRecord(id, details, of: organization, user: nil, at: now)
+        self[id]?.learn(details, at: time)
+        join(id)
+    }
+
+    /// Stores what users' records have learned. New ones join the donor with their name and mail address.
+    func enroll(_ ids: [DonorID]) async throws {
+        // A guest's first record fixes the ids of the others.
+        let firsts = ids.compactMap { self[$0]?.user }.map { DonorID(user: $0) }
+        let all = Set(ids + firsts).sorted().compactMap { self[$0] }.filter { !$0.isNameless }
+        let new = all.filter { reader.stored[$0.id] == nil }
+        try await loadCandidates(for: new.map(\.details))
+        for record in all { keep(record.id) }
+        for record in new { join(record.id) }
+    }
+
+    /// Merges a record's donor with another who has its name and mail address. Two accounts stay apart.
+    func join(_ id: DonorID) {
+        defer { addCandidate(id) }
+        guard storesRecords, let details = self[id]?.details, details.email != nil, let own = reader.donor(id) else {
+            return
+        }
+        let others = (candidates[details.identity] ?? []).compactMap(reader.donor).filter { other in
+            other.mayBe(own) && other.records.count + own.records.count <= Self.maxRecordsPerDonor
+                && ![own, other].allSatisfy { $0.records.contains { $0.kind == .user } }
+        }
+        guard let other = others.max(by: { precedence($0) < precedence($1) }) else { return }
+        if precedence(own) > precedence(other) { attach(other, to: own) } else { attach(own, to: other) }
+    }
+
+    /// The root gets the donor's statements. An account can name any address and change it afterwards, so it comes last
+    /// unless it has confirmed the address. What staff have merged or corrected stays.
+    private func precedence(_ donor: Donor) -> Int {
+        if donor.records.count > 1 || donor.isEmailCorrected { return 4 }
+        return switch donor.kind {
+        case .user: reader.owners[donor.id.user]?.record.isEmailConfirmed == true ? 3 : 0
+        case .contact: 2
+        case .guest: 1
+        }
+    }
+}
+
+extension Donor {
+    /// Returns false for the same donor, and for one that staff have said is somebody else.
+    func mayBe(_ other: Donor) -> Bool {
+        func excludes(_ a: Donor, _ b: Donor) -> Bool {
+            a.records.flatMap(\.distinctFrom).contains(where: b.records.map(\.id).contains)
+        }
+        return id != other.id && !excludes(self, other) && !excludes(other, self)
+    }
+}

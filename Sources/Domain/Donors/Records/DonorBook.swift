@@ -1,0 +1,124 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// The only writer of an organization's donor records and offline gifts, for one transaction.
+///
+/// The transaction reads and rewrites the organization's ``ContactBook``, which serializes all writers. Everything
+/// else can therefore be read in batches from a snapshot, without counting towards the transaction's size.
+final class DonorBook {
+    let txn: Transaction
+    let reader: DonorReader
+    /// Whether donor records are stored. Until then there are only contacts, in the format of feature level 3.
+    let storesRecords: Bool
+    /// Nil in the backfill, which changes no gift and no row of that format.
+    let context: DonorContext?
+    var offlineGifts: [OfflineGiftID: (old: OfflineGift?, new: OfflineGift?)] = [:]
+    var movedOnlineGifts: [TransferID] = []
+    var regroupedDonors: [DonorID] = []
+    /// The records that gifts can be matched with, by ``ContactDetails/identity``.
+    var candidates: [String: [DonorID]] = [:]
+    private var changed: Set<DonorID> = []
+
+    var organization: OrganizationID { reader.organization }
+    var now: Instant { reader.snapshot.timestamp.instant }
+
+    convenience init(of organization: OrganizationID, in txn: Transaction, _ context: DonorContext) async throws {
+        try await self.init(of: organization, in: txn, context.database, context)
+    }
+
+    init(
+        of organization: OrganizationID,
+        in txn: Transaction,
+        _ database: Database,
+        _ context: DonorContext?
+    ) async throws {
+        self.txn = txn
+        self.context = context
+        _ = try await txn.get(DonorKeys.book(of: organization).bytes)
+        storesRecords = try await txn.maintains(.donorRecords)
+        // Not the transaction's own timestamp: after some conflicts, it reads the latest values under locks.
+        reader = DonorReader(of: organization, in: try await database.snapshot())
+    }
+
+    /// A record that has been read. Setting it stores or deletes it.
+    subscript(id: DonorID) -> DonorRecord? {
+        get { reader.records[id] }
+        set {
+            reader.records[id] = newValue
+            changed.insert(id)
+        }
+    }
+
+    /// Refuses details that the format of feature level 3 would lose.
+    func requireStorable(_ details: ContactDetails?) throws {
+        guard !storesRecords, let details else { return }
+        if details.firstName != nil || details.lastName != nil || details.isCompany { throw DomainError.upgradeNotFinished }
+    }
+
+    /// Stores a record as the reader has derived or updated it.
+    func keep(_ id: DonorID) { changed.insert(id) }
+
+    /// Writes the changes, and reports them to the observers. The book must not be used afterwards.
+    func save() async throws {
+        let records = changed.sorted().filter { self[$0] != reader.stored[$0] }
+        let gifts = offlineGifts.sorted { $0.key < $1.key }.map(\.value).filter { $0.old != $0.new }
+        let isReported = !gifts.isEmpty || !movedOnlineGifts.isEmpty || !regroupedDonors.isEmpty
+        guard isReported || !records.isEmpty else { return }
+        try await txn.touchContactBook(of: organization)
+        for id in records { try await write(self[id], replacing: reader.stored[id]) }
+        try await write(gifts)
+        guard isReported, let context else { return }
+        let change = DonorBookChange(
+            organization: organization,
+            snapshot: reader.snapshot,
+            offlineGifts: gifts,
+            movedOnlineGifts: movedOnlineGifts,
+            regroupedDonors: regroupedDonors
+        )
+        for observer in context.bookObservers { try await observer.donorBookChanged(change, context.services, in: txn) }
+    }
+
+    private func write(_ record: DonorRecord?, replacing stored: DonorRecord?) async throws {
+        var new = record
+        if let stored, stored.hasContactRow, let key = identityKey(of: stored.details) {
+            txn.delete(DonorKeys.contact(stored.id, of: organization))
+            txn.delete(key)
+            new?.hasContactRow = false
+        }
+        let old = stored.flatMap { reader.unmigrated.contains($0.id) ? nil : $0 }
+        if let new, !storesRecords, let key = identityKey(of: new.details) {
+            txn.put(DonorContact(new), at: DonorKeys.contact(new.id, of: organization))
+            txn.put(DonorReference(new.id), at: key)
+        } else if let new {
+            try await txn.save(new, replacing: old)
+        } else if let old {
+            try await txn.remove(old)
+        }
+    }
+
+    func identityKey(of details: ContactDetails) -> DomainKey? {
+        context.map { DonorKeys.identity(details.identity($0.secrets), of: organization) }
+    }
+
+    private func write(_ gifts: [(old: OfflineGift?, new: OfflineGift?)]) async throws {
+        var totals: [EventID: (amount: Int64, count: Int64)] = [:]
+        for (old, new) in gifts {
+            if let new { try await txn.save(new, replacing: old) } else if let old { try await txn.remove(old) }
+            for case let (gift?, sign) in [(old, Int64(-1)), (new, 1)] where !gift.isVoid {
+                totals[gift.event, default: (0, 0)].amount += sign * gift.net.amount
+                totals[gift.event, default: (0, 0)].count += sign
+            }
+        }
+        // An import is checked against the limit before it starts, and must not fail halfway.
+        let ceiling = gifts.contains { $0.old == nil && $0.new?.importID == nil } ? OfflineGift.maxTotal : nil
+        for (event, total) in totals.sorted(by: { $0.key < $1.key }) {
+            try await OfflineDays.invalidate(event, in: txn)
+            if total.amount != 0 {
+                try txn.add(total.amount, to: EventKeys.offlineAmount(event).bytes, ceiling: ceiling)
+            }
+            if total.count != 0 { try txn.add(total.count, to: EventKeys.offlineCount(event).bytes) }
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package import DomainCore
+package import KVStore
+
+/// A capability that keeps records about offline gifts, or about whose gifts are whose.
+package protocol DonorBookObserver: Capability {
+    /// Runs in the transaction that makes the change, once for a whole batch.
+    static func donorBookChanged(_ change: DonorBookChange, _ services: Services, in txn: Transaction) async throws
+}
+
+package struct DonorBookChange: Sendable {
+    package let organization: OrganizationID
+    /// Shows the donors and the offline gifts before the change.
+    package let snapshot: Snapshot
+    /// `old` is nil for a new gift, and `new` for one whose import is undone.
+    package let offlineGifts: [(old: OfflineGift?, new: OfflineGift?)]
+    package let movedOnlineGifts: [TransferID]
+    /// The donors that staff have merged or separated.
+    package let regroupedDonors: [DonorID]
+}

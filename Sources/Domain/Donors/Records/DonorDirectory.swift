@@ -1,0 +1,101 @@
+internal import DomainAccounts
+package import DomainCore
+package import DomainDonations
+internal import DomainEvents
+internal import DomainNotifications
+package import DomainRecurringGifts
+internal import KVStore
+
+/// Everything that staff see about one donor, except the list of gifts.
+package struct DonorProfile: Sendable {
+    package let summary: DonorSummary
+    /// Whether mail to the delivery address has bounced.
+    package let isBounced: Bool
+    package let duplicates: [DonorDuplicate]
+    /// Those that have not ended.
+    package let recurringGifts: [Series]
+
+    /// A recurring gift, without its shares for other organizations.
+    package struct Series: Sendable {
+        package let id: RecurringGiftID
+        package let money: Money
+        package let interval: GiftInterval
+        package let status: RecurringGift.Status
+    }
+}
+
+/// What managers and owners do with their organization's donors. ``DonorLists`` lists them.
+package struct DonorDirectory: Sendable {
+    let context: DonorContext
+    let recurring: RecurringGifts
+    let bounces: Bounces
+
+    package func profile(_ id: DonorID, of organization: OrganizationID, for user: UserID) async throws -> DonorProfile
+    {
+        let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
+        var summary = try await reader.summaries(of: [reader.requiredDonor(id)], reader.zone())[0]
+        let tokens = MailTokens(context.notifications, secrets: context.secrets)
+        let addresses = [summary.donor.email].compactMap(\.self)
+        summary.donor.withdrawConsent(
+            ifAmong: try await reader.snapshot.unsubscribed(among: addresses, from: organization, .events, tokens)
+        )
+        let series = summary.recurringGifts.filter { $0.gift.status != .ended && $0.share.amount > 0 }
+        return DonorProfile(
+            summary: summary,
+            isBounced: try await isBounced(summary.whole, reader.snapshot),
+            duplicates: try await reader.duplicates(of: summary.whole),
+            recurringGifts: series.map { .init(id: $0.id, money: $1, interval: $0.interval, status: $0.status) }
+        )
+    }
+
+    /// Staff can type any address, so its bounce is shown only once a mail of their own has met it.
+    private func isBounced(_ donor: Donor, _ snapshot: Snapshot) async throws -> Bool {
+        guard let address = donor.details.email else { return false }
+        for user in donor.records.compactMap(\.user) {
+            if try await snapshot.noticePreferences(of: user)?.isBounced(address) == true { return true }
+        }
+        guard try await snapshot.mailStatus(donor.mailTracking)?.fate.isFailure == true else { return false }
+        return try await bounces.isBlocked(address, in: snapshot)
+    }
+
+    /// A page may be short or empty and still have a next page.
+    package func duplicates(
+        of organization: OrganizationID,
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> Page<DonorDuplicate> {
+        try await DonorReader(of: organization, in: context.snapshot(for: user, of: organization)).duplicates(page)
+    }
+
+    /// Ends the organization's shares of a donor's recurring gift, and notifies the donor. Idempotent.
+    package func stop(
+        _ id: RecurringGiftID,
+        from donor: DonorID,
+        of organization: OrganizationID,
+        by user: UserID
+    ) async throws {
+        let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
+        let summary = try await reader.summaries(of: [reader.requiredDonor(donor)], reader.zone())[0]
+        guard let found = summary.recurringGifts.first(where: { $0.gift.id == id }) else { throw DomainError.notFound }
+        guard context.database.level >= .donorRecords else { throw DomainError.upgradeNotFinished }
+        _ = try await context.database.transact { txn in
+            try await context.authorize(user, for: organization, in: txn)
+            guard try await recurring.end(id, of: found.gift.gift.donor, for: organization, in: txn) else { return }
+            try await context.services.recordActivity(
+                .recurringGiftEnded,
+                by: user,
+                for: organization,
+                subject: id.rawValue,
+                amount: found.share,
+                in: txn
+            )
+        }
+    }
+}
+
+extension DonorReader {
+    func requiredDonor(_ id: DonorID) async throws -> Donor {
+        guard let donor = try await donors([id])[0] else { throw DomainError.notFound }
+        return donor
+    }
+}

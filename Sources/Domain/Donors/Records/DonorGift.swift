@@ -1,0 +1,69 @@
+package import DomainCore
+package import DomainDonations
+internal import KVStore
+
+/// A gift whose donor can be looked up.
+package enum DonorGift: Sendable {
+    case online(Stored<Donation>, Donation.Leg)
+    case offline(OfflineGift)
+
+    /// The id of the transaction or the offline gift.
+    package var id: UInt64 {
+        switch self {
+        case .online(_, let leg): leg.transfer.rawValue
+        case .offline(let gift): gift.id.rawValue
+        }
+    }
+
+    package var event: EventID {
+        switch self {
+        case .online(_, let leg): leg.event
+        case .offline(let gift): gift.event
+        }
+    }
+
+    var share: DonorShare? { if case .online(let stored, let leg) = self { DonorShare(stored, leg) } else { nil } }
+
+    var contact: DonorID? { if case .offline(let gift) = self { gift.contact } else { nil } }
+}
+
+/// One cause's share of a donation that an organization may connect with its donor.
+struct DonorShare: Sendable {
+    let stored: Stored<Donation>
+    let leg: Donation.Leg
+
+    var donation: Donation { stored.record }
+    var givenAt: Instant { donation.made ?? stored.version.instant }
+    var nameHash: UInt64 { (donation.guest?.name ?? "").foldedWords.donorHash }
+
+    /// Returns nil if the donation is anonymous or not paid.
+    init?(_ stored: Stored<Donation>, _ leg: Donation.Leg) {
+        guard stored.record.status == .succeeded, !stored.record.isAnonymous else { return nil }
+        self.stored = stored
+        self.leg = leg
+    }
+
+    static func all(of donations: [Stored<Donation>]) -> [DonorShare] {
+        donations.flatMap { stored in stored.record.legs.compactMap { DonorShare(stored, $0) } }
+    }
+}
+
+extension DonorRecord {
+    /// Takes over what the donor stated with a donation. Idempotent.
+    ///
+    /// Somebody who has only typed the address of an earlier donor changes neither their consent nor their postal
+    /// address. A recurring gift repeats an old statement, so it replaces nothing.
+    mutating func learn(_ share: DonorShare, isAddressConfirmed: Bool) {
+        let (donation, time) = (share.donation, share.givenAt)
+        let isOwn = donation.guest.map { $0.isConfirmed || $0.visit == visit } ?? true
+        let mayReplace = isOwn && donation.recurringGift == nil
+        func isNew(since known: Instant?) -> Bool { known.map { mayReplace && time > $0 } ?? true }
+        if donation.options.allowsContact, isOwn, isNew(since: consentAt) {
+            (details.consent, consentAt, isConsentUnconfirmed) = (true, time, !isAddressConfirmed)
+        }
+        if let stated = donation.options.taxDetails, isNew(since: addressAt) {
+            (details.address, addressAt) = (stated.address, time)
+            (details.firstName, details.lastName) = (stated.firstName, stated.lastName)
+        }
+    }
+}

@@ -1,0 +1,175 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import DomainDonations
+internal import KVStore
+
+/// Reads an organization's donors from one snapshot, in batches, and each record once.
+///
+/// A job stores a record after the gift's commit. Until then, and below feature level 4, the reader derives the same
+/// record from the gifts. Names and addresses of accounts are always the current ones.
+final class DonorReader {
+    let snapshot: Snapshot
+    let organization: OrganizationID
+    /// The records as they are stored.
+    private(set) var stored: [DonorID: DonorRecord] = [:]
+    /// Those of them that are stored only as a ``DonorContact``.
+    private(set) var unmigrated: Set<DonorID> = []
+    /// The stored and derived records, up to date.
+    var records: [DonorID: DonorRecord] = [:]
+    /// The user behind each payer: for a guest user whom an account has claimed, that account.
+    private(set) var owners: [UserID: Stored<User>] = [:]
+    /// Whether an event is the organization's.
+    var isOwnEvent: [EventID: Bool] = [:]
+    private var readIDs: Set<DonorID> = []
+    private var readUsers: Set<UserID> = []
+    private var derivedUsers: Set<UserID> = []
+    private var knownToHaveMoves: Bool?
+
+    init(of organization: OrganizationID, in snapshot: Snapshot) {
+        self.snapshot = snapshot
+        self.organization = organization
+    }
+
+    // MARK: Donors
+
+    /// Follows merges. Returns nil for a user who has given nothing, or only anonymously.
+    func donors(_ ids: [DonorID]) async throws -> [Donor?] {
+        try await load(ids)
+        try await derive(ids.filter { records[$0] == nil }.map(\.user))
+        return ids.map(donor)
+    }
+
+    /// Returns nil for an anonymous gift and for a deleted contact.
+    func donors(of gifts: [DonorGift]) async throws -> [Donor?] {
+        try await load(gifts.compactMap(\.contact))
+        var roots = try await roots(of: gifts.compactMap(\.share))[...]
+        return gifts.map { gift in
+            if gift.share != nil { return donor(roots.removeFirst()) }
+            return gift.contact.flatMap { stored[$0] == nil ? nil : donor($0) }
+        }
+    }
+
+    /// Returns the donor of a record that has been read.
+    func donor(_ id: DonorID) -> Donor? {
+        guard let root = records[id].flatMap({ records[$0.root] }) else { return nil }
+        return Donor(
+            [root] + root.members.compactMap { records[$0] },
+            owner: root.user.flatMap { owners[$0]?.record.id }
+        )
+    }
+
+    /// Returns the id of each share's donor, after moves and merges.
+    func roots(of shares: [DonorShare]) async throws -> [DonorID] {
+        var ids = try await payers(of: shares)
+        if !shares.isEmpty, try await hasMoves() {
+            let keys = shares.map { MovedGift.key($0.leg.transfer, of: organization) }
+            let targets = try await snapshot.optionalRecords(MovedGift.self, at: keys).map { $0?.donor }
+            try await load(targets.compactMap(\.self))
+            ids = zip(ids, targets).map { payer, target in target.flatMap { stored[$0]?.id } ?? payer }
+        }
+        return ids.map { records[$0]?.root ?? $0 }
+    }
+
+    func hasMoves() async throws -> Bool {
+        if let knownToHaveMoves { return knownToHaveMoves }
+        let first = try await snapshot.scan(DonorKeys.rows(.movedGifts, of: organization).range, limit: 1)
+        knownToHaveMoves = !first.entries.isEmpty || first.next != nil
+        return knownToHaveMoves == true
+    }
+
+    // MARK: Stored records
+
+    /// Reads stored records, and all others of their trees.
+    func load(_ ids: [DonorID]) async throws {
+        let unread = ids.filter { readIDs.insert($0).inserted }
+        if unread.isEmpty { return }
+        let keys = unread.map { DonorKeys.record($0, of: organization) }
+        let current = try await snapshot.optionalRecords(DonorRecord.self, at: keys)
+        var found = current.compactMap(\.self)
+        let contacts = zip(unread, current).filter { $1 == nil && !readUsers.contains($0.user) }
+            .map { DonorKeys.contact($0.0, of: organization) }
+        for case let (key, entry?) in zip(contacts, try await snapshot.entries(at: contacts)) {
+            let record = DonorRecord(try Stored(entry, at: key.bytes), of: organization)
+            unmigrated.insert(record.id)
+            found.append(record)
+        }
+        try await loadOwners(of: found.compactMap(\.user))
+        for record in found { (stored[record.id], records[record.id]) = (record, followingOwner(record)) }
+        try await load(found.flatMap { [$0.root] + $0.members })
+    }
+
+    private func loadOwners(of payers: [UserID]) async throws {
+        let unread = payers.filter { readUsers.insert($0).inserted }
+        if unread.isEmpty { return }
+        let keys = unread.map(DomainKey.user)
+        for case let (key, entry?) in zip(keys, try await snapshot.entries(at: keys)) {
+            let user = try Stored<User>(entry, at: key.bytes)
+            owners[user.record.id] = user
+        }
+        let claims = unread.compactMap { id in owners[id]?.record.claimedBy.map { (guest: id, account: $0.user) } }
+        try await loadOwners(of: claims.map(\.account))
+        for claim in claims { owners[claim.guest] = owners[claim.account] }
+    }
+
+    func followingOwner(_ record: DonorRecord) -> DonorRecord {
+        guard let payer = record.user else { return record }
+        var record = record
+        guard let owner = NamedUser.acting(payer).disclose({ owners[$0]?.record.profile }) else {
+            record.details = ContactDetails(name: "")
+            return record
+        }
+        if record.isNameless || !payer.isGuest && !record.isNameCorrected { record.details.name = owner.name }
+        if record.details.email == owner.email { record.isEmailCorrected = false }
+        if !record.isEmailCorrected { record.details.email = owner.email }
+        return record
+    }
+
+    // MARK: Derived records
+
+    /// Returns the record of each share's payer, which learns what the share states.
+    func payers(of shares: [DonorShare]) async throws -> [DonorID] {
+        let users = shares.map(\.donation.donor)
+        try await loadOwners(of: users)
+        try await load(users.map { DonorID(user: $0) })
+        let ofGuests = shares.filter(\.donation.donor.isGuest)
+        try await load(ofGuests.compactMap(payer))
+        // A guest's record depends on which of their gifts came first.
+        try await derive(ofGuests.filter { payer(of: $0).flatMap { records[$0] } == nil }.map(\.donation.donor))
+        return shares.map(learn)
+    }
+
+    private func derive(_ users: [UserID]) async throws {
+        let unread = users.filter { derivedUsers.insert($0).inserted }
+        var shares: [DonorShare] = []
+        try await visitShares(of: unread) { shares += $0 }
+        try await loadOwners(of: shares.map(\.donation.donor))
+        try await load(shares.map { DonorID(user: $0.donation.donor) })
+        try await load(shares.compactMap(payer))
+        for share in shares.reversed() { _ = learn(share) }
+    }
+
+    /// Returns nil for a guest's new name.
+    private func payer(of share: DonorShare) -> DonorID? {
+        let user = share.donation.donor
+        guard user.isGuest else { return DonorID(user: user) }
+        let names = records[DonorID(user: user)]?.guestNames ?? []
+        let overflow = names.count == DonorID.maxGuestNames ? names.count - 1 : nil
+        return (names.firstIndex(of: share.nameHash) ?? overflow).map { DonorID(user: user, name: $0) }
+    }
+
+    private func learn(_ share: DonorShare) -> DonorID {
+        let (user, guest) = (share.donation.donor, share.donation.guest)
+        let (first, known) = (DonorID(user: user), payer(of: share))
+        let id = known ?? DonorID(user: user, name: records[first]?.guestNames.count ?? 0)
+        if records[id] == nil {
+            let details = ContactDetails(name: guest?.name ?? "")
+            records[id] = followingOwner(DonorRecord(id, details, of: organization, user: user, at: share.givenAt))
+            records[id]?.visit = guest?.visit
+        }
+        if known == nil { records[first]?.guestNames.append(share.nameHash) }
+        if let owner = owners[user]?.record {
+            records[id]?.learn(share, isAddressConfirmed: guest?.isConfirmed ?? owner.isEmailConfirmed)
+        }
+        return id
+    }
+}

@@ -1,0 +1,139 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// Donor records, and the refunds and public names of offline gifts.
+    package static let donorRecords: FeatureLevel = 4
+}
+
+extension Backfill {
+    /// Copies the contacts to the table of donor records, and adds the donors of earlier donations.
+    package static let donorRecords = Backfill("donor-records", since: .donorRecords)
+}
+
+extension Table {
+    static let donorRecords = Table.extended(130)
+    static let donorWords = Table.extended(131)
+    static let donorMatches = Table.extended(132)
+    static let offlineDonors = Table.extended(133)
+    static let userDonorRecords = Table.extended(134)
+    static let movedGifts = Table.extended(135)
+    static let donorMovedGifts = Table.extended(136)
+}
+
+/// What two donor records have in common. The raw values are persisted.
+package enum DonorTrait: UInt8, Hashable, Sendable, CaseIterable {
+    case email = 0
+    case name = 1
+    case address = 2
+
+    /// The words of a name may be in any order.
+    func value(in details: ContactDetails) -> String? {
+        switch self {
+        case .email: details.email.map { TextSearch($0).words.joined(separator: " ") }
+        case .name: details.name.foldedWords.split(separator: " ").sorted().joined(separator: " ")
+        case .address: details.address?.foldedWords
+        }
+    }
+}
+
+extension DonorKeys {
+    static func record(_ id: DonorID, of organization: OrganizationID) -> DomainKey {
+        rows(.donorRecords, of: organization).appendingNewestFirst(id)
+    }
+
+    /// Readers compare the records, because hashes can collide.
+    static func records(with trait: DonorTrait, _ value: String, of organization: OrganizationID) -> DomainKey {
+        rows(.donorMatches, of: organization).appending(byte: trait.rawValue).appending(value.donorHash)
+    }
+
+    /// The prefixes of the records that agree in a trait, also in name and mail address, and also in the postal address.
+    static func matches(
+        _ details: ContactDetails,
+        in trait: DonorTrait,
+        of organization: OrganizationID
+    ) -> (trait: DomainKey, identity: DomainKey, address: DomainKey)? {
+        guard let list = trait.value(in: details).map({ records(with: trait, $0, of: organization) }) else {
+            return nil
+        }
+        let identity = list.appending(details.identity.donorHash)
+        return (list, identity, identity.appending(details.address?.foldedWords.donorHash ?? 0))
+    }
+}
+
+extension DonorID {
+    /// Reads the end of a key that lists the newest record first.
+    init(endOf key: [UInt8]) { self.init(~key.suffix(8).reduce(0) { $0 << 8 | UInt64($1) }) }
+}
+
+extension DonorRecord: TableRecord {
+    /// Keeps a batch of records within the size of a transaction.
+    private static let maxWordEntries = 64
+
+    var searchTexts: [String?] { [details.name, details.email, details.address, details.firstName, details.lastName] }
+    var terms: SearchTerms { SearchTerms(names: [details.name], texts: Array(searchTexts.dropFirst())) }
+
+    static let byWord = TableIndex<DonorRecord>(
+        .donorWords,
+        "donor-words",
+        key: "organization │ term │ whether it is cut │ newest record first",
+        entries: { record in
+            record.terms.entries(
+                in: DonorKeys.rows(.donorWords, of: record.organization),
+                position: ~record.id.rawValue,
+                limit: maxWordEntries
+            )
+        },
+        record: key(listedIn:)
+    )
+
+    static let byTrait = TableIndex<DonorRecord>(
+        .donorMatches,
+        "donor-matches",
+        key: "organization │ trait │ its hash │ hash of name and mail │ hash of postal address │ newest record first",
+        entries: { record in
+            DonorTrait.allCases.compactMap { DonorKeys.matches(record.details, in: $0, of: record.organization) }
+                .map { IndexEntry($0.address.appendingNewestFirst(record.id)) }
+        },
+        record: key(listedIn:)
+    )
+
+    /// The donors whom the ledger may not lead to.
+    static let offline = TableIndex<DonorRecord>(
+        .offlineDonors,
+        "offline-donors",
+        key: "organization │ newest record first",
+        entries: { record in
+            guard record.user == nil || record.giftCount > 0 || !record.members.isEmpty else { return [] }
+            return [IndexEntry(DonorKeys.rows(.offlineDonors, of: record.organization).appendingNewestFirst(record.id))]
+        },
+        record: key(listedIn:)
+    )
+
+    static let byUser = TableIndex<DonorRecord>(
+        .userDonorRecords,
+        "user-donor-records",
+        key: "user │ organization │ newest record first",
+        entries: { record in
+            guard let list = record.user.map(Table.userDonorRecords.rows(of:)) else { return [] }
+            return [IndexEntry(list.appending(record.organization).appendingNewestFirst(record.id))]
+        },
+        record: { DonorKeys.record(DonorID(endOf: $0.keyBytes), of: OrganizationID(try $0.number(at: 8))) }
+    )
+
+    package static let table = RecordTable<DonorRecord>(
+        TableDeclaration(
+            .donorRecords,
+            "donor-records",
+            key: "organization │ newest record first",
+            value: .record(DonorRecord.self),
+            personalData: .erased("the user's records, and those of their personal organization, are deleted")
+        ),
+        indexes: [byWord, byTrait, offline, byUser],
+        key: { DonorKeys.record($0.id, of: $0.organization) }
+    )
+
+    @Sendable private static func key(listedIn entry: ScannedEntry) throws -> DomainKey {
+        DonorKeys.record(DonorID(endOf: entry.keyBytes), of: OrganizationID(try entry.number(at: 0)))
+    }
+}

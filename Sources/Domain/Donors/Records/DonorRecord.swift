@@ -1,0 +1,142 @@
+package import DomainCore
+
+/// One source of an organization's gifts: an account, one name with a guest's address, or a contact.
+///
+/// Records of the same person form a tree, which is shown as one ``Donor``. A merge only adds an edge, so it rewrites
+/// no gift and can be undone.
+package struct DonorRecord: Record, Hashable {
+    package let id: DonorID
+    package let organization: OrganizationID
+    /// Nil for a contact.
+    package let user: UserID?
+    let createdAt: Instant
+    package internal(set) var details: ContactDetails
+    /// When the postal address was stated. An older gift does not replace it.
+    var addressAt: Instant?
+    /// Likewise for the consent.
+    var consentAt: Instant?
+    /// Whether the consent came from somebody who has not proved that they read the mailbox.
+    var isConsentUnconfirmed = false
+    /// The number of offline gifts that are not void.
+    package internal(set) var giftCount = 0
+    /// Their sums, less refunds.
+    package internal(set) var given = DonorSums()
+    /// The import that created it, which also deletes it if it is undone.
+    var importID: GiftImportID?
+    /// The guest's visit that created it.
+    var visit: UInt64?
+    /// In a guest user's first record, the hashes of the names of all their records. See ``DonorID``.
+    var guestNames: [UInt64] = []
+    /// What staff have corrected no longer follows the user's profile.
+    var isNameCorrected = false
+    var isEmailCorrected = false
+    /// The record that it was merged into.
+    var parent: DonorID?
+    /// The root of its tree, which may be itself.
+    var root: DonorID
+    /// In a root, all other records of its tree.
+    var members: [DonorID] = []
+    /// Records that staff have said are other people.
+    var distinctFrom: [DonorID] = []
+    /// Whether it is also stored as a ``DonorContact``, which its next change deletes.
+    var hasContactRow = false
+    package var unknownFields = UnknownFields()
+
+    package var kind: ListedDonor.Kind { user.map { $0.isGuest ? .guest : .user } ?? .contact }
+
+    /// Whether the user is erased, or is an operator account.
+    var isNameless: Bool { details.name.isEmpty }
+
+    init(_ id: DonorID, _ details: ContactDetails, of organization: OrganizationID, user: UserID?, at time: Instant) {
+        self.id = id
+        self.organization = organization
+        self.user = user
+        self.details = details
+        (createdAt, root) = (time, id)
+    }
+
+    /// - Parameter sign: 1 to add the gift, and -1 to take it out.
+    mutating func count(_ gift: OfflineGift, sign: Int) {
+        guard !gift.isVoid else { return }
+        giftCount += sign
+        given.add(Money(Int64(sign) * gift.net.amount, gift.money.currency))
+    }
+
+    /// Takes over what was stated with an offline gift, unless something later is known.
+    mutating func learn(_ stated: ContactDetails, at time: Instant) {
+        if let address = stated.address, time >= addressAt ?? time { (details.address, addressAt) = (address, time) }
+        if let consent = stated.consent, time >= consentAt ?? time { (details.consent, consentAt) = (consent, time) }
+        details.firstName = details.firstName ?? stated.firstName
+        details.lastName = details.lastName ?? stated.lastName
+        details.isCompany = details.isCompany || stated.isCompany
+    }
+
+    /// Applies what staff have changed in the details that they were shown.
+    mutating func correct(_ shown: ContactDetails, to new: ContactDetails, at now: Instant) {
+        if new.name != shown.name { (details.name, isNameCorrected) = (new.name, user != nil) }
+        if new.email != shown.email { (details.email, isEmailCorrected) = (new.email, user != nil && new.email != nil) }
+        if new.address != shown.address { (details.address, addressAt) = (new.address, now) }
+        if new.consent != shown.consent {
+            (details.consent, consentAt, isConsentUnconfirmed) = (new.consent, now, false)
+        }
+        (details.firstName, details.lastName, details.isCompany) = (new.firstName, new.lastName, new.isCompany)
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        organization = try reader.id(2)
+        user = try reader.id(ifPresent: 3)
+        createdAt = try reader.instant(4)
+        details = ContactDetails(name: try reader.text(5))
+        details.email = try reader.text(ifPresent: 6)
+        details.address = try reader.text(ifPresent: 7)
+        details.firstName = try reader.text(ifPresent: 8)
+        details.lastName = try reader.text(ifPresent: 9)
+        details.isCompany = try reader.flag(ifPresent: 10) ?? false
+        details.consent = try reader.flag(ifPresent: 11)
+        addressAt = try reader.instant(ifPresent: 12)
+        consentAt = try reader.instant(ifPresent: 13)
+        isConsentUnconfirmed = try reader.flag(ifPresent: 14) ?? false
+        giftCount = try reader.tally(15)
+        given = try reader.sums(16)
+        importID = try reader.id(ifPresent: 17)
+        visit = try reader.number(ifPresent: 18)
+        guestNames = try reader.numbers(19)
+        isNameCorrected = try reader.flag(ifPresent: 20) ?? false
+        isEmailCorrected = try reader.flag(ifPresent: 21) ?? false
+        parent = try reader.id(ifPresent: 22)
+        root = try reader.id(ifPresent: 23, as: DonorID.self) ?? id
+        members = try reader.numbers(24).map { DonorID($0) }
+        distinctFrom = try reader.numbers(25).map { DonorID($0) }
+        hasContactRow = try reader.flag(ifPresent: 26) ?? false
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.id(2, organization)
+        writer.id(3, user)
+        writer.instant(4, createdAt)
+        writer.text(5, details.name)
+        writer.text(6, details.email)
+        writer.text(7, details.address)
+        writer.text(8, details.firstName)
+        writer.text(9, details.lastName)
+        writer.flag(10, details.isCompany ? true : nil)
+        writer.flag(11, details.consent)
+        writer.instant(12, addressAt)
+        writer.instant(13, consentAt)
+        writer.flag(14, isConsentUnconfirmed ? true : nil)
+        writer.tally(15, giftCount)
+        writer.sums(16, given)
+        writer.id(17, importID)
+        writer.number(18, visit)
+        writer.numbers(19, guestNames)
+        writer.flag(20, isNameCorrected ? true : nil)
+        writer.flag(21, isEmailCorrected ? true : nil)
+        writer.id(22, parent)
+        writer.id(23, root == id ? nil : root)
+        writer.numbers(24, members.map(\.rawValue))
+        writer.numbers(25, distinctFrom.map(\.rawValue))
+        writer.flag(26, hasContactRow ? true : nil)
+    }
+}

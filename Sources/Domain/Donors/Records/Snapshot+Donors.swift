@@ -1,0 +1,93 @@
+package import DomainCore
+internal import DomainDonations
+package import KVStore
+
+/// Readers of donors for other code. They check no permission, follow merges, and work at every feature level.
+extension Snapshot {
+    package func donor(_ id: DonorID, of organization: OrganizationID) async throws -> Donor? {
+        try await donors([id], of: organization)[0]
+    }
+
+    package func donors(_ ids: [DonorID], of organization: OrganizationID) async throws -> [Donor?] {
+        try await DonorReader(of: organization, in: self).donors(ids)
+    }
+
+    /// Returns nil for an anonymous gift and for a deleted contact.
+    package func donors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [Donor?] {
+        try await DonorReader(of: organization, in: self).donors(of: gifts)
+    }
+
+    /// An online gift shows a consent only if it came with one.
+    package func listedDonors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [ListedDonor?] {
+        zip(gifts, try await donors(of: gifts, in: organization)).map { gift, donor in
+            var listed = donor.map { ListedDonor($0) }
+            if gift.share?.donation.options.allowsContact == false { listed?.allowsContact = false }
+            return listed
+        }
+    }
+
+    /// Returns a page of a donor's gifts that are not void, latest first.
+    package func gifts(
+        fromDonor id: DonorID,
+        of organization: OrganizationID,
+        _ page: PageRequest
+    ) async throws -> Page<DonorGift> {
+        let reader = DonorReader(of: organization, in: self)
+        guard let donor = try await reader.donors([id])[0] else { return Page(items: [], places: [], next: nil) }
+        return try await reader.gifts(from: donor, page)
+    }
+
+    /// Returns nil if the index cannot answer, or has more than `limit` candidates.
+    package func donorIDs(
+        matching search: TextSearch,
+        of organization: OrganizationID,
+        limit: Int
+    ) async throws -> [DonorID]? {
+        let found = try await DonorReader(of: organization, in: self).search(search, PageRequest(limit: limit))
+        return found?.next == nil ? found?.items.map(\.id) : nil
+    }
+
+    /// Returns a page of an organization's contacts, newest first, including those that were merged into others.
+    package func contacts(of organization: OrganizationID, _ page: PageRequest) async throws -> Page<DonorRecord> {
+        try await DonorReader(of: organization, in: self).offlineRecords(page).keeping { $0.kind == .contact }
+    }
+}
+
+extension DonorReader {
+    /// Returns a page of ``DonorRecord/offline``, with the contacts that the backfill has not reached.
+    func offlineRecords(_ page: PageRequest) async throws -> Page<DonorRecord> {
+        var (lists, seen) = ([DonorKeys.rows(.offlineDonors, of: organization)], Set<DonorID>())
+        if try await snapshot.state(of: .donorRecords) != .readable {
+            lists.append(DonorKeys.contacts(of: organization))
+        }
+        let ids = try await snapshot.entries(under: lists, page).map { DonorID(endOf: $0.key) }
+            .keeping { seen.insert($0).inserted }
+        try await load(ids.items)
+        return try ids.map { id in
+            guard let record = records[id] else { throw RecordError("donor record \(id) is listed but missing") }
+            return record
+        }
+    }
+}
+
+extension RecordView {
+    /// Returns a stored record, without following a merge. The backfill does not change its version.
+    package func contact(_ id: DonorID, of organization: OrganizationID) async throws -> Stored<DonorRecord> {
+        if let found = try await record(DonorRecord.self, at: DonorKeys.record(id, of: organization)),
+            !found.record.hasContactRow
+        {
+            return found
+        }
+        guard let found = try await record(DonorContact.self, at: DonorKeys.contact(id, of: organization)) else {
+            throw DomainError.notFound
+        }
+        return Stored(DonorRecord(found, of: organization), version: found.version)
+    }
+}
+
+extension Page {
+    func keeping(_ isIncluded: (Item) -> Bool) -> Page {
+        let kept = items.indices.filter { isIncluded(items[$0]) }
+        return Page(items: kept.map { items[$0] }, places: kept.map { places[$0] }, next: next)
+    }
+}

@@ -1,0 +1,113 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct GiftSearchTests {
+    @Test(arguments: [false, true])
+    func aGiftShowsItsNumbersAndIsFoundByThem(isAnonymous: Bool) async throws {
+        try await CheckoutScene.run { scene in
+            try await scene.buildIndexes()
+            let made = try await scene.donate(5_000, #", "coverFee": true, "anonymous": \#(isAnonymous)"#, key: "a")
+                .json
+            let id = try #require(made["transactions"].array?.first?["id"].string, "\(made)")
+            let refund = try await scene.asOrganizer("/v1/transactions/\(id)/refunds", #"{"amount": 1000}"#, key: "r")
+            try await scene.pass(120, steps: 3)
+            let payer = try #require(UserID(scene.payer.id))
+            let payment = try #require(
+                try await scene.server.platform.payments.history(of: payer, PageRequest()).items.first
+            ).record
+            let gift = try #require(
+                try await scene.asOrganizer(scene.organizationPath + "/gifts").json["items"].array?.first
+            )
+            let amount = Int(payment.money.amount)
+            #expect(amount > 5_000 && gift["coveredFee"].int == amount - 5_000 && gift["fee"].int ?? 0 > 0, "\(gift)")
+            #expect(gift["returns"].array?.map { $0["date"].string } == ["\(scene.currentDay)"])
+            #expect((gift["receiptNumber"].string == nil) == isAnonymous)
+
+            let file = try await scene.asOrganizer(scene.organizationPath + "/gifts.csv").text
+            #expect(file.contains("\(scene.currentDay) refund 10.00"))
+            let numbers = ["donationId": made["id"].string, "paymentId": "\(payment.id)", "gatewayId": payment.intent]
+            for (name, number) in numbers {
+                #expect(gift[name].string == (isAnonymous ? nil : number), "\(name)")
+                #expect(file.contains((name == "gatewayId" ? "" : "#") + (number ?? "")) != isAnonymous, "\(name)")
+            }
+            let others = Array(numbers.values) + [gift["receiptNumber"].string, refund.json["id"].string]
+            for number in others.compactMap(\.self) {
+                #expect(try await scene.giftAmounts("q=\(number)") == (isAnonymous ? [] : [amount]), "\(number)")
+            }
+            #expect(try await scene.giftAmounts("q=%23\(id.prefix(2))%20\(id.dropFirst(2))") == [amount])
+            #expect(try await scene.giftAmounts("q=\(id)&donorId=\(payer)") == (isAnonymous ? [] : [amount]))
+            #expect(try await scene.get("/v1/organizations/\(payer)/gifts?q=\(id)")["items"].array == [])
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func theIndexFindsWhatAScanFinds(isBackfilled: Bool) async throws {
+        try await CheckoutScene.run { scene in
+            if !isBackfilled { try await scene.buildIndexes() }
+            try await scene.donate(501, #", "message": "For the Straße", "inHonorOf": "Grandma""#, key: "a")
+            try await scene.donate(502, #", "message": "For Grandma", "anonymous": true"#, key: "b")
+            try await scene.recordCheque(503, #", "donor": {"name": "Grandma Moses"}, "reference": "004711""#)
+            let void = try await scene.recordCheque(504, #", "donor": {"name": "Zoë Moses"}, "note": "bounced""#)
+            try await scene.asOrganizer(scene.organizationPath + "/offline-gifts/\(void)/void", "{}")
+            for index in 0..<11 { try await scene.donate(600, key: "later\(index)") }
+            let expected = [
+                "grandma": [503, 501], "STRASSE%20payer": [501], "4711": [503], "moses": [504, 503],
+                "zoe%20bounce": [504], "moses%20strasse": [], "%21": [], "grandma&source=online": [501],
+            ]
+            for _ in 0..<2 {
+                for (query, amounts) in expected {
+                    #expect(try await scene.giftAmounts("limit=1&q=\(query)") == amounts, "\(query)")
+                }
+                try await scene.buildIndexes()
+            }
+        }
+    }
+
+    @Test func aGiftThatSettlesOnTheNextDayStaysInItsPeriod() async throws {
+        try await CheckoutScene.run { scene in
+            try await scene.buildIndexes()
+            let day = scene.currentDay
+            try scene.pay(try await scene.give(700))
+            // No job runs meanwhile, as during an outage.
+            try await scene.pass(3 * 86_400)
+            try await scene.donate(800, key: "later")
+            #expect(try await scene.giftAmounts("from=\(day)&to=\(day)") == [700])
+            #expect(try await scene.giftAmounts("from=\(day.adding(days: 1))") == [800])
+        }
+    }
+
+    @Test func aSearchAndAPeriodDoNotReadTheOtherGifts() async throws {
+        try await DonorWorld.run { world in
+            let (ada, bo) = (try await world.client.user("amelie"), try await world.client.user("berta"))
+            let backend = world.server.backend
+            func addOthers(_ amounts: Range<Int>) async throws {
+                for amount in amounts { try await world.give(amount, by: bo) }
+                try await world.runJobs(after: .seconds(2 * 86_400))
+            }
+            try await addOthers(100..<120)
+            let day = CalendarDate(daysSince1970: Int(backend.estimatedNow.milliseconds / 86_400_000))
+            try await world.give(77, by: ada, #", "message": "Xylophone""#)
+            try await world.runJobs(after: .seconds(2 * 86_400))
+            var reads: [[Int]] = []
+            for amounts in [120..<150, 150..<350] {
+                try await addOthers(amounts)
+                reads.append([])
+                for query in ["q=amelie@example.org", "q=xylo", "from=\(day)&to=\(day)"] {
+                    let before = backend.rowsRead
+                    #expect(try await world.items("/gifts?\(query)").map { $0["amount"].int } == [77], "\(query)")
+                    reads[reads.count - 1].append(backend.rowsRead - before)
+                }
+            }
+            // A scan would read an entry and a donation for each of the 200 new gifts.
+            #expect(zip(reads[0], reads[1]).allSatisfy { $1 - $0 < 100 }, "\(reads)")
+        }
+    }
+}
