@@ -5,6 +5,9 @@ One node gets as many open support cases as ticket holders. One signed-in user t
 The time is that of the whole process, divided by the number of requests. Every response is checked for its records and
 their order.
 
+With --donors, it imports one gift from each donor instead, and measures their list and its search. Each of 200 first
+names and of 2,000 surnames is equally common.
+
 Exit codes: 0, measured; 2, the measurement could not run, or a page had a wrong result.
 """
 
@@ -34,7 +37,7 @@ untyped_donations: Any = donations
 LOGIN = {"username": "olga", "password": "a long password for a benchmark"}
 PAGE_SIZE = 100
 PLACES_PER_RESERVATION = 50
-COLUMNS = ["queue", "search: 1 result", "a full page", "no result", "door: last holder"]
+DONOR_PAGE_SIZE = 50
 
 
 def holder(number: int) -> str:
@@ -44,6 +47,8 @@ def holder(number: int) -> str:
 
 
 class Node(pages.Node):
+    COLUMNS = ["queue", "search: 1 result", "a full page", "no result", "door: last holder"]
+
     def __init__(self, binaries: str, port: int) -> None:
         super().__init__(binaries, port)
         self.secret = secrets.token_hex(32)
@@ -190,6 +195,43 @@ class Node(pages.Node):
         return [self.measure_list(path, pattern, expected, seconds) for path, pattern, expected in lists]
 
 
+def donor(number: int) -> str:
+    """Returns a name. Neither of its words is a part of another name."""
+    first, last = (number + number // 2_000) % 200, number % 2_000
+    return f"A{first:03}a O{last:04}o".translate(str.maketrans("0123456789", "bdfklmnrst"))
+
+
+class DonorNode(Node):
+    COLUMNS = ["list", "search: address", "full name", "surname", "first name", "no result"]
+
+    @property
+    def root(self) -> str:
+        return "/organizations/" + str(self.send("GET", "/v1/users/me", None, self.organizer)["id"])
+
+    def grow(self, size: int) -> None:
+        self.organizer = self.post("/v1/sessions", LOGIN)["accessToken"]
+        rows = [f"{donor(number)},d{number}@example.org,25,2024-01-31\n" for number in range(self.count, size)]
+        headers = {"Authorization": f"Bearer {self.organizer}", "Content-Type": "text/csv"}
+        file = "".join(["Name,Email,Amount,Date\n", *rows]).encode()
+        with self.browse(f"/v1{self.root}/imports?eventId={self.event}", headers, file) as response:
+            path = "/v1/imports/" + json.load(response)["id"]
+        self.send("POST", path + "/confirm", {}, self.organizer)
+        self.wait_for("the import", lambda: self.send("GET", path, None, self.organizer)["status"] == "done")
+        self.count = size
+        self.wait_for("an idle node", self.is_idle)
+
+    def measure_pages(self, seconds: float) -> list[str]:
+        self.sign_in()
+        path, names = self.root + "/donors?q=", [donor(number) for number in reversed(range(self.count))]
+        first, last = donor(1).split()
+        results = []
+        for query in ["", "d1@example.org", donor(1), last, first, "nobody@example.org"]:
+            found = [donor(1)] if query.startswith("d1@") else [name for name in names if query in name]
+            address = path + urllib.parse.quote(query)
+            results.append(self.measure_list(address, r"<bdi>(A\w+ O\w+)</bdi>", found[:DONOR_PAGE_SIZE], seconds))
+        return results
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__,
@@ -197,20 +239,22 @@ def main() -> None:
         epilog="examples:\n  lists.py\n  lists.py --sizes 2000 --binaries .build/release --binaries ../earlier/bin",
     )
     parser.add_argument("--binaries", action="append", help="directory with gala and galactl; repeat it to compare")
-    parser.add_argument("--sizes", type=donations.numbers, default="2000,20000", help="numbers of cases and holders")
+    parser.add_argument("--sizes", type=donations.numbers, help="default: 2000,20000, or 10000,100000 donors")
+    parser.add_argument("--donors", action="store_true", help="measure the list of donors")
     parser.add_argument("--seconds", type=float, default=4, help="duration of each measurement")
     parser.add_argument("--port", type=int, default=27000, help="base port; the next 11 are used")
     options = parser.parse_args()
+    kind, sizes = (DonorNode, [10_000, 100_000]) if options.donors else (Node, [2_000, 20_000])
     untyped_peers.NODES = (1,)
     print(untyped_peers.describe_machine(), flush=True)
     rows = []
     try:
         for binaries in options.binaries or [str(peers.ROOT / ".build/release")]:
-            node = Node(binaries, options.port)
+            node = kind(binaries, options.port)
             node.start()
             try:
                 node.seed()
-                for size in sorted(options.sizes):
+                for size in sorted(options.sizes or sizes):
                     node.grow(size)
                     rows.append([binaries, f"{size:,}", *node.measure_pages(options.seconds)])
                 node.stop()
@@ -218,7 +262,7 @@ def main() -> None:
                 node.end()
     finally:
         print("Milliseconds of processor time for each request")
-        untyped_donations.table(["programs", "records", *COLUMNS], rows, texts={"programs"})
+        untyped_donations.table(["programs", "records", *kind.COLUMNS], rows, texts={"programs"})
     if any(cell.endswith("(wrong)") for row in rows for cell in row):
         raise peers.Trouble("a page had a wrong result")
 

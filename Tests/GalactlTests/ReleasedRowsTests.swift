@@ -6,6 +6,7 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import DomainDonors
 @testable import DomainTickets
 @testable import galactl
 
@@ -57,6 +58,10 @@ import Testing
         // Pending listings exist only until their job has run, so the backup has none.
         let row = try #require(try model.contents.map { try ScannedEntry($0) }.first { $0.table == .tickets })
         _ = try await Database(model).transact { try await $0.scheduleListing(ofChanged: row.record(), at: $0.now()) }
+        // That release could not move a gift.
+        let gifts = try model.contents.filter { try KeyReader($0.key).table == .donations }
+        let share = try #require(DonorShare.all(of: gifts.map { try Stored($0.entry, at: $0.key) }).first)
+        _ = try await Database(model).transact { try await $0.insert(MovedGift(share, to: DonorID(1), of: .init(1))) }
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")

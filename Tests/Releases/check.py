@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from promises import libraries, openapi, symbols
+from promises import books, libraries, openapi, symbols
 from promises.comparison import Comparison
 from promises.folder import Folder, label
 
@@ -74,6 +74,20 @@ def check_data(folder, programs):
     return replay(folder, folder.upgraded(programs))
 
 
+def check_books(folder, programs):
+    stored, comparison = folder.steps("stored"), Comparison()
+    steps = [step for step in stored if books.is_kept(step)]
+    with folder.upgraded(programs) as (player, _):
+        for step in filter(books.is_login, stored):
+            player.play(step)
+        breaks, compared = books.breaks(player)
+        changed = sum(differs(folder, player, comparison, "books", step) for step in steps)
+        verified = player.play(next(step for step in stored if step.get("run", [])[1:2] == ["verify"]))
+    if verified["status"]:
+        breaks.append(("galactl verify", "/status", verified["error"]))
+    return changed + report(folder, "books", breaks), f"{compared} and {len(steps)} steps"
+
+
 def check_backup(folder, programs):
     return replay(folder, folder.restored(programs))
 
@@ -99,6 +113,7 @@ CHECKS = {
     "libraries": (check_libraries, "libraries.json.xz"),
     "openapi": (check_openapi, "openapi.json.xz"),
     "data": (check_data, "start.json"),
+    "books": (check_books, "start.json"),
 }
 
 

@@ -52,7 +52,7 @@ struct OfflineGiftRule: GlobalVerificationRule {
             try item.require(DonorKeys.contact(contact.id, of: OrganizationID(owner)))
             identityBalance &+= Self.hash(item.keyBytes)
             if contact.given.all.contains(where: { $0.amount < 0 })
-                || (contact.giftCount == 0) != contact.given.all.isEmpty
+                || contact.giftCount == 0 && !contact.given.all.isEmpty
             {
                 report.breach(Self.rule, "the sums of contact \(contact.id) do not fit its number of gifts")
             }

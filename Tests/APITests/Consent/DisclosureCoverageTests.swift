@@ -27,6 +27,7 @@ import Testing
             "Domain/Payments/Guests/GuestLiabilities",
         ],
         "stores an attendee's name, which `Snapshot.disclosed` withholds": ["Domain/Meetings/Meetings+Attendees"],
+        "reads within `disclose`, and needs the account's version": ["Domain/Donors/Records/DonorReader.swift"],
         "counts donors by age group": ["Domain/Analytics/AgeCensus"],
         "makes offers": [
             "Domain/Dispatch/Matching/CandidateFinder", "Domain/Dispatch/Matching/Matcher",

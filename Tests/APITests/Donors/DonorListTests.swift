@@ -13,6 +13,7 @@ import Testing
             try await world.give(7_000, by: ada, #", "anonymous": true, "message": "from amelie""#)
             try await world.give(9_000, by: bo, #", "anonymous": true"#)
             try await world.post("/v1/transactions/\(named)/refunds", #"{"amount": 400}"#, key: "r")
+            try await world.runJobs()
 
             let gifts = try await world.items("/gifts")
             #expect(gifts.map { $0["net"].int } == [9_000, 7_000, 300, 600])

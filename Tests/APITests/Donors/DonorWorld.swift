@@ -21,11 +21,13 @@ struct DonorWorld {
 
     var root: String { "/v1/organizations/\(organization)" }
 
-    static func run(_ script: @Sendable (DonorWorld) async throws -> Void) async throws {
+    static func run(level: FeatureLevel? = nil, _ script: @Sendable (DonorWorld) async throws -> Void) async throws {
         let outside = SimulatedOutbound(seed: 1)
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(options, hasMail: true, outside: outside)
+        if let level { server.backend.level = level }
+        try await Backfills(Database(server.backend), capabilities: [DonorsCapability.self]).complete()
         try await server.test { client async throws in
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)

@@ -13,10 +13,12 @@ extension RouteAccess.Part {
             "GET offline-gifts/:gift", "POST offline-gifts/:gift/void", "GET offline-gifts/:gift/receipt",
             "POST contacts", "GET contacts/:contact", "PATCH contacts/:contact", "DELETE contacts/:contact",
             "GET imports", "POST imports", "GET messages", "POST messages", "GET messages/:message",
-            "DELETE messages/:message",
+            "DELETE messages/:message", "GET duplicate-donors", "GET donors/:donor/profile", "PATCH donors/:donor",
+            "POST donors/:donor/merge", "POST donors/:donor/separate", "DELETE donors/:donor/recurring-gifts/:gift",
+            "POST gifts/:gift/move",
         ].map { $0.replacing(" ", with: " /v1/organizations/:id/") } + [
             "GET /v1/imports/:import", "PATCH /v1/imports/:import", "DELETE /v1/imports/:import",
-            "POST /v1/imports/:import/confirm", "POST /v1/imports/:import/undo",
+            "POST /v1/imports/:import/confirm", "POST /v1/imports/:import/undo", "GET /v1/imports/:import/rows",
         ]
 
     static let donors = Self(
@@ -24,12 +26,17 @@ extension RouteAccess.Part {
         bodies: [
             "POST /v1/organizations/:id/offline-gifts":
                 #"{"eventId": "5", "amount": 1, "date": "2020-01-01", "method": "cash"}"#,
+            "POST /v1/organizations/:id/donors/:donor/merge": #"{"donorId": "5"}"#,
+            "POST /v1/organizations/:id/donors/:donor/separate": #"{"donorId": "5"}"#,
+            "POST /v1/organizations/:id/gifts/:gift/move": #"{"donorId": "5"}"#,
             "POST /v1/organizations/:id/contacts": #"{"name": "A"}"#,
             "POST /v1/organizations/:id/messages": #"{"audience": "donors", "subject": "A", "text": "B"}"#,
         ],
         loggedReads: ["GET /v1/organizations/:id/gifts.csv", "GET /v1/organizations/:id/donors.csv"]
     ) { user, client, ids in
         let organization = try #require(ids["organizations"])
+        let platform = try #require(client.platform)
+        try await Backfills(platform.services.database, capabilities: [DonorsCapability.self]).complete()
         let root = "/v1/organizations/\(organization)"
         let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(organization)"}"#
         let event = try #require(try await client.send(.post, "/v1/events", as: user, body: cause).json["id"].string)
@@ -37,6 +44,7 @@ extension RouteAccess.Part {
             #"{"eventId": "\#(event)", "amount": 1, "date": "2020-01-01", "method": "cash", "donor": {"name": "A"}}"#
         let gift = try await client.send(.post, root + "/offline-gifts", as: user, body: body).json
         ids["offline-gifts"] = gift["id"].string
+        ids["gifts"] = gift["id"].string
         ids["contacts"] = gift["contactId"].string
         ids["donors"] = gift["contactId"].string
         let file = "name,amount,date\nA,1,2020-01-01\n"
@@ -53,7 +61,6 @@ extension RouteAccess.Part {
             at: Instant(milliseconds: 1)
         )
         ids["messages"] = message.id.description
-        let platform = try #require(client.platform)
         _ = try await platform.services.database.transact { $0.put(message, at: message.key) }
     }
 }

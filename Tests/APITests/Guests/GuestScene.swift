@@ -20,7 +20,7 @@ struct GuestScene: Sendable {
     let client: TestServer.Client
     let world: SandboxWorld
     let organizer: TestUser
-    private let outside: Site.RecordingTransport
+    let outside: Site.RecordingTransport
     private(set) var event = ""
     private(set) var seat = ""
     private(set) var free = ""
@@ -126,7 +126,9 @@ struct GuestScene: Sendable {
         var tables: Set<UInt8> = []
         for key in server.backend.contents.map(\.key) {
             guard case .bytes(let value) = try await snapshot.get(key)?.content else { continue }
-            if String(decoding: key + value, as: UTF8.self).contains(text) { tables.insert(key[3]) }
+            if String(decoding: key + value, as: UTF8.self).contains(text) {
+                tables.insert(PersonalDataWorld.table(of: key))
+            }
         }
         return tables
     }

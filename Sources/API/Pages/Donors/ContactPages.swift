@@ -3,7 +3,7 @@ internal import APIRoutes
 internal import Domain
 internal import KVStore
 
-/// Adds, corrects and deletes the donors of offline gifts.
+/// Adds and deletes contacts, and corrects any donor.
 struct ContactPages: PageGroup {
     private static let path = "/organizations/{organization}/contacts"
 
@@ -29,6 +29,7 @@ struct ContactPages: PageGroup {
         /// Nil for a new contact.
         var link: String?
         var who: String?
+        var isUser = false
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
@@ -50,22 +51,18 @@ struct ContactPages: PageGroup {
         }
     }
 
-    private func find(_ call: PageCall) async throws -> (view: View, details: ContactDetails) {
+    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        let contact = try await contacts.contact(call.id("contact"), of: visit.organization, for: visit.user).record
+        let id = try call.id("contact", as: DonorID.self).rawValue
+        let donor = try await platform.donorLists.donor(id, of: visit.organization, for: visit.user).whole
         let view = View(
             head: visit.head(.donors),
-            link: "\(visit.root)/contacts/\(contact.id)",
-            who: contact.details.name
+            link: "\(visit.root)/contacts/\(donor.id)",
+            isUser: donor.kind != .contact
         )
-        return (view, contact.details)
-    }
-
-    @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (view, details) = try await find(call)
         var form = call.form
-        if call.request.isRead { form.suggest(details) }
-        return .page("contact-form", view, title: "Edit a contact", form: form)
+        if call.request.isRead { form.suggest(donor.details) }
+        return .page("contact-form", view, title: "Edit a donor", form: form)
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
@@ -73,14 +70,27 @@ struct ContactPages: PageGroup {
         let details = try call.read { $0.contactDetails() }
         return try await call.confirming("We are saving the contact") {
             try await call.repeating {
-                _ = try await contacts.change(id, of: organization, seen: nil, by: call.user()) { $0 = details }
+                try await platform.donorDirectory.correct(id, of: organization, by: call.user()) { known in
+                    let consent = known.consent
+                    known = details
+                    known.consent = consent
+                    known.allowsContact = details.allowsContact
+                }
             }
             return .redirect("/organizations/\(organization)/donors/\(id)")
         }
     }
 
     @Sendable private func showDeleting(_ call: PageCall) async throws -> PageReply {
-        .page("delete-contact", try await find(call).view, title: "Delete this contact?")
+        let visit = try await DonorsVisit(call, platform)
+        let contact = try await contacts.contact(call.id("contact"), of: visit.organization, for: visit.user).record
+        guard contact.kind == .contact else { throw Problem.notFound() }
+        let view = View(
+            head: visit.head(.donors),
+            link: "\(visit.root)/contacts/\(contact.id)",
+            who: contact.details.name
+        )
+        return .page("delete-contact", view, title: "Delete this contact?")
     }
 
     @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
@@ -95,16 +105,23 @@ struct ContactPages: PageGroup {
 /// The fields of the partial `contact-fields`.
 extension Form {
     mutating func contactDetails() -> ContactDetails {
-        ContactDetails(
+        var details = ContactDetails(
             name: required("name", "Name", OfflineGiftSchemas.name),
             email: optional("email", "E-mail address", OfflineGiftSchemas.email),
             address: optional("address", "Postal address", OfflineGiftSchemas.address),
             allowsContact: isTicked("allowsContact")
         )
+        details.firstName = optional("firstName", "First name", OfflineGiftSchemas.name)
+        details.lastName = optional("lastName", "Last name", OfflineGiftSchemas.name)
+        details.isCompany = isTicked("company")
+        return details
     }
 
     mutating func suggest(_ details: ContactDetails) {
         suggest(details.name, for: "name")
+        suggest(details.firstName, for: "firstName")
+        suggest(details.lastName, for: "lastName")
+        suggest(details.isCompany ? "yes" : nil, for: "company")
         suggest(details.email, for: "email")
         suggest(details.address, for: "address")
         suggest(details.allowsContact ? "yes" : nil, for: "allowsContact")

@@ -50,6 +50,7 @@ struct DonorListPages: PageGroup {
         let head: DonorsHead
         let causes: [DonorsOption]
         let gifts: [ReceivedGiftRow]
+        let sum: String?
         let isNarrowed: Bool
         let isFiltered: Bool
         let export: String
@@ -73,12 +74,32 @@ struct DonorListPages: PageGroup {
                 DonorsOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
             },
             gifts: page.items.map { ReceivedGiftRow($0, visit) },
+            sum: try await sum(of: page, isFirst: call.page(limit: Self.pageSize).after == nil, filter, visit),
             isNarrowed: !form.query(Array(Self.filters.dropFirst())).isEmpty,
             isFiltered: !query.isEmpty,
             export: visit.root + "/gifts.csv" + (query.isEmpty ? "" : "?" + query),
             more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query }
         )
         return .page("received-gifts", view, title: "Gifts", form: form)
+    }
+
+    /// Adds up a period if it has few enough gifts, and otherwise the page.
+    private func sum(
+        of page: Page<ReceivedGift>,
+        isFirst: Bool,
+        _ filter: ReceivedGiftFilter,
+        _ visit: DonorsVisit
+    ) async throws -> String? {
+        func text(_ sums: DonorSums) -> String {
+            sums.all.isEmpty ? "0" : sums.all.map { MoneyText.exact($0) }.joined(separator: " + ")
+        }
+        if page.items.isEmpty { return nil }
+        let shown = page.items.reduce(into: DonorSums()) { $0.add($1.net) }
+        if isFirst, page.next == nil { return "Sum: \(text(shown))" }
+        if filter.from != nil, let all = try await lists.sum(of: visit.organization, filter, for: visit.user) {
+            return "Sum of all pages: \(text(all))"
+        }
+        return "Sum of this page: \(text(shown))"
     }
 
     @Sendable private func exportGifts(_ call: PageCall) async throws -> PageReply {
@@ -92,7 +113,7 @@ struct DonorListPages: PageGroup {
 
     private static func filter(_ form: inout Form, _ visit: DonorsVisit) -> ReceivedGiftFilter {
         var filter = ReceivedGiftFilter()
-        filter.search = TextSearch(form.text("q") ?? "")
+        filter.search = form.text("q") ?? ""
         filter.event = form.text("event") == nil ? nil : visit.cause(&form)?.id
         filter.source = form.optional("source", "Kind", .choice(ReceivedGift.Source.self))
         filter.from = form.optional("from", "From", .date)
@@ -141,6 +162,7 @@ struct DonorListPages: PageGroup {
     private struct DonorView {
         let head: DonorsHead
         let donor: DonorRow
+        let record: DonorProfileView
         let gifts: [ReceivedGiftRow]
         let more: String?
     }
@@ -148,7 +170,10 @@ struct DonorListPages: PageGroup {
     @Sendable private func showDonor(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
         let id = try call.id("donor", as: UserID.self).rawValue
-        let donor = DonorRow(try await lists.donor(id, of: visit.organization, for: visit.user), visit)
+        let profile = try await platform.donorDirectory.profile(DonorID(id), of: visit.organization, for: visit.user)
+        let (donor, record) = (
+            DonorRow(profile.summary, visit), DonorProfileView(profile, visit, outcome: call.query["done"])
+        )
         var filter = ReceivedGiftFilter()
         filter.donor = id
         let page = try await lists.gifts(
@@ -158,7 +183,13 @@ struct DonorListPages: PageGroup {
             for: visit.user
         )
         let gifts = page.items.map { ReceivedGiftRow($0, visit, namesDonor: false) }
-        let view = DonorView(head: visit.head(.donors), donor: donor, gifts: gifts, more: call.next(page))
+        let view = DonorView(
+            head: visit.head(.donors),
+            donor: donor,
+            record: record,
+            gifts: gifts,
+            more: call.next(page)
+        )
         return .page("donor", view, title: donor.name)
     }
 }
@@ -177,25 +208,33 @@ struct ReceivedGiftRow: Sendable {
     let amount: String
     /// Why that is less than the gift.
     let reduction: String?
+    /// Its numbers and its fee.
+    let numbers: String
+    let receiptLink: String?
     let action: String?
     let actionLink: String
+    let moveLink: String?
 
     init(_ gift: ReceivedGift, _ visit: DonorsVisit, namesDonor: Bool = true) {
-        let name = gift.donor.map { $0.name ?? DonorRow.noName } ?? (gift.isAnonymous ? "Anonymous" : "Deleted contact")
-        who = namesDonor ? name : nil
+        who = namesDonor ? gift.donorText : nil
         donorLink = gift.donor.map { "\(visit.root)/donors/\($0.id)" }
         email = namesDonor ? gift.donor?.email : nil
         cause = gift.cause
         day = DonorsText.day(gift.date)
         let parts = [
-            gift.method == "other" ? "offline" : gift.method, gift.reference,
+            gift.methodText, gift.reference,
             gift.recurring.map { "recurring (\($0.name))" },
         ]
         how = parts.compactMap(\.self).joined(separator: ", ")
         (message, tribute) = (gift.message, gift.tribute)
         amount = MoneyText.short(gift.net)
         reduction = Self.reduction(of: gift)
+        moveLink = namesDonor ? nil : "\(visit.root)/gifts/\(gift.id)/move"
         let isOffline = gift.source == .offline
+        let fee = gift.fee.flatMap { $0 > 0 ? "card fee \(MoneyText.exact(Money($0, gift.money.currency)))" : nil }
+        numbers = ["No. \(gift.id)", gift.receiptNumber.map { "receipt \($0)" }, gift.gatewayID, fee].compactMap(\.self)
+            .joined(separator: ", ")
+        receiptLink = gift.isAnonymous || gift.isVoid ? nil : "\(visit.root)/gifts/\(gift.id)/receipt"
         action = isOffline ? "Details" : gift.net.amount > 0 ? "Refund" : nil
         actionLink = isOffline ? "\(visit.root)/offline-gifts/\(gift.id)" : "/organize/\(gift.event)/gifts/\(gift.id)"
     }
@@ -203,8 +242,10 @@ struct ReceivedGiftRow: Sendable {
     private static func reduction(of gift: ReceivedGift) -> String? {
         let given = MoneyText.short(gift.money)
         if gift.isVoid { return "\(given), void" }
-        let parts = [(gift.refunded, "refunded"), (gift.chargedBack, "charged back")].filter { $0.0 > 0 }
-            .map { "\(MoneyText.short(Money($0, gift.money.currency))) \($1)" }
+        let parts = gift.returns.map {
+            let verb = $0.kind == .refund ? "refunded" : "charged back"
+            return "\(MoneyText.short(Money($0.amount, gift.money.currency))) \(verb) on \(DonorsText.day($0.date))"
+        }
         return parts.isEmpty ? nil : (["\(given) given"] + parts).joined(separator: ", ")
     }
 }
@@ -218,7 +259,6 @@ struct DonorRow: Sendable {
     let email: String?
     let mailto: String?
     let postal: String?
-    let isContact: Bool
     let allowsContact: Bool
     let given: String
     let giftCount: String
@@ -232,7 +272,6 @@ struct DonorRow: Sendable {
         email = row.donor.email
         mailto = email.map { "mailto:" + URLText.encoded($0).replacing("%40", with: "@") }
         postal = row.donor.address
-        isContact = row.donor.kind == .contact
         allowsContact = row.donor.allowsContact
         given = row.given.all.isEmpty ? "0" : row.given.all.map { MoneyText.short($0) }.joined(separator: " + ")
         giftCount = DonorsText.count(row.giftCount, "gift")

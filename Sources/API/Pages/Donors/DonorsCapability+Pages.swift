@@ -6,6 +6,7 @@ internal import KVStore
 extension DonorsCapability: PageProvider, OrganizerLinkProvider {
     static let pageGroups: [any PageGroup.Type] = [
         DonorListPages.self, OfflineGiftPages.self, ContactPages.self, GiftImportPages.self, OrganizerMessagePages.self,
+        DonorRecordPages.self,
     ]
 
     static func organizerLinks(for organization: OrganizationID) -> [OrganizerLink] {

@@ -41,21 +41,22 @@ struct OfflineGiftPages: PageGroup {
     private struct FormView {
         let head: DonorsHead
         let causes: [DonorsOption]
+        let chosen: DonorCard?
         let hasMail: Bool
     }
 
     @Sendable private func showForm(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
-        var form = call.prefilledForm(["event"])
+        var form = call.prefilledForm(["event", "contact"])
         form.suggest(visit.overview.today.description, for: "date")
-        if call.request.isRead, let id = call.query["contact"].flatMap({ DonorContactID($0) }) {
-            form.suggest(
-                try await platform.donorContacts.contact(id, of: visit.organization, for: visit.user).record.details
-            )
+        var chosen: Donor?
+        if let id = form.text("contact").flatMap({ DonorID($0) }) {
+            chosen = try await platform.donorLists.donor(id.rawValue, of: visit.organization, for: visit.user).whole
         }
         let view = FormView(
             head: visit.head(.record),
             causes: visit.causeOptions(chosen: form.text("event")),
+            chosen: chosen.map { DonorCard($0.id, $0.details, visit) },
             hasMail: try await platform.organizerMessages.quota(of: visit.organization, for: visit.user).hasMail
         )
         return .page("offline-gift-form", view, title: "Record a gift", form: form)
@@ -87,7 +88,7 @@ struct OfflineGiftPages: PageGroup {
         let date = form.required("date", "Received on", .date)
         let method = form.required("method", "Given as", .choice(OfflineGift.Method.self))
         let isNamed = ["name", "email", "address"].contains { form.text($0) != nil }
-        let entry = OfflineGiftEntry(
+        var entry = OfflineGiftEntry(
             amount: amount,
             date: date,
             method: method,
@@ -95,11 +96,13 @@ struct OfflineGiftPages: PageGroup {
             reference: form.optional("reference", "Reference", OfflineGiftSchemas.reference),
             note: form.optional("note", "Note", OfflineGiftSchemas.note)
         )
+        entry.showsName = form.isTicked("showName")
+        let contact = form.optional("contact", "Donor", .id(DonorID.self))
         let sendsReceipt = form.isTicked("sendReceipt")
-        if sendsReceipt, form.text("email") == nil {
+        if sendsReceipt, contact == nil, form.text("email") == nil {
             form.refuse("email", "E-mail address", "Please enter an address for the receipt, or untick sending it.")
         }
-        return OfflineGifts.Draft(event: event.id, entry: entry, contact: nil, sendsReceipt: sendsReceipt)
+        return OfflineGifts.Draft(event: event.id, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
     }
 
     // MARK: One gift
@@ -107,6 +110,7 @@ struct OfflineGiftPages: PageGroup {
     private struct GiftView {
         let head: DonorsHead
         let link: String
+        let moveLink: String
         let event: String
         let cause: String
         let amount: String
@@ -129,6 +133,7 @@ struct OfflineGiftPages: PageGroup {
         return GiftView(
             head: visit.head(.gifts),
             link: "\(visit.root)/offline-gifts/\(gift.id)",
+            moveLink: "\(visit.root)/gifts/\(gift.id)/move",
             event: gift.event.description,
             cause: found.event.details.name,
             amount: MoneyText.short(gift.money),

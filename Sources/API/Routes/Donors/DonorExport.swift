@@ -16,12 +16,19 @@ package struct DonorExport: Sendable {
     private let header: [String]
     private let read: @Sendable ([UInt8]?) async throws -> Page<[String?]>
 
+    init(name: String, header: [String], read: @escaping @Sendable ([UInt8]?) async throws -> Page<[String?]>) {
+        self.name = name
+        self.header = header
+        self.read = read
+    }
+
     package init(gifts: @escaping DonorLists.Export<ReceivedGift>) {
         name = "gifts"
         header = [
             "Date", "Cause", "Name", "Email", "Postal address", "Amount", "Refunded", "Charged back", "Net", "Currency",
             "Method", "Status", "Anonymous", "Recurring", "Agreed to be contacted", "Message", "Tribute", "Reference",
-            "Gift ID", "Donor ID", "Event ID",
+            "Gift ID", "Donor ID", "Event ID", "Covered fee", "Gateway fee", "Returns", "Receipt number", "Gateway ID",
+            "Donation ID", "Payment ID",
         ]
         read = { try await gifts($0).map(Self.row) }
     }
@@ -30,19 +37,25 @@ package struct DonorExport: Sendable {
         name = "donors"
         header = [
             "Name", "Email", "Postal address", "Agreed to be contacted", "Gifts", "Given", "Currency",
-            "Given in other currencies", "Last gift", "Recurring", "Kind", "Donor ID",
+            "Given in other currencies", "Last gift", "Recurring", "Kind", "Donor ID", "First name", "Last name",
+            "Company",
         ]
         read = { try await donors($0).map(Self.row) }
     }
 
     private static func row(_ gift: ReceivedGift) -> [String?] {
+        func text(_ amount: Int64) -> String { number(Money(amount, gift.money.currency)) }
         let amounts = [gift.money.amount, gift.refunded, gift.chargedBack, gift.net.amount]
         let donor = gift.donor
         var cells: [String?] = [gift.date.description, gift.cause, donor?.name, donor?.email, donor?.address]
-        cells += amounts.map { number(Money($0, gift.money.currency)) }
+        cells += amounts.map(text)
         cells += [gift.money.currency.code, gift.method, status(gift), word(gift.isAnonymous), gift.recurring?.name]
         cells += [donor.map { word($0.allowsContact) }, gift.message, gift.tribute, gift.reference]
         cells += [id(gift.id), donor.map { id($0.id) }, id(gift.event.rawValue)]
+        cells += [text(gift.coveredFee), gift.fee.map(text)]
+        cells.append(gift.returns.map { "\($0.date) \($0.kind.rawValue) \(text($0.amount))" }.joined(separator: "; "))
+        cells += [gift.receiptNumber.map { UInt64($0).map(id) ?? $0 }, gift.gatewayID]
+        cells += [gift.donation.map { id($0.rawValue) }, gift.payment.map { id($0.rawValue) }]
         return cells
     }
 
@@ -52,6 +65,7 @@ package struct DonorExport: Sendable {
         cells += [sums.first.map(number) ?? "0", sums.first?.currency.code]
         cells.append(sums.dropFirst().map { "\(number($0)) \($0.currency)" }.joined(separator: " + "))
         cells += [row.lastGift?.description, row.recurring?.name, donor.kind.rawValue, id(donor.id)]
+        cells += [row.whole.details.firstName, row.whole.details.lastName, word(row.whole.details.isCompany)]
         return cells
     }
 
@@ -64,7 +78,7 @@ package struct DonorExport: Sendable {
     private static func word(_ flag: Bool) -> String { flag ? "yes" : "no" }
 
     /// Formats an amount that is not negative, in a form that does not follow any language.
-    private static func number(_ money: Money) -> String {
+    static func number(_ money: Money) -> String {
         let exponent = money.currency.exponent
         let digits = Digits.text(Int(money.amount), exponent + 1)
         return exponent == 0 ? digits : "\(digits.dropLast(exponent)).\(digits.suffix(exponent))"

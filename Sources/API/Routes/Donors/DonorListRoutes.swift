@@ -5,19 +5,25 @@ struct DonorListRoutes: RouteGroup {
     static let title = "Donors"
     static let about = """
         An organization's gifts and donors across all its events, for its managers and owners. A user's personal \
-        organization has the user's id. Anonymous gifts are listed without a donor, are found by no search, and are \
-        not part of any donor's row. A page of a search may be short or empty and still have a `nextCursor`.
+        organization has the user's id. Anonymous gifts are listed without a donor, are found only by their `id`, \
+        and are not part of any donor's row. A page of a search may be short or empty and still have a \
+        `nextCursor`.
         """
     static let problems: [ProblemKind] = []
 
     private static let path = "/v1/organizations/{id}"
-    private static let search = QueryParameter("q", .bytes(0...800), "Words from a name, an address or a message.")
+    private static let search = QueryParameter("q", .bytes(0...800), "Words from a name or an address.")
+    private static let giftSearch = QueryParameter(
+        "q",
+        .bytes(0...800),
+        "Words from a name, an address or a message, or any of a gift's numbers."
+    )
     private static let event = QueryParameter("eventId", .id(EventID.self), "Only gifts to this event.")
     private static let donor = QueryParameter("donorId", .id(UserID.self), "Only gifts from this user or contact.")
     private static let source = QueryParameter("source", .choice(ReceivedGift.Source.self), "Only these gifts.")
     private static let from = QueryParameter("from", .date, "The first day, in the organization's time zone.")
     private static let to = QueryParameter("to", .date, "The last day.")
-    private static let filters: [any DescribedParameter] = [search, event, donor, source, from, to]
+    private static let filters: [any DescribedParameter] = [giftSearch, event, donor, source, from, to]
 
     private let lists: DonorLists
 
@@ -57,7 +63,8 @@ struct DonorListRoutes: RouteGroup {
         [
             Route(
                 .get(Self.path + "/donors"),
-                "Lists an organization's donors: users and guests by their latest gift, then contacts, newest first.",
+                "Lists an organization's donors: users and guests by their latest gift, then contacts, newest first. "
+                    + "A search with more results than 50 and than `limit` lists them by descending id.",
                 for: .users(foreign: 404),
                 query: [Self.search],
                 reply: .page(Self.summary)
@@ -81,7 +88,7 @@ struct DonorListRoutes: RouteGroup {
             },
             Route(
                 .get(Self.path + "/donors/{donor}"),
-                "Returns one donor, by the id of a user or a contact.",
+                "Returns one donor, by the id of any of their records.",
                 for: .users(foreign: 404),
                 reply: .value(Self.summary)
             ) { call in
@@ -94,7 +101,7 @@ struct DonorListRoutes: RouteGroup {
 
     private static func filter(_ call: Call<Void>) throws -> ReceivedGiftFilter {
         var filter = ReceivedGiftFilter()
-        filter.search = try words(call)
+        filter.search = try call.parameter(giftSearch) ?? ""
         filter.event = try call.parameter(event)
         filter.donor = try call.parameter(donor)?.rawValue
         filter.source = try call.parameter(source)
@@ -107,18 +114,21 @@ struct DonorListRoutes: RouteGroup {
 
     private static let recurring = ResponseSchema.choice(RecurringGift.Status.allCases.map(\.name))
 
-    private static let listedDonor = ResponseSchema<ListedDonor>(
+    static let listedDonor = ResponseSchema<ListedDonor>(
         "ListedDonor",
         [
-            .member("id", .id, "The id of the user or the contact.") { $0.id },
+            .member("id", .id, "Of the user or the contact. Each further name of a guest has its own.") { $0.id },
             .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
             .text("name", .orNull, "Null for a deleted account.") { $0.name }, .text("email", .orNull) { $0.email },
-            .text("address", .orAbsent, "A contact's postal address.") { $0.address },
+            .text("address", .orAbsent, "The postal address.") { $0.address },
             .flag("allowContact", "Whether they agreed to messages, and have not unsubscribed.") { $0.allowsContact },
         ]
     )
 
-    private static let gift = ResponseSchema<ReceivedGift>("ReceivedGift", giftIdentity + giftMoney + giftDetails)
+    private static let gift = ResponseSchema<ReceivedGift>(
+        "ReceivedGift",
+        giftIdentity + giftMoney + giftDetails + giftNumbers
+    )
 
     private static let giftIdentity: [ResponseSchema<ReceivedGift>.Member] = [
         .member("id", .id, "The id of the transaction, by which it is refunded, or of the offline gift.") { $0.id },
@@ -130,7 +140,24 @@ struct DonorListRoutes: RouteGroup {
     private static let giftMoney: [ResponseSchema<ReceivedGift>.Member] = [
         .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
         .integer("refunded") { $0.refunded }, .integer("chargedBack") { $0.chargedBack }, .flag("void") { $0.isVoid },
-        .integer("net", "What the organization has kept.") { $0.net.amount },
+        .integer("net", "What the organization has kept, before fees.") { $0.net.amount },
+        .integer("coveredFee", "The part of `amount` that the donor added for the card fee.") { $0.coveredFee },
+        .integer("fee", .orNull, "The gateway's fee, whoever bears it; null until it is known.") { $0.fee },
+        .member("returns", .list(of: giftReturn), "Refunds and chargebacks, oldest first.") { $0.returns },
+    ]
+
+    private static let giftReturn = ResponseSchema<GiftReturn>(
+        "GiftReturn",
+        [
+            .choice("kind", GiftReturn.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
+            .member("date", .date) { $0.date }, .integer("amount") { $0.amount },
+        ]
+    )
+
+    private static let giftNumbers: [ResponseSchema<ReceivedGift>.Member] = [
+        .text("receiptNumber", .orAbsent, "An anonymous donation has no number but `id`.") { $0.receiptNumber },
+        .text("gatewayId", .orAbsent, "The gateway's id of the charge.") { $0.gatewayID },
+        .id("donationId", .orAbsent) { $0.donation }, .id("paymentId", .orAbsent) { $0.payment },
     ]
 
     private static let giftDetails: [ResponseSchema<ReceivedGift>.Member] = [

@@ -4,12 +4,14 @@ package import Domain
 extension DonorsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         DonorListRoutes.self, OfflineGiftRoutes.self, GiftImportRoutes.self, OrganizerMessageRoutes.self,
+        DonorRecordRoutes.self,
     ]
 }
 
 extension Platform {
     package var donorLists: DonorLists { registry[DonorLists.self] }
     package var donorContacts: DonorContacts { registry[DonorContacts.self] }
+    package var donorDirectory: DonorDirectory { registry[DonorDirectory.self] }
     package var offlineGifts: OfflineGifts { registry[OfflineGifts.self] }
     package var giftImports: GiftImports { registry[GiftImports.self] }
     package var organizerMessages: OrganizerMessages { registry[OrganizerMessages.self] }

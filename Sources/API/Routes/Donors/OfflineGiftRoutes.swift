@@ -7,11 +7,12 @@ struct OfflineGiftRoutes: RouteGroup {
     static let about = """
         Cash, cheques and transfers that an organization received itself. They count in `offline` of an event's totals, \
         and never in `raised`, `count` or the balance. They can be voided, but not refunded, matched or paid out. \
-        Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree.
+        Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree \
+        and, without an e-mail address, the postal addresses do not differ.
         """
     static let problems = [contactExists, .dailyLimitReached]
 
-    private static let contactExists = ProblemKind("contact-exists", 409, "There is such a contact already.")
+    static let contactExists = ProblemKind("contact-exists", 409, "There is such a contact already.")
 
     private let platform: Platform
     private let gifts: OfflineGifts
@@ -76,22 +77,16 @@ struct OfflineGiftRoutes: RouteGroup {
     func receipt(organization: String = "id") -> Route {
         Route(
             .get("/v1/organizations/{\(organization)}/offline-gifts/{gift}/receipt"),
-            "Returns the receipt for an offline gift that is not void, in the caller's language.",
+            "Returns the latest receipt for an offline gift, in the caller's language.",
+            details: "For a void gift, it is the cancelled copy, or `not-paid` if the register has none.",
             for: .users(foreign: 404),
             query: [PDFRoutes.size],
             reply: .paper,
             problems: [.notPaid, PDFRoutes.noFonts]
         ) { call in
-            let user = try call.user()
-            let found = try await gifts.gift(call.id("gift"), of: call.id(organization), for: user)
-            let snapshot = try await platform.services.database.snapshot()
-            let document = try await found.document(
-                in: snapshot.language(ofUser: user),
-                call.parameter(PDFRoutes.size),
-                snapshot,
-                platform
-            )
-            return try await pdfs.print(document, as: "receipt-\(found.gift.id)", call.context)
+            let gift = try await gifts.gift(call.id("gift"), of: call.id(organization), for: call.user()).gift
+            let receipt = try await platform.receipts.receipt(ofOfflineGift: gift.id, of: gift.organization)
+            return try await pdfs.print([receipt], as: "receipt-\(gift.id)", call)
         }
     }
 
@@ -127,7 +122,7 @@ struct OfflineGiftRoutes: RouteGroup {
                 hasVersion: true,
                 body: ContactChange.read,
                 reply: .stored(OfflineGiftSchemas.contact.stored),
-                problems: [Self.contactExists]
+                problems: [Self.contactExists, .upgradeNotFinished]
             ) { call in
                 try await contacts.change(
                     call.id("contact"),
@@ -149,18 +144,24 @@ struct OfflineGiftRoutes: RouteGroup {
     }
 }
 
-private struct ContactChange {
+struct ContactChange {
     let name: String?
     let email: Change<String>
     let address: Change<String>
     let allowsContact: Bool?
+    let firstName: Change<String>
+    let lastName: Change<String>
+    let isCompany: Bool?
 
     @Sendable static func read(_ body: inout Body) -> Self {
         Self(
             name: body.change("name", OfflineGiftSchemas.name),
             email: body.removableChange("email", OfflineGiftSchemas.email),
             address: body.removableChange("address", OfflineGiftSchemas.address),
-            allowsContact: body.change("allowContact", .flag)
+            allowsContact: body.change("allowContact", .flag),
+            firstName: body.removableChange("firstName", OfflineGiftSchemas.name),
+            lastName: body.removableChange("lastName", OfflineGiftSchemas.name),
+            isCompany: body.change("company", .flag)
         )
     }
 
@@ -169,6 +170,9 @@ private struct ContactChange {
         email.apply(to: &details.email)
         address.apply(to: &details.address)
         details.allowsContact = allowsContact ?? details.allowsContact
+        firstName.apply(to: &details.firstName)
+        lastName.apply(to: &details.lastName)
+        details.isCompany = isCompany ?? details.isCompany
     }
 }
 
@@ -180,18 +184,22 @@ package enum OfflineGiftSchemas {
     package static let note = TextRule.text(1...OfflineGift.noteCharacters, lines: true)
 
     @Sendable static func details(_ body: inout Body) -> ContactDetails {
-        ContactDetails(
+        var details = ContactDetails(
             name: body.required("name", name),
             email: body.optional("email", email),
             address: body.optional("address", address, "The postal address."),
             allowsContact: body.optional("allowContact", .flag, or: false, "Whether they agreed to messages.")
         )
+        details.firstName = body.optional("firstName", name)
+        details.lastName = body.optional("lastName", name)
+        details.isCompany = body.optional("company", .flag) ?? false
+        return details
     }
 
     @Sendable static func draft(_ body: inout Body) -> OfflineGifts.Draft {
         let event = body.required("eventId", .id(EventID.self))
         let amount = IntegerRule(range: 1...OfflineGift.maxAmount, unit: "minor units")
-        let entry = OfflineGiftEntry(
+        var entry = OfflineGiftEntry(
             amount: body.required("amount", amount, "Minor units of the event's currency."),
             date: body.required("date", .date, "The day on which it was received."),
             method: body.required("method", .choice(OfflineGift.Method.self)),
@@ -199,7 +207,12 @@ package enum OfflineGiftSchemas {
             reference: body.optional("reference", reference, "Such as the number of a cheque."),
             note: body.optional("note", note)
         )
-        let contact = body.alternative("contactId", .id(DonorContactID.self), "In place of `donor`.")
+        entry.showsName = body.optional("showName", .flag, "Whether public pages may name the donor.") ?? false
+        let contact = body.alternative(
+            "contactId",
+            .id(DonorContactID.self),
+            "The id of any donor, in place of `donor`."
+        )
         body.check(
             contact == nil || entry.donor == nil,
             at: "contactId",
@@ -224,14 +237,18 @@ package enum OfflineGiftSchemas {
         .id("contactId", .orAbsent) { $0.contact }, .text("reference", .orAbsent) { $0.reference },
         .text("note", .orAbsent) { $0.note }, .id("importId", .orAbsent) { $0.importID },
         .time("createdAt") { $0.recordedAt }, .time("voidedAt", .orAbsent) { $0.voidedAt },
+        .integer("refunded") { $0.refunded }, .flag("showName") { $0.showsName },
     ]
 
-    static let contact = ResponseSchema<DonorContact>(
+    static let contact = ResponseSchema<DonorRecord>(
         "Contact",
         [
             .id("id") { $0.id }, .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
             .text("address", .orAbsent) { $0.details.address }, .flag("allowContact") { $0.details.allowsContact },
             .integer("gifts") { Int64($0.giftCount) }, .member("given", .list(of: .money)) { $0.given.all },
+            .text("firstName", .orAbsent) { $0.details.firstName },
+            .text("lastName", .orAbsent) { $0.details.lastName },
+            .flag("company") { $0.details.isCompany },
         ]
     )
 
@@ -239,7 +256,7 @@ package enum OfflineGiftSchemas {
         gift.recorded(made, location: "/v1/organizations/\(made.organization)/offline-gifts/\(made.id)")
     }
 
-    package static func created(_ made: DonorContact, in organization: OrganizationID) -> RecordedResponse {
+    package static func created(_ made: DonorRecord, in organization: OrganizationID) -> RecordedResponse {
         contact.recorded(made, location: "/v1/organizations/\(organization)/contacts/\(made.id)")
     }
 

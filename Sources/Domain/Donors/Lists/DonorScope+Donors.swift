@@ -47,7 +47,9 @@ extension DonorScope {
         case .online: break
         }
         let scan = PageRequest(limit: page.limit, after: section == .online ? after : nil)
-        return Section.online.page(try await onlineDonors(search, scan, reader), then: .offline)
+        let online = try await onlineDonors(search, scan, reader)
+        guard online.items.isEmpty, online.next == nil else { return Section.online.page(online, then: .offline) }
+        return Section.offline.page(try await offlineDonors(search, PageRequest(limit: page.limit), reader))
     }
 
     /// Returns nil for a user who has given nothing, or only anonymously.

@@ -65,20 +65,32 @@ extension DonorBook {
         guard storesRecords, let details = self[id]?.details, details.email != nil, let own = reader.donor(id) else {
             return
         }
-        let others = (candidates[details.identity] ?? []).compactMap(reader.donor).filter { other in
+        // An unproven record must not lead other people's gifts to a root with another address.
+        let same = (candidates[details.identity] ?? []).compactMap { self[$0] }
+            .filter { $0.parent == nil || !isUnproven($0) }
+        let others = same.compactMap { reader.donor($0.id) }.filter { other in
             other.mayBe(own) && other.records.count + own.records.count <= Self.maxRecordsPerDonor
                 && ![own, other].allSatisfy { $0.records.contains { $0.kind == .user } }
         }
         guard let other = others.max(by: { precedence($0) < precedence($1) }) else { return }
-        if precedence(own) > precedence(other) { attach(other, to: own) } else { attach(own, to: other) }
+        let (root, member) = precedence(own) > precedence(other) ? (own, other) : (other, own)
+        if !isUnproven(root.records[0]) || root.recipient == member.recipient { attach(member, to: root) }
     }
 
-    /// The root gets the donor's statements. An account can name any address and change it afterwards, so it comes last
-    /// unless it has confirmed the address. What staff have merged or corrected stays.
+    /// Returns whether a record has the unconfirmed address of an account, which can name any and change it afterwards.
+    func isUnproven(_ record: DonorRecord) -> Bool {
+        guard !record.isEmailCorrected, let owner = record.user.flatMap({ reader.owners[$0]?.record }) else {
+            return false
+        }
+        return !owner.id.isGuest && !owner.isEmailConfirmed
+    }
+
+    /// Chooses the root, which gets the donor's statements. One that was merged into or corrected before stays the root.
     private func precedence(_ donor: Donor) -> Int {
+        if isUnproven(donor.records[0]) { return 0 }
         if donor.records.count > 1 || donor.isEmailCorrected { return 4 }
         return switch donor.kind {
-        case .user: reader.owners[donor.id.user]?.record.isEmailConfirmed == true ? 3 : 0
+        case .user: 3
         case .contact: 2
         case .guest: 1
         }

@@ -22,10 +22,10 @@ extension DonorBook {
         self[id]?.distinctFrom = earlier.suffix(Self.maxDistinctions - 1) + [other]
     }
 
-    /// Deletes a record. The other records of its donor stay together, under a contact or a guest if there is one.
+    /// Deletes a record. The other records of its donor stay together.
     func delete(_ id: DonorID) {
         guard let record = self[id], let others = reader.donor(id)?.records.filter({ $0.id != id }) else { return }
-        let heir = record.parent ?? (others.first { $0.kind != .user } ?? others.first)?.id
+        let heir = record.parent ?? (others.first { !isUnproven($0) } ?? others.first)?.id
         for child in others where child.parent == id { self[child.id]?.parent = heir }
         if record.parent == nil, let heir { self[heir]?.parent = nil }
         self[id] = nil

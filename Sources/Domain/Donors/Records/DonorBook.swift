@@ -54,7 +54,9 @@ final class DonorBook {
     /// Refuses details that the format of feature level 3 would lose.
     func requireStorable(_ details: ContactDetails?) throws {
         guard !storesRecords, let details else { return }
-        if details.firstName != nil || details.lastName != nil || details.isCompany { throw DomainError.upgradeNotFinished }
+        if details.firstName != nil || details.lastName != nil || details.isCompany {
+            throw DomainError.upgradeNotFinished
+        }
     }
 
     /// Stores a record as the reader has derived or updated it.

@@ -1,0 +1,275 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import DomainDonors
+
+@Suite struct DonorRecordTests {
+    @Test func namesakesInDifferentTownsAreTwoDonorsAndASuggestion() async throws {
+        try await DonorWorld.run { world in
+            let leeds = try await world.cheque(500, "John Smith", address: "1 High St, Leeds")
+            #expect(try await world.cheque(1, "john smith") == leeds)
+            let york = try await world.cheque(20, "John Smith", address: "9 Low Rd, York")
+            #expect(try await world.cheque(2, "John Smith", address: "1 high st Leeds") == leeds)
+            #expect(try await world.sums() == ["John Smith 20", "John Smith 503"])
+            #expect(try await world.items("/duplicate-donors").map { $0["other"]["id"].string } == [york])
+            try await world.regroup("separate", leeds, york)
+            #expect(try await world.items("/duplicate-donors") == [])
+
+            // Either of them could have given this one.
+            #expect(try await ![leeds, york].contains(world.cheque(4, "John Smith")))
+            let hull = #"{"name": "John Smith", "address": "Hull"}"#
+            #expect(try await world.post(world.root + "/contacts", hull).status == 201)
+            #expect(try await world.post(world.root + "/contacts", hull).code == "contact-exists")
+            let pairs = try await world.items("/duplicate-donors")
+            #expect(pairs.count == 5)
+            #expect(try await world.oneByOne("/duplicate-donors?") == pairs)
+        }
+    }
+
+    @Test func aMergeKeepsEveryIdAndCanBeUndone() async throws {
+        try await DonorWorld.run { world in
+            let user = try await world.named("amelie", "Amy Roth")
+            try await world.give(1_000, by: user)
+            let (first, second) = (try await world.cheque(200, "A. Roth"), try await world.cheque(30, "Mrs Rot"))
+            try await world.regroup("merge", first, second)
+            for _ in 0..<2 { try await world.regroup("merge", user.id, first) }
+            #expect(try await world.cheque(4, "Mrs Rot") == second)
+            try await world.runJobs()
+            for query in ["", "?q=rot", "?q=mrs"] { #expect(try await world.sums(query) == ["Amy Roth 1234"]) }
+            #expect(try await world.get(world.root + "/donors/\(second)").json["donor"]["id"].string == user.id)
+            #expect(try await world.get(world.root + "/contacts/\(second)").json["name"].string == "Mrs Rot")
+            #expect(
+                try await world.oneByOne("/gifts?donorId=\(first)&").map { $0["amount"].int } == [1_000, 4, 30, 200]
+            )
+            let own = try await world.client.send(.get, "/v1/users/me/export", as: user).text
+            #expect(own.contains("donorRecords") && !own.contains("Mrs Rot"))
+
+            for _ in 0..<2 { try await world.regroup("separate", user.id, first) }
+            #expect(try await world.sums() == ["Amy Roth 1000", "A. Roth 234"])
+            #expect(try await world.oneByOne("/donors?q=roth&") == world.items("/donors"))
+            _ = try await world.client.send(.delete, world.root + "/contacts/\(first)", as: world.tess)
+            #expect(try await world.sums() == ["Amy Roth 1000", "Mrs Rot 34"])
+        }
+    }
+
+    @Test func correctingATypoJoinsTheDonorWithThatNameAndAddress() async throws {
+        try await DonorWorld.run { world in
+            try await world.cheque(100, "Margaret", email: "m@example.org")
+            let typo = try await world.cheque(20, "Margret", email: "m@example.org")
+            #expect(try await world.items("/duplicate-donors").map { $0["same"].array?.map(\.string) } == [["email"]])
+            let body = #"{"name": "Margaret", "allowContact": true}"#
+            let profile = try await world.client.send(
+                .patch,
+                world.root + "/donors/\(typo)",
+                as: world.tess,
+                body: body
+            ).json
+            #expect(profile["records"].array?.count == 2 && profile["consentAt"].string != nil)
+            #expect(try await world.sums() == ["Margaret 120"])
+        }
+    }
+
+    @Test func giftsMoveBetweenDonorsUnlessTheyAreAnonymous() async throws {
+        try await DonorWorld.run { world in
+            let (user, hidden) = (try await world.named("amelie", "Amy"), try await world.client.user("berta"))
+            let online = try await world.give(1_000, by: user)
+            let anonymous = try await world.give(9, by: hidden, #", "anonymous": true"#)
+            let firm = try await world.cheque(200, "Acme")
+            let cash = try #require(try await world.record(30).json["id"].string)
+            func move(_ gift: String, to donor: String) async throws -> Int {
+                try await world.post(world.root + "/gifts/\(gift)/move", #"{"donorId": "\#(donor)"}"#).status
+            }
+            #expect(try await move(online, to: firm) == 204)
+            #expect(try await world.sums() == ["Acme 1200"])
+            #expect(try await move(cash, to: user.id) == 204)
+            try await world.post("/v1/transactions/\(online)/refunds", #"{"amount": 400}"#, key: "r")
+            #expect(try await world.sums() == ["Acme 800", "Amy 30"])
+            #expect(try await move(online, to: user.id) == 204)
+            #expect(try await world.sums() == ["Amy 630", "Acme 200"])
+
+            try await world.runJobs()
+            #expect(try await move(anonymous, to: firm) == 404)
+            for unknown in [hidden.id, "99999"] { #expect(try await move(cash, to: unknown) == 422) }
+            #expect(try await world.recordCount() == 2)
+        }
+    }
+
+    @Test func anUnconfirmedAccountCannotRedirectAContactsMail() async throws {
+        try await DonorWorld.run { world in
+            let user = try await world.named("amelie", "Amy Roth")
+            try await world.give(1, by: user)
+            try await world.runJobs()
+            try await world.cheque(500, "Amy Roth", email: "amelie@example.org")
+            try await world.edit(user, #"{"name": "Eve", "email": "eve@example.org"}"#)
+            try await world.runJobs()
+            #expect(try await world.items("/donors").map { $0["donor"]["email"].string } == ["amelie@example.org"])
+            try await world.cheque(70, "Eve", email: "eve@example.org")
+            #expect(try await world.sums() == ["Amy Roth 501", "Eve 70"])
+        }
+    }
+
+    @Test func aRecordFollowsItsAccountUntilItIsErased() async throws {
+        try await DonorWorld.run { world in
+            let user = try await world.named("amelie", "Amy Roth")
+            try await world.give(1_000, by: user)
+            try await world.runJobs()
+            try await world.edit(user, #"{"name": "Amy Goldberg"}"#)
+            try await world.runJobs()
+            #expect(try await world.sums("?q=berg") == ["Amy Goldberg 1000"])
+            #expect(try await world.sums("?q=roth") == [])
+
+            try await world.regroup("merge", user.id, world.cheque(20, "Acme"))
+            #expect(try await world.client.send(.delete, "/v1/users/\(user.id)").status == 204)
+            try await world.runJobs()
+            #expect(try await world.sums() == [" 1000", "Acme 20"])
+            #expect(try await world.sums("?q=goldberg") == [])
+            #expect(try await world.recordCount() == 1)
+        }
+    }
+
+    @Test func theBackfillJoinsTheContactsAndUsersOfLevelThree() async throws {
+        try await DonorWorld.run(level: 3) { world in
+            let user = try await world.named("amelie", "Amy Roth")
+            try await world.give(90, by: user)
+            let contact = try await world.cheque(500, "Amy Roth", email: "amelie@example.org")
+            let other = try await world.cheque(7, "Bo")
+            try await world.runJobs()
+            let merge = try await world.post(world.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
+            #expect(merge.code == "upgrade-not-finished")
+            #expect(try await world.sums("?q=roth") == ["Amy Roth 90", "Amy Roth 500"])
+            #expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
+            let before = try await world.get(world.root + "/contacts/\(contact)")
+
+            world.server.backend.level = 4
+            var backfills = Backfills(Database(world.server.backend), capabilities: [DonorsCapability.self])
+            _ = try await backfills.step()
+            #expect(try await world.cheque(1, "Bo") == other)
+            while try await !backfills.step() {
+                #expect(try await world.items("/donors").compactMap { $0["gifts"].int }.reduce(0, +) == 4)
+            }
+            #expect(try await world.sums() == ["Amy Roth 590", "Bo 8"])
+            let after = try await world.get(world.root + "/contacts/\(contact)")
+            #expect(after.json == before.json && after.headers[.eTag] == before.headers[.eTag])
+            _ = try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess)
+            #expect(try await world.get(world.root + "/contacts/\(contact)").status == 404)
+            #expect(try await world.sums("?q=roth") == ["Amy Roth 90"])
+        }
+    }
+
+    @Test func concurrentGiftsCreateOneDonor() async throws {
+        try await DonorWorld.run { world in
+            try await withThrowingDiscardingTaskGroup { group in
+                for _ in 0..<6 { group.addTask { try await world.cheque(10, "Bo") } }
+            }
+            #expect(try await world.sums() == ["Bo 60"])
+        }
+    }
+
+    @Test func verificationFindsAWrongSumAndABrokenMerge() async throws {
+        try await DonorWorld.run { world in
+            let (first, second) = (try await world.cheque(100, "Al"), try await world.cheque(20, "Bo"))
+            try await world.regroup("merge", first, second)
+            let database = Database(world.server.backend)
+            let (id, organization) = (try #require(DonorID(first)), try #require(OrganizationID(world.organization)))
+            let record = try await database.snapshot().contact(id, of: organization).record
+            var (miscounted, alone) = (record, record)
+            (miscounted.giftCount, alone.members) = (2, [])
+            for (stored, rules) in [(miscounted, ["donor-record"]), (alone, ["donor-record"]), (record, [])] {
+                world.server.backend.damage(DonorRecord.table.key(record).bytes, .bytes(stored.encoded))
+                #expect(try await Verification(database).run().breaches.map(\.rule) == rules)
+            }
+        }
+    }
+
+    @Test func staffMergeUndoCorrectAndMoveOnThePages() async throws {
+        try await DonorWorld.run { world in
+            let leeds = try await world.cheque(500, "John Smith", address: "Leeds")
+            let york = try await world.cheque(20, "John Smith", address: "York")
+            let (browser, root) = (Browser(world.client.client), "/organizations/\(world.organization)")
+            _ = try await browser.send(
+                browser.open("/sign-in").form(),
+                ["username": "tess", "password": world.tess.password]
+            )
+            func send(_ path: String, showing text: String, _ fields: [String: String]) async throws -> String {
+                let page = try await browser.open(root + path)
+                #expect(page.html.contains(text), "\(page.text)")
+                return try await browser.send(page.form(), fields).text
+            }
+            let merge = "/donors/\(leeds)/merge"
+            #expect(try await browser.open(root + "/duplicate-donors").html.contains(merge))
+            #expect(try await browser.open(root + "/donors/\(leeds)").text.contains("may be listed twice"))
+            #expect(try await send(merge, showing: "Same name", ["donorId": york]).contains("are merged"))
+            #expect(try await world.sums() == ["John Smith 520"])
+            #expect(try await send(merge, showing: "Undo", ["separate": york]).contains("separate donors"))
+            _ = try await send("/contacts/\(york)", showing: "York", ["name": "Jon Smith", "address": "York"])
+            let gift = try #require(try await world.items("/gifts").last?["id"].string)
+            let moved = try await send("/gifts/\(gift)/move?q=york", showing: "Move it here", ["donorId": york])
+            #expect(moved.contains("is moved"))
+            let fields = ["event": world.event, "amount": "0.03", "method": "cash"]
+            _ = try await send("/offline-gifts/new?contact=\(leeds)", showing: "Leeds", fields)
+            #expect(try await world.sums() == ["Jon Smith 520", "John Smith 3"])
+        }
+    }
+}
+
+extension ReadJSON {
+    /// The name and the sum of a row of the list of donors.
+    var donorSum: String { "\(self["donor"]["name"].string ?? "") \(self["given"].array?.first?["amount"].int ?? 0)" }
+}
+
+extension DonorWorld {
+    /// Returns the id of the contact.
+    @discardableResult
+    fileprivate func cheque(
+        _ amount: Int,
+        _ name: String,
+        email: String? = nil,
+        address: String? = nil
+    ) async throws -> String {
+        let members = [("name", name), ("email", email), ("address", address)].compactMap { member, value in
+            value.map { #""\#(member)": "\#($0)""# }
+        }
+        let response = try await record(amount, #", "donor": {\#(members.joined(separator: ", "))}"#)
+        return try #require(response.json["contactId"].string, "\(response.text)")
+    }
+
+    fileprivate func named(_ username: String, _ name: String) async throws -> TestUser {
+        let user = try await client.user(username)
+        try await edit(user, #"{"name": "\#(name)"}"#)
+        return user
+    }
+
+    fileprivate func edit(_ user: TestUser, _ body: String) async throws {
+        let version = try await client.send(.get, "/v1/users/me", as: user).headers[.eTag]
+        try #require(
+            try await client.send(.patch, "/v1/users/me", as: user, ifMatch: version, body: body).status == 200
+        )
+    }
+
+    fileprivate func regroup(_ verb: String, _ donor: String, _ other: String) async throws {
+        let response = try await post(root + "/donors/\(donor)/\(verb)", #"{"donorId": "\#(other)"}"#)
+        try #require(response.status == 200, "\(response.text)")
+    }
+
+    fileprivate func sums(_ query: String = "") async throws -> [String] {
+        try await items("/donors" + query).map(\.donorSum)
+    }
+
+    fileprivate func recordCount() async throws -> Int? {
+        try await Verification(Database(server.backend)).run().counts.additional["donorRecords"]
+    }
+
+    fileprivate func oneByOne(_ path: String) async throws -> [ReadJSON] {
+        var (found, cursor): ([ReadJSON], String?) = ([], "")
+        while let after = cursor, found.count < 100 {
+            let page = try await get(root + path + "limit=1" + after).json
+            found += try #require(page["items"].array)
+            cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
+        }
+        return found
+    }
+}
