@@ -12,7 +12,7 @@ TRIAL = Tests/EndToEnd/run.py
 # For `make check`: after a small change, most of the time goes to linking the test executable.
 CHECK_FLAGS = -debug-info-format none -Xswiftc -use-ld=lld
 PACKAGES = librocksdb-dev liblz4-dev libssl-dev libcurl4-openssl-dev libqrencode-dev libpango1.0-dev \
-	libgmime-3.0-dev libxml2-dev libcmark-dev libvips-tools zlib1g-dev $(FONTS)
+	libgmime-3.0-dev libxml2-dev libarchive-dev libcmark-dev libvips-tools zlib1g-dev $(FONTS)
 # Fonts for receipts and tickets: most scripts, Chinese, Japanese, Korean and emoji.
 FONTS = fonts-linuxlibertine fonts-noto-core fonts-noto-cjk fonts-noto-color-emoji
 # Tests read PDF files, time zones and QR codes with these.

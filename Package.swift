@@ -71,6 +71,7 @@ let capabilityModules: [Target.Dependency] = capabilities.map { .target(name: $0
 // MARK: Product
 
 let systemLibraries: [Target] = [
+    .binding("CArchive", pkgConfig: "libarchive", apt: "libarchive-dev"),
     .binding("CCmark", pkgConfig: "libcmark", apt: "libcmark-dev"),
     .binding("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
     .binding("CGMime", pkgConfig: "gmime-3.0", apt: "libgmime-3.0-dev"),
@@ -128,9 +129,9 @@ let api: [Target] = [
         "APIRoutes",
         in: "Sources/API/Routes",
         [
-            "APIKit", "BackupFormat", "ChildProcesses", "COpenSSL", "CQREncode", "Domain", "KVStore", "MailParsing",
-            "PDF",
-            .httpTypes, .hummingbird(), .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"),
+            "APIKit", "BackupFormat", "CArchive", "ChildProcesses", "CLibXML", "COpenSSL", "CQREncode", "Domain",
+            "KVStore", "MailParsing", "PDF",
+            .httpTypes, .hummingbird(), .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
         ]
     ),
     .module(
@@ -270,7 +271,7 @@ let tests: [Target] = [
             .httpTypes, .hummingbird(), .hummingbird("Testing"), .jwt, .lifecycle, .locks, .logging, .nio("Core"),
             .nio("Embedded"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
         ],
-        exclude: ["Answers/Scripts"]
+        exclude: ["Answers/Scripts", "Donors/Exports"]
     ),
     .tests(
         "Outbound",

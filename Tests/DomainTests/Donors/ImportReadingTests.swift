@@ -16,7 +16,7 @@ import Testing
     ]
 
     /// Returns the gifts and errors, or else the questions. The bytes arrive in pieces of `size`.
-    private static func read(_ file: some Sequence<UInt8>, size: Int = 7) throws -> [String] {
+    static func read(_ file: some Sequence<UInt8>, size: Int = 7) async throws -> [String] {
         let (raw, currency) = (Array(file), try #require(Currency("EUR")))
         let now = try #require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
         var text = SpreadsheetText()
@@ -24,21 +24,28 @@ import Testing
             text.convert(Array(raw[$0...].prefix(size)), isLast: false)
         }
         bytes += text.convert([], isLast: true)
-        var layout = try ImportLayout(detectingIn: bytes, isWhole: true)
+        let layout = try ImportLayout(
+            detectingIn: bytes,
+            isWhole: true,
+            rules: ImportRules(timeZone: "America/New_York")
+        )
         var reader = CSVRows(delimiter: layout.delimiter, at: layout.start)
         reader.append(bytes.dropFirst(layout.start.offset), isLast: true)
         let rows = Array(AnyIterator { reader.next() })
-        var survey = NotationSurvey(ImportRowReader(layout, in: currency, at: now))
-        for row in rows { survey.note(row) }
-        let questions = survey.conclude(&layout)
-        guard questions.isEmpty else { return questions.map(\.topic.name) }
-        let rowReader = ImportRowReader(layout, in: currency, at: now)
-        return rows.compactMap { row in
-            switch rowReader.read(row) {
-            case .gift(let gift): "\(gift.donor?.name ?? "-") \(gift.donor?.email ?? "-") \(gift.amount) \(gift.date)"
+        let analysis = try await ImportAnalysis(layout, in: currency, at: now) { visit in
+            for row in rows where !row.isBlank { try visit(row) }
+        }
+        guard analysis.preview.questions.isEmpty else { return analysis.preview.questions.map(\.topic.name) }
+        var classifier = RowClassifier(ImportRowReader(analysis.layout, in: currency, at: now), analysis.links)
+        return rows.compactMap { classifier.read($0) }.compactMap { row -> String? in
+            switch row.outcome {
+            case .gift:
+                row.payment.map(\.entry).map {
+                    "\($0.donor?.name ?? "-") \($0.donor?.email ?? "-") \($0.amount - row.deducted) \($0.date)"
+                }
             case .error(let error): "line \(error.line)"
             case .undecided: "undecided without a question"
-            case .nothing: nil
+            case .leftOut: nil
             }
         }
     }
@@ -61,35 +68,35 @@ import Testing
         changed(["Name": "Vorname,Name", "Zoë ": "Zoë,", "Ada ": "Ada,"]),
         changed(["Ada L": "Name,Email,Amount,Date\nAda L"]),
     ])
-    func ordinaryVariantsGiveTheSameGifts(file: String) throws {
-        #expect(try Self.read(file.utf8) == Self.gifts)
+    func ordinaryVariantsGiveTheSameGifts(file: String) async throws {
+        #expect(try await Self.read(file.utf8) == Self.gifts)
     }
 
-    @Test func encodingsGiveTheSameGifts() throws {
+    @Test func encodingsGiveTheSameGifts() async throws {
         let windows = Self.sample.unicodeScalars.map { $0 == "’" ? 0x92 : UInt8($0.value) }
-        #expect(try Self.read(windows) == Self.gifts)
+        #expect(try await Self.read(windows) == Self.gifts)
         for text in [Self.sample, "\u{FEFF}" + Self.sample] {
-            #expect(try Self.read(text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }) == Self.gifts)
-            #expect(try Self.read(text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }) == Self.gifts)
+            #expect(try await Self.read(text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }) == Self.gifts)
+            #expect(try await Self.read(text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }) == Self.gifts)
         }
     }
 
-    @Test func ambiguousValuesRequireAChoice() throws {
+    @Test func ambiguousValuesRequireAChoice() async throws {
         let cases: [(KeyValuePairs<String, String>, String)] = [
             (["2025-03-04": "03/04/2025"], "dateOrder"), (["2025-03-04": "25/03/04"], "dateOrder"),
             (["2025-12-31": "31/12/2025,\nA,,1,12/31/2025", "2025-03-04": "03/04/2025"], "dateOrder"),
             (["1250.00": "1.250", "12.50": "12"], "decimalMark"), (["1250.00": "1.250"], "decimalMark"),
         ]
-        for (changes, question) in cases { #expect(try Self.read(Self.changed(changes).utf8) == [question]) }
+        for (changes, question) in cases { #expect(try await Self.read(Self.changed(changes).utf8) == [question]) }
     }
 
     @Test(arguments: [
         "A,,1,250.00,2025-01-01", "A,,$5,2025-01-01", "A,,-5,2025-01-01", "A,,0,2025-01-01", "A,,5,2025-02-29",
         "A,,5,2030-01-01", "A,,5,45658", "A,a@@b,5,2025-01-01", "Total,,1262.50,", "\"A,,5,2025-01-01",
     ])
-    func aBadRowSpoilsOnlyItself(row: String) throws {
+    func aBadRowSpoilsOnlyItself(row: String) async throws {
         let file = Self.changed(["Ada L": row + "\nAda L"])
-        #expect(try Self.read(file.utf8) == [Self.gifts[0], "line 3", Self.gifts[1]])
+        #expect(try await Self.read(file.utf8) == [Self.gifts[0], "line 3", Self.gifts[1]])
     }
 
     @Test func rowsDoNotDependOnHowTheFileIsDividedOrResumed() {
@@ -107,7 +114,7 @@ import Testing
         #expect(rows.allSatisfy { $0.cells?.prefix(2) == ["a", "b \"c"] })
     }
 
-    @Test func damagedFilesAreReadOrRefused() {
+    @Test func damagedFilesAreReadOrRefused() async {
         var random = SeededGenerator(seed: 1)
         let pieces = Array("\",;\t\r\n/.-:'= 0139Z".utf8) + [0, 0xFF, 0xFE, 0xC3]
         for _ in 0..<300 {
@@ -116,8 +123,8 @@ import Testing
                 bytes[Int.random(in: bytes.indices, using: &random)] =
                     pieces[Int.random(in: pieces.indices, using: &random)]
             }
-            let result = try? Self.read(bytes)
-            #expect(result == (try? Self.read(bytes, size: 1_000)))
+            let result = try? await Self.read(bytes)
+            #expect(result == (try? await Self.read(bytes, size: 1_000)))
             #expect(result?.contains("undecided without a question") != true)
         }
     }

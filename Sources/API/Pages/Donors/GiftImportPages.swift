@@ -73,6 +73,7 @@ struct GiftImportPages: PageGroup {
         let key = try call.formKey(for: .uploadImport.with(visit.organization))
         let response = try await call.runIdempotent {
             var rest = call.uploads.first?.content ?? []
+            var source = ImportSource(sheet: call.form.text("sheet"))
             return try await imports.upload(
                 to: event?.id,
                 of: visit.organization,
@@ -84,8 +85,10 @@ struct GiftImportPages: PageGroup {
                     fingerprint: []
                 ),
                 reading: {
-                    defer { rest = rest.dropFirst(64 << 10) }
-                    return rest.isEmpty ? nil : Array(rest.prefix(64 << 10))
+                    try await source.next {
+                        defer { rest = rest.dropFirst(64 << 10) }
+                        return rest.isEmpty ? nil : Array(rest.prefix(64 << 10))
+                    }
                 },
                 answer: GiftImportSchemas.created
             )
@@ -103,8 +106,12 @@ struct GiftImportPages: PageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let found = try await find(call)
-        let view = GiftImportView(found, try await DonorsVisit(call, platform), call.form)
+        var view = GiftImportView(found, try await DonorsVisit(call, platform), call.form)
         guard found.record.status != .preview else {
+            let page = try await imports.lines(of: found.record.id, call.page(limit: 50), for: call.user())
+            view.lines = page.items.map { .init($0, of: found.record) }
+            view.tickableLines = view.lines.filter(\.canTick).map(\.line).joined(separator: " ")
+            (view.moreLines, view.cursor) = (call.next(page), try Self.cursor(call))
             return .page("gift-import-preview", view, title: "Check the import")
         }
         return .page("gift-import", view, title: view.headline, refreshSeconds: found.record.isBusy ? 2 : nil)
@@ -114,7 +121,8 @@ struct GiftImportPages: PageGroup {
         let (upload, user) = (try await find(call).record, try call.user())
         let list = "/organizations/\(upload.organization)/imports"
         let step = call.form.text("step")
-        let correction = try call.read { Self.correction(&$0, hasColumns: step == "columns") }
+        let correction = try call.read { Self.correction(&$0, of: upload) }
+        let rows = try Self.cursor(call).map { "?cursor=\($0)" } ?? ""
         let version = Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0)
         return try await call.confirming("We are changing the import") {
             try await call.repeating {
@@ -132,21 +140,37 @@ struct GiftImportPages: PageGroup {
                 default: _ = try await imports.correct(upload.id, correction, by: user)
                 }
             }
-            return .redirect(step == "discard" ? list : "\(list)/\(upload.id)")
+            return .redirect(step == "discard" ? list : "\(list)/\(upload.id)\(rows)")
         }
     }
 
-    private static func correction(_ form: inout Form, hasColumns: Bool) -> GiftImports.Correction {
+    /// The cursor of the rows that are shown.
+    private static func cursor(_ call: PageCall) throws -> String? {
+        try call.page(limit: 1).after.map { Lists.cursor(to: $0, of: call.request) }
+    }
+
+    private static func correction(_ form: inout Form, of upload: GiftImport) -> GiftImports.Correction {
         var correction = GiftImports.Correction()
         correction.dateOrder = form.optional("dateOrder", "Dates", .choice(ImportDate.Order.self))
         correction.decimalMark = form.optional("decimalMark", "Amounts", .choice(ImportLayout.DecimalMark.self))
-        guard hasColumns else { return correction }
+        // An unknown value that nothing depends on stays open unless it is ticked.
+        correction.values = upload.preview.values.compactMap { value in
+            let isTicked = form.isTicked("value-\(value.id)")
+            let isAnswered = isTicked || value.isIncluded != nil || value.needsAnswer
+            return isAnswered && form.isTicked("shown-\(value.id)") ? (value.id, isTicked) : nil
+        }
+        let shown = (form.text("shown") ?? "").split(separator: " ").compactMap { UInt32($0) }
+        correction.lines = shown.map { (Int($0), form.isTicked("line-\($0)")) }
+        guard form.text("step") == "columns" else { return correction }
         var columns: [ImportColumn: Int] = [:]
         for column in ImportColumn.allCases {
             let rule = IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))
             columns[column] = form.optional(column.name, column.label, rule).map { Int($0) }
         }
-        correction.columns = columns
+        correction.columns = columns.filter { ImportColumn.basic.contains($0.key) }
+        if upload.layout?.rules != nil {
+            correction.extraColumns = columns.filter { ImportColumn.extra.contains($0.key) }
+        }
         return correction
     }
 }

@@ -15,13 +15,6 @@ struct GiftImportView: Sendable {
         let options: [DonorsOption]
     }
 
-    struct Sample: Sendable {
-        let who: String
-        let email: String?
-        let day: String
-        let amount: String
-    }
-
     struct LineError: Sendable {
         let line: String
         let detail: String
@@ -40,7 +33,20 @@ struct GiftImportView: Sendable {
     let showsColumns: Bool
     let questions: [Question]
     let columns: [Column]
-    let samples: [Sample]
+    let hasRules: Bool
+    let hasNoGifts: Bool
+    /// A file without gifts may still refund or void earlier ones.
+    let canOnlyUpdate: Bool
+    let valueQuestion: String?
+    let valueGroups: [ValueGroup]
+    let unusedColumns: String?
+    let leftOut: String?
+    let deducted: String?
+    let updated: String?
+    var lines: [Line] = []
+    var tickableLines = ""
+    var cursor: String?
+    var moreLines: String?
     let errors: [LineError]
     let errorCount: String?
     let hasMoreErrors: Bool
@@ -68,19 +74,20 @@ struct GiftImportView: Sendable {
         canConfirm = preview.questions.isEmpty && preview.rows > 0 && upload.duplicateOf == nil
         columnQuestion = preview.questions.first { $0.topic == .columns }?.text
         showsColumns = columnQuestion != nil || !form.faults.isEmpty
-        questions = preview.questions.filter { $0.topic != .columns }.map { question in
+        questions = preview.questions.filter { $0.topic != .columns && $0.topic != .values }.map { question in
             Question(field: question.topic.name, text: question.text, choices: question.choices.map(Self.option))
         }
-        columns = ImportColumn.allCases.map { Self.column($0, of: upload, form) }
-        samples = preview.samples.map { sample in
-            let amount = MoneyText.short(Money(sample.amount, upload.currency))
-            return Sample(
-                who: sample.name ?? "Anonymous",
-                email: sample.email,
-                day: DonorsText.day(sample.date),
-                amount: amount
-            )
-        }
+        hasRules = upload.layout?.rules != nil
+        hasNoGifts = preview.questions.isEmpty && preview.rows == 0 && !isDuplicate
+        canOnlyUpdate = hasNoGifts && preview.leftOut > 0
+        columns = (hasRules ? ImportColumn.allCases : ImportColumn.basic).map { Self.column($0, of: upload, form) }
+        valueQuestion = preview.questions.first { $0.topic == .values }?.text
+        valueGroups = Self.valueGroups(of: upload)
+        let unused = upload.layout.map { $0.unusedColumns.map($0.title) } ?? []
+        unusedColumns = unused.isEmpty ? nil : unused.joined(separator: ", ")
+        leftOut = preview.leftOut == 0 ? nil : DonorsText.count(preview.leftOut, "row")
+        deducted = preview.deducted == 0 ? nil : MoneyText.short(Money(preview.deducted, upload.currency))
+        updated = upload.updated == 0 ? nil : DonorsText.count(upload.updated, "gift")
         errors = preview.errors.map { LineError(line: "\($0.line)", detail: $0.detail) }
         errorCount = preview.errorCount == 0 ? nil : DonorsText.count(preview.errorCount, "row")
         hasMoreErrors = preview.errorCount > preview.errors.count
@@ -102,7 +109,7 @@ struct GiftImportView: Sendable {
         isRunning = upload.status == .running
         isBusy = upload.isBusy
         canUndo = upload.status == .done && upload.booked > 0
-        progress = "\(upload.booked + upload.skipped)"
+        progress = "\(min(preview.rows, upload.booked + upload.skipped + upload.updated))"
         progressEnd = "\(max(1, preview.rows))"
     }
 
@@ -146,8 +153,21 @@ extension ImportColumn {
         case .firstName: "First name"
         case .lastName: "Last name"
         case .email: "E-mail address"
-        case .address: "Postal address"
+        case .address: "Postal address, or street"
         case .allowsContact: "Agreed to be contacted"
+        case .transactionId: "Transaction id"
+        case .relatedTransactionId: "Id of the refunded transaction"
+        case .chequeNumber: "Cheque number"
+        case .refunded: "Refunded amount"
+        case .refundDate: "Date of the refund"
+        case .disputed: "Disputed amount"
+        case .giftPart: "Gift added to a purchase"
+        case .debit: "Outgoing amount"
+        case .timeZone: "Time zone"
+        case .donorType: "Person or company"
+        case .houseNumber: "House number"
+        case .addressLine2: "Second address line"
+        case .postalCode: "Postal code"
         default: CountText.capital(name)
         }
     }

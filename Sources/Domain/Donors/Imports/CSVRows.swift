@@ -7,6 +7,8 @@ struct CSVRows {
         let line: Int
         /// Nil if the row is malformed.
         let cells: [String]?
+        /// The start of the next row.
+        let end: Position
 
         var isBlank: Bool { cells?.allSatisfy(\.isEmpty) ?? false }
     }
@@ -49,14 +51,14 @@ struct CSVRows {
         let parsed = cells(upTo: limit)
         var end = parsed?.end ?? buffer[start..<limit].firstIndex(where: Self.endsLine) ?? limit
         if end < buffer.count, Self.endsLine(buffer[end]) { end += buffer[end...].starts(with: [13, 10]) ? 2 : 1 }
-        let row = Row(line: position.line, cells: parsed?.cells)
+        let line = position.line
         for index in start..<end
         where buffer[index] == 10 || buffer[index] == 13 && (index + 1 == end || buffer[index + 1] != 10) {
             position.line += 1
         }
         position.offset += end - start
         start = end
-        return row
+        return Row(line: line, cells: parsed?.cells, end: position)
     }
 
     private static func endsLine(_ byte: UInt8) -> Bool { byte == 10 || byte == 13 }

@@ -50,9 +50,12 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var skipped = 0
     /// The position of the undoing in the event's list of offline gifts.
     var undoCursor: [UInt8]?
+    /// The gifts of earlier imports that this one has corrected, refunded or voided.
+    package internal(set) var updated = 0
     package var unknownFields = UnknownFields()
 
     var key: DomainKey { DonorKeys.giftImport(id) }
+    var linksKey: DomainKey { DomainKey(ImportLinks.number, in: Bucket(of: id)).appending(id) }
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
     package var isBusy: Bool { status == .running || status == .undoing }
 
@@ -83,6 +86,7 @@ package struct GiftImport: Record, Hashable {
         bookedSum = try reader.signed(15)
         skipped = try reader.tally(16)
         undoCursor = try reader.bytes(ifPresent: 17)
+        updated = try reader.tally(18)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -103,12 +107,19 @@ package struct GiftImport: Record, Hashable {
         writer.signed(15, bookedSum)
         writer.tally(16, skipped)
         writer.bytes(17, undoCursor)
+        writer.tally(18, updated)
     }
 }
 
 extension Transaction {
     func deleteFile(of upload: GiftImport) {
         for index in 0..<upload.partCount { delete(DonorKeys.part(index, of: upload.id)) }
+        save(ImportLinks(), of: upload)
+    }
+
+    func save(_ links: ImportLinks, of upload: GiftImport) {
+        guard upload.layout?.rules != nil else { return }
+        if links.count == 0 { delete(upload.linksKey) } else { put(links, at: upload.linksKey) }
     }
 
     func discard(_ upload: GiftImport) async throws(TransactionError) {

@@ -10,7 +10,12 @@ extension GiftImports {
     private static let bytesPerDay = 2 << 30
 
     /// Stores a file in one commit for each part. The first commit schedules the job that deletes an abandoned upload.
-    func stage(_ upload: inout GiftImport, by user: UserID, _ nextChunk: () async throws -> [UInt8]?) async throws {
+    func stage(
+        _ upload: inout GiftImport,
+        _ rules: ImportRules?,
+        by user: UserID,
+        _ nextChunk: () async throws -> [UInt8]?
+    ) async throws {
         var text = SpreadsheetText()
         var pending: [UInt8] = []
         var isLast = false
@@ -22,15 +27,20 @@ extension GiftImports {
                 let part = Array(pending.prefix(GiftImport.partBytes))
                 pending.removeFirst(part.count)
                 let old = upload.size > 0 ? upload : nil
-                try Self.accept(part, into: &upload, isWhole: isLast && pending.isEmpty)
+                try Self.accept(part, into: &upload, rules, isWhole: isLast && pending.isEmpty)
                 upload.digest = context.secrets.donorDigest(of: part, after: upload.digest)
                 try await store(part, lastOf: upload, replacing: old, by: user)
             }
         }
     }
 
-    @inline(never) private static func accept(_ part: [UInt8], into upload: inout GiftImport, isWhole: Bool) throws {
-        if upload.layout == nil { upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole) }
+    @inline(never) private static func accept(
+        _ part: [UInt8],
+        into upload: inout GiftImport,
+        _ rules: ImportRules?,
+        isWhole: Bool
+    ) throws {
+        if upload.layout == nil { upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules) }
         guard upload.size + part.count <= GiftImport.maxBytes else {
             throw DomainError.invalid("/file", "too-large", "must have at most \(GiftImport.maxBytes >> 20) MiB")
         }
@@ -67,41 +77,14 @@ extension GiftImports {
         }
     }
 
-    /// Reads the whole file twice: for its notation, and for its gifts.
-    func analyze(_ upload: inout GiftImport) async throws {
-        guard var layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
-        var preview = ImportPreview()
-        var survey = NotationSurvey(ImportRowReader(layout, in: upload.currency, at: upload.createdAt))
-        var count = 0
-        try await visit(upload, layout) { row in
-            count += 1
-            guard count <= GiftImport.maxRows else {
-                throw DomainError.invalid("/file", "too-many-rows", "must have at most 1,000,000 rows")
-            }
-            if preview.firstRow.isEmpty, let cells = row.cells {
-                preview.firstRow = cells.prefix(layout.headers.count).map { String($0.unicodeScalars.prefix(40)) }
-            }
-            survey.note(row)
+    /// Completes the layout and the preview. The caller stores the links in the same commit.
+    func analyze(_ upload: inout GiftImport) async throws -> ImportLinks {
+        guard let layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
+        let analysis = try await ImportAnalysis(layout, in: upload.currency, at: upload.createdAt) { [upload] in
+            try await visit(upload, layout, $0)
         }
-        preview.questions = survey.conclude(&layout)
-        if let missing = Self.missingColumns(layout) {
-            preview.questions.insert(.init(topic: .columns, line: max(1, layout.start.line - 1), value: missing), at: 0)
-        }
-        if layout.columns[.amount] != nil, layout.columns[.date] != nil {
-            let reader = ImportRowReader(layout, in: upload.currency, at: upload.createdAt)
-            try await visit(upload, layout) { preview.add(reader.read($0), line: $0.line) }
-        }
-        (upload.layout, upload.preview) = (layout, preview)
-    }
-
-    /// A file without donors is possible, but an unknown header is more likely.
-    private static func missingColumns(_ layout: ImportLayout) -> String? {
-        let hasDonor = [ImportColumn.name, .firstName, .lastName].contains { layout.columns[$0] != nil }
-        let missing = [
-            layout.columns[.amount] == nil ? "the amount" : nil, layout.columns[.date] == nil ? "the date" : nil,
-            hasDonor || layout.hasChosenColumns ? nil : "the donor's name",
-        ].compactMap(\.self)
-        return missing.isEmpty ? nil : missing.joined(separator: ", and which ")
+        (upload.layout, upload.preview) = (analysis.layout, analysis.preview)
+        return analysis.links
     }
 
     private func visit(_ upload: GiftImport, _ layout: ImportLayout, _ visit: (CSVRows.Row) throws -> Void) async throws

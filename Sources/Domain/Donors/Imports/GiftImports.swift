@@ -7,16 +7,6 @@ package import KVStore
 package struct GiftImports: Sendable {
     let context: DonorContext
 
-    /// Corrections and answers. Nil leaves a value as it is.
-    package struct Correction: Sendable {
-        /// Replaces all columns. The indexes start at 0.
-        package var columns: [ImportColumn: Int]?
-        package var dateOrder: ImportDate.Order?
-        package var decimalMark: ImportLayout.DecimalMark?
-
-        package init() {}
-    }
-
     var handlers: [JobHandler] { [ImportExpiry.handler, bookingHandler] }
 
     /// Stores a file and reads it for the preview. It books nothing.
@@ -36,13 +26,15 @@ package struct GiftImports: Sendable {
         let snapshot = try await context.snapshot(for: user, of: organization)
         try context.requireLevel()
         guard let event else { throw DomainError.invalid("/eventId", "required", "is required") }
-        let currency = try await context.eventForGifts(event, of: organization, in: snapshot).currency
+        let cause = try await context.eventForGifts(event, of: organization, in: snapshot)
+        let zone = try await snapshot.identity(of: organization)?.profile.timeZone ?? cause.details.timeZone
+        let rules = context.database.level >= .importRules ? ImportRules(timeZone: zone) : nil
         let id: GiftImportID = try await context.services.ids.mint()
-        var upload = GiftImport(id, to: event, of: organization, in: currency, at: snapshot.timestamp.instant)
+        var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
         do {
-            try await stage(&upload, by: user, nextChunk)
-            try await analyze(&upload)
-            let result = try await publish(upload, by: user, once: key, answer)
+            try await stage(&upload, rules, by: user, nextChunk)
+            let links = try await analyze(&upload)
+            let result = try await publish(upload, links, by: user, once: key, answer)
             if result.isReplay { await discardStaged(upload) }
             return result
         } catch {
@@ -53,6 +45,7 @@ package struct GiftImports: Sendable {
 
     private func publish(
         _ staged: GiftImport,
+        _ links: ImportLinks,
         by user: UserID,
         once key: RequestKey?,
         _ answer: (GiftImport) -> RecordedResponse
@@ -67,8 +60,9 @@ package struct GiftImports: Sendable {
             }
             var upload = staged
             upload.status = .preview
-            upload.duplicateOf = try await Self.earlierImport(ofSameFile: upload, txn)
+            upload.duplicateOf = try await Self.duplicate(of: upload, txn)
             try await txn.save(upload, replacing: old)
+            txn.save(links, of: upload)
             return answer(upload)
         }
     }
@@ -85,6 +79,17 @@ package struct GiftImports: Sendable {
 
     private static func earlierImport(ofSameFile upload: GiftImport, _ txn: Transaction) async throws -> GiftImportID? {
         try await txn.record(DonorReference.self, at: DonorKeys.file(upload)).map { GiftImportID($0.record.id) }
+    }
+
+    /// A file may come again with other ticks, or if it was booked without rules and they find something to correct.
+    static func duplicate(of upload: GiftImport, _ txn: Transaction) async throws -> GiftImportID? {
+        guard let id = try await earlierImport(ofSameFile: upload, txn) else { return nil }
+        guard let rules = upload.layout?.rules else { return id }
+        guard let earlier = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record.layout?.rules
+        else {
+            return upload.preview.leftOut > 0 || upload.preview.deducted > 0 ? nil : id
+        }
+        return earlier.choices == rules.choices && earlier.excludedLines == rules.excludedLines ? id : nil
     }
 
     // MARK: Reading
@@ -104,7 +109,7 @@ package struct GiftImports: Sendable {
         return try await snapshot.page(GiftImport.byOrganization, under: DonorKeys.imports(of: organization), request)
     }
 
-    private func find(_ id: GiftImportID, _ user: UserID, _ view: some RecordView) async throws -> Stored<GiftImport> {
+    func find(_ id: GiftImportID, _ user: UserID, _ view: some RecordView) async throws -> Stored<GiftImport> {
         guard let found = try await view.record(GiftImport.self, at: DonorKeys.giftImport(id)),
             found.record.status != .uploading
         else { throw DomainError.notFound }
@@ -113,54 +118,6 @@ package struct GiftImports: Sendable {
     }
 
     // MARK: Before booking
-
-    /// Corrects the columns or answers questions, and reads the file again.
-    ///
-    /// - Throws: ``DomainError`` `invalid`, `illegal-transition`, or `precondition-failed` after a concurrent change.
-    package func correct(
-        _ id: GiftImportID,
-        _ correction: Correction,
-        by user: UserID
-    ) async throws -> Stored<GiftImport> {
-        let found = try await giftImport(id, for: user)
-        var upload = found.record
-        try Self.apply(correction, to: &upload)
-        try await analyze(&upload)
-        let changed = upload
-        let committed = try await context.database.transact { txn in
-            let current = try await find(id, user, txn)
-            guard current.version == found.version || current.record == changed else { throw DomainError.stale }
-            try await txn.save(changed, replacing: current.record)
-        }
-        return Stored(changed, version: committed.timestamp)
-    }
-
-    @inline(never) private static func apply(_ correction: Correction, to upload: inout GiftImport) throws {
-        guard upload.status == .preview, var layout = upload.layout else { throw upload.illegalTransition }
-        if let columns = correction.columns {
-            var errors = ValidationErrorCollector()
-            for column in ImportColumn.allCases {
-                guard let index = columns[column] else { continue }
-                if !layout.headers.indices.contains(index) {
-                    errors.add(
-                        "/columns/\(column.name)",
-                        "out-of-range",
-                        "must be one of the file's \(layout.headers.count) columns"
-                    )
-                } else if columns.contains(where: { $0.value == index && $0.key.rawValue < column.rawValue }) {
-                    errors.add("/columns/\(column.name)", "duplicate", "must be a column that holds nothing else")
-                }
-            }
-            try errors.finish()
-            // What was found out about one column says nothing about another.
-            if columns[.date] != layout.columns[.date] { layout.dateOrder = nil }
-            if columns[.amount] != layout.columns[.amount] { layout.decimalMark = nil }
-            (layout.columns, layout.hasChosenColumns) = (columns, true)
-        }
-        layout.dateOrder = correction.dateOrder ?? layout.dateOrder
-        layout.decimalMark = correction.decimalMark ?? layout.decimalMark
-        upload.layout = layout
-    }
 
     /// Deletes an import that has not been confirmed.
     package func discard(_ id: GiftImportID, by user: UserID) async throws {
@@ -192,9 +149,9 @@ package struct GiftImports: Sendable {
             _ = try await context.eventForGifts(upload.event, of: upload.organization, in: txn)
             let total = try await txn.count(at: EventKeys.offlineAmount(upload.event))
             try Self.checkConfirmable(found, seen: version, total: total)
-            upload.duplicateOf = try await Self.earlierImport(ofSameFile: upload, txn)
+            upload.duplicateOf = try await Self.duplicate(of: upload, txn)
             upload.preview.removePersonalData()
-            if upload.duplicateOf != nil || upload.preview.rows == 0 {
+            if upload.duplicateOf != nil || upload.preview.rows + upload.preview.leftOut == 0 {
                 (upload.status, upload.skipped) = (.done, upload.preview.rows)
                 txn.deleteFile(of: upload)
                 try await txn.releaseStorage(at: upload.key)
@@ -282,7 +239,7 @@ package struct GiftImports: Sendable {
 }
 
 extension GiftImport {
-    fileprivate var illegalTransition: DomainError {
+    var illegalTransition: DomainError {
         .illegalTransition(
             from: status.name,
             possible: status == .preview ? ["confirm"] : status == .done ? ["undo"] : []

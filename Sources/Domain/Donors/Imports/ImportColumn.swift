@@ -5,11 +5,22 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
     case name = 1
     case firstName, lastName, email, amount, date, currency, method, reference, note, address, anonymous, allowsContact
     case status
+    case transactionId, relatedTransactionId, chequeNumber, refunded, refundDate, disputed, giftPart, debit, time,
+        timeZone
+    case company, donorType, houseNumber, addressLine2, town, region, postalCode, country
+
+    package static let basic = allCases.filter { !$0.isExtra }
+    /// Only an import with ``ImportRules`` has these.
+    package static let extra = allCases.filter(\.isExtra)
+
+    var isExtra: Bool { rawValue > Self.status.rawValue }
 
     /// The name used in the API.
     package var name: String { self == .allowsContact ? "allowContact" : "\(self)" }
 
     /// The headers that spreadsheets and other platforms use, folded and without spaces. Earlier ones are preferred.
+    ///
+    /// Do not change them: the stored digests of rows that were booked without rules depend on them.
     private var headers: String {
         switch self {
         case .name:
@@ -50,6 +61,7 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
         case .anonymous: "anonymous anonymousdonation isanonymous makedonationanonymous anonym anonimo anonyme"
         case .allowsContact: "agreedtobecontacted allowcontact maycontact"
         case .status: "status donationstatus paymentstatus estado statut"
+        default: ""
         }
     }
 
@@ -63,11 +75,11 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
     static func recognizing(_ header: String) -> (column: ImportColumn, rank: Int)? {
         guard header.utf8.count <= 100 else { return nil }
         let words = String(header.prefix { $0 != "(" && $0 != "[" }).searchWords
-        if let found = known[words.joined()] { return found }
-        let rest = words.filter {
-            !["in", "en", "utc", "euro", "euros"].contains($0) && Currency($0.uppercased()) == nil
-        }
-        return known[rest.joined()]
+        return known[words.joined()] ?? known[withoutUnits(words).joined()]
+    }
+
+    static func withoutUnits(_ words: [String]) -> [String] {
+        words.filter { !["in", "en", "utc", "euro", "euros"].contains($0) && Currency($0.uppercased()) == nil }
     }
 
     /// Returns the columns of a header row. One that two headers name equally well is omitted, and so asked about.
@@ -80,13 +92,15 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
             if ranks.count(where: { $0 == best }) > 1, column == .amount || column == .date { continue }
             columns[column] = ranks.firstIndex(of: best)
         }
-        // In `Vorname; Name`, `Prénom; Nom` and `Nombre; Apellidos`, the plain name is the other half.
-        if let name = columns[.name], (columns[.firstName] == nil) != (columns[.lastName] == nil),
-            ["name", "nom", "nombre"].contains(headers[name].searchable)
-        {
-            columns[columns[.firstName] == nil ? .firstName : .lastName] = name
-            columns[.name] = nil
-        }
+        splitName(&columns) { ["name", "nom", "nombre"].contains(headers[$0].searchable) }
         return columns
+    }
+
+    /// In `Vorname; Name`, `Prénom; Nom` and `Nombre; Apellidos`, the plain name is the other half.
+    static func splitName(_ columns: inout [ImportColumn: Int], isPlain: (Int) -> Bool) {
+        guard let name = columns[.name], (columns[.firstName] == nil) != (columns[.lastName] == nil), isPlain(name)
+        else { return }
+        columns[columns[.firstName] == nil ? .firstName : .lastName] = name
+        columns[.name] = nil
     }
 }

@@ -24,13 +24,32 @@ package struct ImportLayout: Record, Hashable {
     /// The organizer's answers, or what the file's other rows prove.
     package internal(set) var dateOrder: ImportDate.Order?
     package internal(set) var decimalMark: DecimalMark?
+    /// Nil if the file was uploaded below ``FeatureLevel/importRules``. Every node then reads it in the same, basic way.
+    package internal(set) var rules: ImportRules?
     package var unknownFields = UnknownFields()
+
+    /// The indexes of the columns that have no effect.
+    package var unusedColumns: [Int] {
+        let used = Set(columns.values).union(rules?.filters.map(\.column) ?? [])
+        return headers.indices.filter { !used.contains($0) }
+    }
+
+    package func title(ofColumn index: Int) -> String {
+        headers[index].isEmpty ? "Column \(index + 1)" : headers[index]
+    }
+
+    /// Returns whether a text begins with a table whose header names an amount and a date.
+    package static func hasGiftHeader(_ text: [UInt8]) -> Bool {
+        let head = Array(text.prefix(GiftImport.partBytes))
+        let layout = try? ImportLayout(detectingIn: head, isWhole: true, rules: ImportRules(timeZone: nil))
+        return layout?.columns[.amount] != nil && layout?.columns[.date] != nil
+    }
 
     /// Finds the delimiter and the header, which may follow titles and empty rows.
     ///
     /// - Parameter head: The beginning of the file.
     /// - Throws: `invalid` if it is not a table.
-    @inline(never) init(detectingIn head: [UInt8], isWhole: Bool) throws {
+    @inline(never) init(detectingIn head: [UInt8], isWhole: Bool, rules: ImportRules?) throws {
         // Workbooks are ZIP or OLE containers.
         let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains {
             head.starts(with: $0)
@@ -39,7 +58,7 @@ package struct ImportLayout: Record, Hashable {
             throw DomainError.invalid(
                 "/file",
                 "not-csv",
-                "must be a CSV file: in your spreadsheet, save or export it as CSV"
+                "must be a CSV file, or an .xlsx workbook without a password: save it as one of these"
             )
         }
         let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0) }
@@ -50,7 +69,8 @@ package struct ImportLayout: Record, Hashable {
         delimiter = best.delimiter
         start = best.start
         headers = best.headers.map { String($0.unicodeScalars.prefix(100)) }
-        columns = ImportColumn.detect(in: headers)
+        columns = rules == nil ? ImportColumn.detect(in: headers) : ImportColumn.detectAll(in: headers)
+        self.rules = rules
     }
 
     /// The reading of a file with one delimiter.
@@ -73,7 +93,13 @@ package struct ImportLayout: Record, Hashable {
                 }
             }
             // A header comes before the first gift. A title with a date or a sum may come before the header.
-            let known = rows.map { Set($0.cells.compactMap { ImportColumn.recognizing($0)?.column }).count }
+            let known = rows.map { row in
+                let cells = row.cells.prefix(maxColumns + 1)
+                let basic = Set(cells.compactMap { ImportColumn.recognizing($0)?.column }).count
+                // Further headers, such as `Credit`, are also values.
+                return cells.contains { ImportDate($0) != nil }
+                    ? basic : max(basic, Set(cells.compactMap(ImportColumn.recognizingAny)).count)
+            }
             let widths = rows.map(\.cells.count)
             guard let most = known.max(),
                 let width = widths.max(by: { a, b in (widths.count { $0 == a }, a) < (widths.count { $0 == b }, b) }),
@@ -102,6 +128,7 @@ package struct ImportLayout: Record, Hashable {
         hasChosenColumns = try reader.flag(6)
         dateOrder = try reader.choice(ifPresent: 7)
         decimalMark = try reader.choice(ifPresent: 8)
+        rules = try reader.record(ifPresent: 9)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -113,5 +140,6 @@ package struct ImportLayout: Record, Hashable {
         writer.flag(6, hasChosenColumns)
         writer.choice(7, dateOrder)
         writer.choice(8, decimalMark)
+        writer.record(9, rules)
     }
 }

@@ -5,10 +5,10 @@ package struct ImportPreview: Record, Hashable {
     package static let maxErrors = 100
     package static let maxSamples = 10
 
-    /// The rows that are gifts, and their sum in minor units.
+    /// The rows that are gifts, and their sum after refunds, in minor units.
     package internal(set) var rows = 0
     package internal(set) var sum: Int64 = 0
-    /// The rows that are left out, and the first of them.
+    /// The rows that have errors, and the first of them.
     package internal(set) var errorCount = 0
     package internal(set) var errors: [LineError] = []
     /// An import can be confirmed once it has none.
@@ -17,26 +17,36 @@ package struct ImportPreview: Record, Hashable {
     package internal(set) var samples: [Sample] = []
     /// The cells of the first row of data.
     package internal(set) var firstRow: [String] = []
+    /// The rows that are no gifts, without being wrong.
+    package internal(set) var leftOut = 0
+    /// The refunds that ``sum`` is after.
+    package internal(set) var deducted: Int64 = 0
+    /// Ordered by column, and then the most frequent first.
+    package internal(set) var values: [ImportValue] = []
     package var unknownFields = UnknownFields()
 
     init() {}
 
-    mutating func add(_ result: ImportRowReader.Result, line: Int) {
-        switch result {
-        case .gift(let entry):
+    mutating func add(_ reading: RowClassifier.Reading) {
+        switch reading.outcome {
+        case .gift:
+            guard var entry = reading.payment?.entry else { return }
+            entry.amount -= reading.deducted
             rows += 1
             sum += entry.amount
-            if samples.count < Self.maxSamples { samples.append(Sample(entry, line: line)) }
+            deducted += reading.deducted
+            if samples.count < Self.maxSamples { samples.append(Sample(entry, line: reading.line)) }
+        case .leftOut: leftOut += 1
         case .error(let error):
             errorCount += 1
             if errors.count < Self.maxErrors { errors.append(error) }
-        case .undecided, .nothing: break
+        case .undecided: break
         }
     }
 
     /// Removes the copies of donors' data, which deleting a contact would not reach.
     mutating func removePersonalData() {
-        (samples, firstRow) = ([], [])
+        (samples, firstRow, values) = ([], [], [])
         errors = errors.map { error in
             guard let column = error.column, ![.amount, .date, .currency, .status].contains(column) else {
                 return error
@@ -53,6 +63,9 @@ package struct ImportPreview: Record, Hashable {
         questions = try reader.records(5)
         samples = try reader.records(6)
         firstRow = try reader.texts(7)
+        leftOut = try reader.tally(8)
+        deducted = try reader.signed(ifPresent: 9) ?? 0
+        values = try reader.records(10)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -63,6 +76,9 @@ package struct ImportPreview: Record, Hashable {
         writer.records(5, questions)
         writer.records(6, samples)
         writer.texts(7, firstRow)
+        writer.tally(8, leftOut)
+        writer.signed(9, deducted == 0 ? nil : deducted)
+        writer.records(10, values)
     }
 }
 
@@ -103,6 +119,7 @@ extension ImportPreview {
             case columns = 1
             case dateOrder = 2
             case decimalMark = 3
+            case values = 4
 
             package var name: String { "\(self)" }
         }
@@ -117,6 +134,7 @@ extension ImportPreview {
         package var text: String {
             switch topic {
             case .columns: "Which column holds \(value)?"
+            case .values: "Which of these belong in the import: \(value)?"
             case .dateOrder: "Which day is “\(value)” in line \(line)?"
             case .decimalMark: "How much is “\(value)” in line \(line)?"
             }

@@ -1,22 +1,15 @@
 internal import DomainAccounts
+internal import DomainCalendar
 internal import DomainCore
 
-/// Turns a file's rows into gifts. The preview and the booking use it alike, so they agree.
+/// Reads the cells of a row.
 struct ImportRowReader {
-    enum Result {
-        case gift(OfflineGiftEntry)
-        case error(ImportPreview.LineError)
-        /// Its date or amount depends on an answer.
-        case undecided
-        /// An empty row, or a repeated header.
-        case nothing
-    }
-
-    private struct Invalid: Error {
+    struct Invalid: Error {
         let column: ImportColumn?
         let detail: String
     }
 
+    /// The date or an amount depends on an answer.
     private struct Undecided: Error {}
 
     let layout: ImportLayout
@@ -28,6 +21,15 @@ struct ImportRowReader {
     private let indexes: [Int?]
     /// A currency other than the event's that the amounts' header names.
     private let foreignCurrency: String?
+    /// The organization's zone, and the one that the header of the date or the time names.
+    let zone: NamedTimeZone?
+    let headerZone: ImportTime.Zone?
+    /// A card's name or a display name counts for less than a first and a last name.
+    let prefersNameParts: Bool
+    /// A bare `Company` beside a name may be the employer, while `Donating Company` is the donor.
+    let prefersCompany: Bool
+    /// Whether the postal code goes before the town, judging by the language of the town's header.
+    let hasContinentalAddresses: Bool
 
     init(_ layout: ImportLayout, in currency: Currency, at now: Instant) {
         self.layout = layout
@@ -35,7 +37,14 @@ struct ImportRowReader {
         self.now = now
         thisYear = now.utcDay.year
         indexes = [nil] + ImportColumn.allCases.map { layout.columns[$0] }
-        let header = layout.columns[.amount].map { layout.headers[$0] } ?? ""
+        let title = { (column: ImportColumn) in layout.columns[column].map { layout.headers[$0] } ?? "" }
+        zone = layout.rules?.timeZone.map { NamedTimeZone(storedOrUTC: $0) }
+        headerZone = ImportTime.Zone(in: title(.date)) ?? ImportTime.Zone(in: title(.time))
+        prefersNameParts = title(.name).searchWords.contains(where: ["card", "cardholder", "display"].contains)
+        prefersCompany = title(.company).searchWords.count > 1
+        hasContinentalAddresses =
+            !title(.town).isEmpty && !["city", "town"].contains { title(.town).searchable.contains($0) }
+        let header = title(.amount)
         // Only capitals are a code: `all` and `top` are words too.
         let codes = header.split { !$0.isLetter }.map { String($0) }.filter { $0.count == 3 && $0 == $0.uppercased() }
         let names = codes + header.filter(\.isCurrencySymbol).map { String($0) }
@@ -52,23 +61,7 @@ struct ImportRowReader {
         parsed.date(in: order, thisYear: thisYear)
     }
 
-    func read(_ row: CSVRows.Row) -> Result {
-        guard let cells = row.cells else {
-            return .error(
-                .init(line: row.line, column: nil, detail: "The row has an unclosed quotation mark, or is too long.")
-            )
-        }
-        if row.isBlank || cells == layout.headers { return .nothing }
-        do {
-            return .gift(try entry(cells))
-        } catch let error as Invalid {
-            return .error(.init(line: row.line, column: error.column, detail: error.detail))
-        } catch {
-            return .undecided
-        }
-    }
-
-    private func entry(_ cells: [String]) throws -> OfflineGiftEntry {
+    func checkWidth(_ cells: [String]) throws {
         // An amount such as 1,250.00 without quotes would otherwise be read as 1.
         guard cells.dropFirst(layout.headers.count).allSatisfy(\.isEmpty) else {
             throw Invalid(
@@ -76,8 +69,23 @@ struct ImportRowReader {
                 detail: "The row has more cells than the header. A text or an amount may lack its quotes."
             )
         }
-        try checkStatusAndCurrency(cells)
-        return OfflineGiftEntry(
+    }
+
+    /// Reads a row of a file without ``ImportRules``, in which every row is a gift unless its status has a known word.
+    func basicPayment(_ cells: [String]) throws -> ImportedPayment {
+        try checkWidth(cells)
+        let status = cell(.status, cells)
+        if !status.isEmpty, status.searchWords.contains(where: Self.unpaidWords.contains) {
+            throw invalid(.status, status, "says that the gift was not received in full")
+        }
+        try checkCurrency(cells)
+        let entry = try basicEntry(cells)
+        return ImportedPayment(entry, writtenDate: entry.date)
+    }
+
+    /// The stored digests of rows that were booked without rules depend on this reading.
+    func basicEntry(_ cells: [String]) throws -> OfflineGiftEntry {
+        OfflineGiftEntry(
             amount: try amount(cell(.amount, cells)),
             date: try date(cell(.date, cells)),
             method: Self.method(cell(.method, cells)),
@@ -99,29 +107,25 @@ struct ImportRowReader {
         "fehlgeschlagen", "reembolsado", "cancelado", "fallido", "rembourse", "annule", "echoue",
     ]
 
-    private func checkStatusAndCurrency(_ cells: [String]) throws {
-        let status = cell(.status, cells)
-        if !status.isEmpty, status.searchWords.contains(where: Self.unpaidWords.contains) {
-            throw invalid(.status, status, "says that the gift was not received in full")
-        }
+    func checkCurrency(_ cells: [String]) throws {
         let named = cell(.currency, cells).isEmpty ? foreignCurrency ?? "" : cell(.currency, cells)
         if !named.isEmpty, named != currency.code, TypedAmount.parse("1 \(named)", in: currency).value == nil {
             throw invalid(.currency, named, "must be the cause's, \(currency.code)")
         }
     }
 
-    private func amount(_ text: String) throws -> Int64 {
+    func amount(_ text: String, in column: ImportColumn = .amount) throws -> Int64 {
         let notation = layout.decimalMark.map { TypedAmount.Notation.known($0 == .point ? .point : .comma) } ?? .unknown
         switch TypedAmount.parse(text, in: currency, notation: notation) {
-        case .amount(0): throw invalid(.amount, text, "must be more than zero")
+        case .amount(0): throw invalid(column, text, "must be more than zero")
         case .amount(let amount) where amount <= OfflineGift.maxAmount: return amount
-        case .amount: throw invalid(.amount, text, TypedAmount.Fault.tooLarge.rule)
-        case .invalid(let fault): throw invalid(.amount, text, fault.rule)
+        case .amount: throw invalid(column, text, TypedAmount.Fault.tooLarge.rule)
+        case .invalid(let fault): throw invalid(column, text, fault.rule)
         case .ambiguous: throw Undecided()
         }
     }
 
-    private func date(_ text: String) throws -> CalendarDate {
+    func date(_ text: String) throws -> CalendarDate {
         guard let parsed = ImportDate(text) else {
             throw invalid(.date, text, "must be a date with day, month and year, such as 2026-12-31")
         }
@@ -137,15 +141,15 @@ struct ImportRowReader {
         return date
     }
 
-    private func text(_ column: ImportColumn, _ value: String, limit: Int) throws -> String? {
+    func text(_ column: ImportColumn, _ value: String, limit: Int) throws -> String? {
         guard value.utf8.count <= limit || value.count <= limit && value.utf8.count <= 4 * limit else {
             throw invalid(column, value, "must have at most \(limit) characters")
         }
         return value.isEmpty ? nil : value
     }
 
-    private static let blanks: Set<String> = ["", "-", "--", "—", "–", "n/a", "#n/a", "null", "none"]
-    private static let anonymousNames: Set<String> = [
+    static let blanks: Set<String> = ["", "-", "--", "—", "–", "n/a", "#n/a", "null", "none"]
+    static let anonymousNames: Set<String> = [
         "anonymous", "anonymous donor", "anon", "anonym", "anonimo", "anonyme",
     ]
     private static let yes: Set<String> = [
@@ -170,7 +174,7 @@ struct ImportRowReader {
         )
     }
 
-    private func email(_ text: String) throws -> String? {
+    func email(_ text: String) throws -> String? {
         var address = text
         if address.utf8.last == UInt8(ascii: ">"), let start = address.lastIndex(of: "<") {
             address = String(address[start...].dropFirst().dropLast())
@@ -189,7 +193,7 @@ struct ImportRowReader {
         "virement": .transfer,
     ]
 
-    private static func method(_ text: String) -> OfflineGift.Method {
+    static func method(_ text: String) -> OfflineGift.Method {
         text.isEmpty ? .other : text.searchWords.lazy.compactMap { methods[$0] }.first ?? .other
     }
 }

@@ -20,7 +20,11 @@ struct NotationSurvey {
     mutating func note(_ row: CSVRows.Row) {
         guard let cells = row.cells else { return }
         if reader.layout.dateOrder == nil { noteDate(reader.cell(.date, cells), row.line) }
-        if reader.layout.decimalMark == nil { noteAmount(reader.cell(.amount, cells), row.line) }
+        guard reader.layout.decimalMark == nil else { return }
+        for column in [ImportColumn.amount, .debit, .refunded, .disputed, .giftPart] {
+            let text = reader.cell(column, cells)
+            if !text.isEmpty { noteAmount(ImportRowReader.unsigned(text).digits, row.line) }
+        }
     }
 
     private mutating func noteDate(_ text: String, _ line: Int) {

@@ -1,0 +1,72 @@
+internal import DomainCore
+
+/// What the header of a column without another use suggests.
+enum HeaderHint: Equatable {
+    case filter(ImportFilter.Kind)
+    /// Labels or prose, which matter only if they have known words.
+    case text
+    /// It is about the donor, the card or the like.
+    case irrelevant
+    case unknown
+
+    private static let otherSubjects = ImportVocabulary.set(
+        """
+        contact donor supporter customer payer attendee card address email phone marital aid receipt recurring \
+        recurrence subscription plan tribute dedication honoree employer occupation account shipping billing cvc avs \
+        consent newsletter thanked acknowledgment acknowledged device iban bic country city town county gender \
+        salutation anrede civilite url id currency fee fees net balance saldo solde quantity payout gebuhr frais netto
+        """
+    )
+    private static let labels = ImportVocabulary.set(
+        """
+        campaign cause fund appeal event project designation purpose source channel team group page form title name \
+        description details item note notes comment comments message memo reference method frequency interval by \
+        language region branch table tags kampagne projekt zweck beschreibung campagne libelle concepto descripcion
+        """
+    )
+    private static let directions = ImportVocabulary.set(
+        """
+        direction creditdebit debitcredit creditdebitindicator creditordebit debitorcredit crdr drcr dc cd inout \
+        balanceimpact sollhaben sollhabenkennzeichen sh afbij sens auswirkungaufguthaben impactsurlesolde
+        """
+    )
+    private static let statuses = ImportVocabulary.set(
+        "status state result outcome statut etat estado situacion stato esito situacao stan stav tila durum статус"
+    )
+    private static let types = ImportVocabulary.set(
+        "type kind category typ art kategorie umsatzart buchungsart buchungstext vorgang tipo categorie categoria soort тип"
+    )
+    private static let cancellations = [
+        "refund", "cancel", "void", "revers", "returned", "bounced", "failed", "erstatt", "storn", "rembours", "annul",
+        "reembols", "rimbors", "terugbet",
+    ]
+    private static let disputes = ["disput", "chargeback", "chargedback", "litige", "ruckbuchung"]
+    private static let benefits = ["nondeductible", "fairmarketvalue", "advantage", "valuereceived"]
+
+    init(_ header: String) {
+        let words = header.searchWords
+        let joined = words.joined()
+        let has = { (set: Set<String>) in words.contains(where: set.contains) }
+        let mentions = { (stems: [String]) in stems.contains { joined.contains($0) } }
+        let isStatus = has(Self.statuses) || joined.hasSuffix("status")
+        if Self.directions.contains(joined) {
+            self = .filter(.direction)
+        } else if has(Self.otherSubjects), !(isStatus && has(["payment", "transaction", "donation"])) {
+            self = .irrelevant
+        } else if mentions(Self.disputes) {
+            self = has(["date", "reason", "evidence"]) ? .irrelevant : .filter(.dispute)
+        } else if mentions(Self.cancellations) || has(["test"]) {
+            self = .filter(.cancellation)
+        } else if mentions(Self.benefits) {
+            self = .filter(.amounts)
+        } else if isStatus {
+            self = .filter(.status)
+        } else if has(Self.types) || joined.hasSuffix("type") || joined.hasSuffix("typ") || joined == "mode" {
+            self = .filter(.type)
+        } else if ImportVocabulary.paid.contains(words.filter { $0 != "is" }.joined()) || joined == "livemode" {
+            self = .filter(.confirmation)
+        } else {
+            self = has(Self.labels) || ImportColumn.recognizingAny(header) != nil ? .text : .unknown
+        }
+    }
+}

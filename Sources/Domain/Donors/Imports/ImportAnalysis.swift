@@ -1,0 +1,87 @@
+internal import DomainCore
+
+/// Reads a file up to three times: for its notation and columns, for the links between its rows, and for the preview.
+struct ImportAnalysis {
+    /// Calls its argument with each row that is not blank.
+    typealias Pass = ((CSVRows.Row) throws -> Void) async throws -> Void
+
+    private(set) var layout: ImportLayout
+    private(set) var preview = ImportPreview()
+    private(set) var links = ImportLinks()
+
+    init(_ layout: ImportLayout, in currency: Currency, at now: Instant, _ pass: Pass) async throws {
+        self.layout = layout
+        try await survey(ImportRowReader(layout, in: currency, at: now), pass)
+        guard layout.columns[.amount] != nil, layout.columns[.date] != nil else { return }
+        let reader = ImportRowReader(self.layout, in: currency, at: now)
+        if let rules = self.layout.rules,
+            rules.hasNegativeAmounts || !rules.filters.isEmpty || self.layout.columns[.transactionId] != nil
+        {
+            var (classifier, survey) = (RowClassifier(reader), LinkSurvey())
+            try await pass { if let reading = classifier.read($0) { survey.note(reading) } }
+            links = try survey.conclude(rules)
+        }
+        try await summarize(reader, pass)
+    }
+
+    private mutating func survey(_ reader: ImportRowReader, _ pass: Pass) async throws {
+        var notation = NotationSurvey(reader)
+        var columns = layout.rules.map { _ in ColumnSurvey(reader) }
+        var count = 0
+        try await pass { row in
+            count += 1
+            guard count <= GiftImport.maxRows else {
+                throw DomainError.invalid("/file", "too-many-rows", "must have at most 1,000,000 rows")
+            }
+            if preview.firstRow.isEmpty, let cells = row.cells {
+                preview.firstRow = cells.prefix(layout.headers.count).map { String($0.unicodeScalars.prefix(40)) }
+            }
+            notation.note(row)
+            columns?.note(row)
+        }
+        preview.questions = notation.conclude(&layout)
+        if layout.columns[.date] != nil { columns?.conclude(&layout) }
+        if let missing = missingColumns {
+            preview.questions.insert(.init(topic: .columns, line: max(1, layout.start.line - 1), value: missing), at: 0)
+        }
+    }
+
+    /// A file without donors is possible, but an unknown header is more likely.
+    private var missingColumns: String? {
+        let hasDonor = [ImportColumn.name, .firstName, .lastName].contains { layout.columns[$0] != nil }
+        let missing = [
+            layout.columns[.amount] == nil ? "the amount" : nil, layout.columns[.date] == nil ? "the date" : nil,
+            hasDonor || layout.hasChosenColumns ? nil : "the donor's name",
+        ].compactMap(\.self)
+        return missing.isEmpty ? nil : missing.joined(separator: ", and which ")
+    }
+
+    private mutating func summarize(_ reader: ImportRowReader, _ pass: Pass) async throws {
+        var classifier = RowClassifier(reader, links)
+        var values: [UInt64: ImportValue] = [:]
+        try await pass { row in
+            guard let reading = classifier.read(row) else { return }
+            preview.add(reading)
+            // The survey has not counted the values of rows without a date.
+            guard row.cells.map({ reader.cell(.date, $0).contains(where: \.isNumber) }) == true else { return }
+            for value in reading.values {
+                var listed = values[value.id] ?? ImportValue(value, choice: layout.rules?.choices[value.id])
+                listed.count += 1
+                if let payment = reading.payment {
+                    listed.sum += payment.isNegative ? -payment.entry.amount : payment.entry.amount
+                    if reading.outcome == .undecided, reading.unknown.contains(where: { $0.id == value.id }) {
+                        listed.undecidedLine = listed.undecidedLine ?? row.line
+                    }
+                }
+                values[value.id] = listed
+            }
+        }
+        preview.values = values.values.sorted {
+            ($0.column ?? .max, $1.count, $0.label, $0.number) < ($1.column ?? .max, $0.count, $1.label, $1.number)
+        }
+        let open = preview.values.filter(\.needsAnswer)
+        guard let line = open.compactMap(\.undecidedLine).min() else { return }
+        let labels = open.prefix(3).map { "“\($0.label)”" } + (open.count > 3 ? ["…"] : [])
+        preview.questions.append(.init(topic: .values, line: line, value: labels.joined(separator: ", ")))
+    }
+}

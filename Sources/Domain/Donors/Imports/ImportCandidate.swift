@@ -1,0 +1,113 @@
+internal import DomainAccounts
+internal import DomainCore
+
+/// A row that books a gift or may change an earlier one, with the keys under which that may be known.
+struct ImportCandidate {
+    enum Action {
+        case book
+        /// The payment has gone back in full, or never arrived.
+        case refundInFull, void
+        /// The row refunds a transaction that is not in its file.
+        case deduct
+    }
+
+    let action: Action
+    let payment: ImportedPayment
+    let refunds: [ImportLinks.Refund]
+    let donor: DonorDigest
+    let transaction: DonorDigest?
+    /// The digest of its content, and then those that imports without rules would have given it.
+    let contents: [DonorDigest]
+
+    /// The id in a row of this platform's own export.
+    var exportedGift: UInt64? { payment.transactionID.flatMap { $0.first == "#" ? UInt64($0.dropFirst()) : nil } }
+
+    /// Two platforms may both count from 1, so a short id needs the same donor or day as well.
+    func matches(_ source: ImportedRow.Source) -> Bool {
+        let id = action == .deduct ? payment.relatedID : payment.transactionID
+        return id?.utf8.count ?? 0 >= 8 || source.donor == donor || source.writtenDate == payment.writtenDate
+            || action == .deduct && donor == .zero
+    }
+
+    /// Reads the candidates of one file.
+    struct Reader {
+        private var classifier: RowClassifier
+        private let event: EventID
+        private let secrets: any SecretMaker
+        private let basicReaders: [ImportRowReader]
+
+        init(_ classifier: RowClassifier, for upload: GiftImport, _ secrets: any SecretMaker) {
+            self.classifier = classifier
+            self.secrets = secrets
+            event = upload.event
+            basicReaders = Self.basicLayouts(classifier.reader.layout).map {
+                ImportRowReader($0, in: upload.currency, at: upload.createdAt)
+            }
+        }
+
+        /// The columns that an import without rules detected, with each likely answer to its question about the others.
+        private static func basicLayouts(_ layout: ImportLayout) -> [ImportLayout] {
+            guard layout.rules != nil else { return [] }
+            let identifying: [ImportColumn] = [
+                .amount, .date, .name, .firstName, .lastName, .email, .reference, .anonymous,
+            ]
+            let detected = ImportColumn.detect(in: layout.headers).filter { identifying.contains($0.key) }
+            let chosen = layout.columns.filter { identifying.contains($0.key) }
+            let answers = [2, 5].map { count in
+                detected.merging(chosen.filter { identifying.prefix(count).contains($0.key) }) { first, _ in first }
+            }
+            var seen: Set<[ImportColumn: Int]> = []
+            return (answers + [chosen]).filter { seen.insert($0).inserted }.map { columns in
+                var basic = layout
+                (basic.columns, basic.rules) = (columns, nil)
+                return basic
+            }
+        }
+
+        mutating func read(_ row: CSVRows.Row) -> ImportCandidate? {
+            guard let reading = classifier.read(row), let payment = reading.payment, let cells = row.cells,
+                let action = Self.action(reading, payment)
+            else { return nil }
+            let id = action == .deduct ? payment.relatedID : payment.transactionID
+            let donor = payment.entry.donor?.identity(secrets) ?? .zero
+            var contents: [DonorDigest] = []
+            if action != .deduct, !reading.link.hasTwin {
+                var own = payment.entry
+                own.date = payment.writtenDate
+                contents = [digest(own, from: donor)]
+                for entry in basicReaders.compactMap({ try? $0.basicEntry(cells) }) {
+                    let isSameDonor = entry.donor?.name == own.donor?.name && entry.donor?.email == own.donor?.email
+                    let found = digest(entry, from: isSameDonor ? donor : entry.donor?.identity(secrets) ?? .zero)
+                    if !contents.contains(found) { contents.append(found) }
+                }
+            }
+            return ImportCandidate(
+                action: action,
+                payment: payment,
+                refunds: action == .deduct ? [.init(payment)] : reading.link.refunds,
+                donor: donor,
+                transaction: id.map {
+                    secrets.donorDigest(of: Array("id \(event) \(reading.link.repetition) \($0)".utf8))
+                },
+                contents: contents
+            )
+        }
+
+        private func digest(_ entry: OfflineGiftEntry, from donor: DonorDigest) -> DonorDigest {
+            let text = "\(event) \(entry.date) \(entry.amount) \(entry.reference ?? "")"
+            return secrets.donorDigest(of: Array(text.utf8), after: donor)
+        }
+
+        /// A row that is only unticked, or of another type, changes nothing: a file may be imported in parts.
+        private static func action(_ reading: RowClassifier.Reading, _ payment: ImportedPayment) -> Action? {
+            if reading.outcome == .gift { return .book }
+            guard case .leftOut = reading.outcome, !reading.link.sharesID else { return nil }
+            switch reading.role {
+            case .gift, .returned: return .refundInFull
+            case .unpaid: return .void
+            case .refund: return reading.link.giftLine == 0 && payment.relatedID != nil ? .deduct : nil
+            case .other, .outgoing: return nil
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+internal import DomainCore
+
+/// The headers that an import with ``ImportRules`` also knows. New ones go here.
+extension ImportColumn {
+    /// Folded and without spaces. Earlier ones are preferred.
+    private var furtherHeaders: String {
+        switch self {
+        case .name:
+            """
+            billingname cardname cardholdername displayname payer counterparty counterpartyname payee auftraggeber \
+            zahlungspflichtiger naam nominativo nome namn navn
+            """
+        case .firstName: "billingfirstname payerfirstname supporterfirstname contactfirstname voornaam fornamn"
+        case .lastName: "billinglastname payerlastname supporterlastname contactlastname achternaam cognome efternamn"
+        case .email: "payeremail billingemail primaryemail absenderemailadresse emailadres epost"
+        case .amount:
+            """
+            totalpaid amountpaid paymentamount transactionamount contributionamount brutto brut bruto montanttotal \
+            umsatz importo bedrag valor belopp kwota creditamount credit paidin moneyin haben
+            """
+        case .date:
+            """
+            contributiondate orderdate chargedate datepaid paidat postingdate postdate bookingdate zahlungsdatum \
+            datedepaiement datedupaiement dateoperation fechaoperacion data dato
+            """
+        case .currency: "valuta moeda waluta"
+        case .method: "paymentmethods paymentinstrument zahlungsmethode zahlungsweise betaalmethode"
+        case .reference, .note, .status: ""
+        case .address:
+            """
+            streetaddress addressline1 address1 street street1 strasse strasseundhausnummer rue calle indirizzo adres \
+            straat adresszeile1
+            """
+        case .anonymous: "hidename donateanonymously"
+        case .allowsContact:
+            """
+            furthercontact contactconsent consent marketingconsent emailoptin optin oktocontact joinmailinglist \
+            newsletter einwilligung
+            """
+        case .transactionId:
+            """
+            giftid transactionid donationid donationref contributionid paymentid chargeid txnid transactionnumber \
+            transaktionscode transaktionsid numerodetransaction iddetransaccion receiptid id
+            """
+        case .relatedTransactionId:
+            """
+            referencetxnid originaltransactionid relatedtransactionid parenttransactionid zugehorigertransaktionscode \
+            numerodelatransactiondereference
+            """
+        case .chequeNumber: "chequenumber checknumber chequeno checkno"
+        case .refunded:
+            """
+            amountrefunded refundedamount refundamount totalrefunded refunded refund refunds erstattet erstattung \
+            erstatteterbetrag ruckerstattung montantrembourse rembourse remboursement importereembolsado reembolso
+            """
+        case .refundDate: "refunddate refundeddate daterefunded refundedat refundedon"
+        case .disputed: "disputedamount disputeamount amountdisputed chargedback chargebackamount"
+        case .giftPart: "extradonation additionaldonation donsupplementaire"
+        case .debit: "debitamount debit paidout moneyout soll"
+        case .time: "time paymenttime donationtime transactiontime uhrzeit heure hora"
+        case .timeZone: "timezone zeitzone fuseauhoraire zonahoraria"
+        case .company:
+            """
+            donatingcompany companyname organizationname organisationname raisonsociale company organization \
+            organisation firma entreprise empresa
+            """
+        case .donorType: "donortype contacttype"
+        case .houseNumber: "housenumber housenameornumber hausnummer hausnr huisnummer"
+        case .addressLine2: "addressline2 address2 street2 supplementaladdress1 adresszusatz"
+        case .town: "city town towncity ort stadt wohnort ville ciudad localidad citta plaats woonplaats"
+        case .region: "stateprovince state province county bundesland provincia"
+        case .postalCode: "postalcode postcode zip zipcode zippostalcode plz postleitzahl codepostal codigopostal cap"
+        case .country: "country land pays pais paese"
+        }
+    }
+
+    private static let further: [String: (column: ImportColumn, rank: Int)] = Dictionary(
+        uniqueKeysWithValues: allCases.flatMap { column in
+            column.furtherHeaders.split(separator: " ").enumerated().map { (String($1), (column, $0)) }
+        }
+    )
+
+    /// They say whose detail a column is, as in `Billing Zip`.
+    private static let owners = ImportVocabulary.set(
+        "donor donors supporter payer customer billing card mailing home primary payeur donateur"
+    )
+    private static let details: Set<ImportColumn> = [
+        .firstName, .lastName, .name, .email, .allowsContact, .company, .address, .houseNumber, .addressLine2, .town,
+        .region, .postalCode, .country,
+    ]
+
+    private static func recognizingFurther(_ header: String) -> (column: ImportColumn, rank: Int)? {
+        guard header.utf8.count <= 100 else { return nil }
+        // Unlike `recognizing`, this also ends at a full-width bracket.
+        let title = String(header.searchable.prefix { $0 != "(" && $0 != "[" })
+        let words = title.searchWords
+        if let found = further[words.joined()] ?? further[withoutUnits(words).joined()] ?? recognizing(title) {
+            return found
+        }
+        let rest = words.filter { !owners.contains($0) }
+        let part = rest.first == "address" ? further[rest.dropFirst().joined()] : nil
+        guard let found = further[rest.joined()] ?? part ?? recognizing(rest.joined()), details.contains(found.column)
+        else { return nil }
+        return (found.column, found.rank + 100)
+    }
+
+    static func recognizingAny(_ header: String) -> ImportColumn? { recognizingFurther(header)?.column }
+
+    /// Returns the columns that ``detect(in:)`` finds, and those that further headers add.
+    static func detectAll(in headers: [String]) -> [ImportColumn: Int] {
+        var columns = detect(in: headers)
+        let found = headers.map(recognizingFurther)
+        for column in allCases where columns[column] == nil {
+            let free = headers.indices.filter { index in
+                found[index]?.column == column && !columns.contains { $0.value == index && $0.key.excludes(column) }
+            }
+            guard let best = free.compactMap({ found[$0]?.rank }).min() else { continue }
+            let candidates = free.filter { found[$0]?.rank == best }
+            if candidates.count == 1 || column != .amount && column != .date { columns[column] = candidates.first }
+        }
+        splitName(&columns) { index in
+            ["name", "nom", "nombre", "nome", "naam"].contains(
+                headers[index].searchWords.filter { !owners.contains($0) }.joined()
+            )
+        }
+        if let index = headers.firstIndex(where: { $0.searchWords == ["contact"] }), columns[.name] != index {
+            columns[.allowsContact] = columns[.allowsContact] ?? index
+        }
+        return columns
+    }
+
+    /// Whether one column of a file cannot be both.
+    func excludes(_ other: ImportColumn) -> Bool {
+        ![self, other].allSatisfy([Self.reference, .transactionId, .chequeNumber].contains)
+    }
+}

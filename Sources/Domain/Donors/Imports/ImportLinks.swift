@@ -1,0 +1,97 @@
+internal import DomainCore
+
+/// What the rows of a file have to do with each other. It is stored beside the file, which is booked in pieces.
+struct ImportLinks: Record, Hashable {
+    static let number = Table.extended(185)
+    static let table = TableDeclaration(
+        number,
+        "import-links",
+        key: "import",
+        value: .record(ImportLinks.self),
+        personalData: .erased("an organization's; deleted with the import's file"),
+        references: { DonorKeys.giftImport(GiftImportID(try $0.number(at: 0))) }
+    )
+    /// They fit into one value.
+    static let maxCount = 16_000
+
+    /// A row that refunds a gift.
+    struct Refund: Record, Hashable {
+        /// Recognizes the row in a later file.
+        let id: UInt64
+        let amount: Int64
+        let day: Int
+        var unknownFields = UnknownFields()
+
+        init(_ payment: ImportedPayment) {
+            id = importHash("\(payment.transactionID ?? "") \(payment.writtenDate) \(payment.entry.amount)")
+            amount = payment.entry.amount
+            day = payment.entry.date.daysSince1970
+        }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            id = try reader.number(1)
+            amount = try reader.signed(2)
+            day = try reader.tally(3)
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.number(1, id)
+            writer.signed(2, amount)
+            writer.tally(3, day)
+        }
+    }
+
+    struct Link: Record, Hashable {
+        let line: Int
+        /// Of a gift: its refunds, and the number of earlier gifts with its transaction id.
+        var refunds: [Refund] = []
+        var repetition = 0
+        /// Of a refund: the line of its gift, and whether it takes an answer to deduct it.
+        var giftLine = 0
+        var isDoubtful = false
+        /// Of a failed or returned payment: whether a gift has its id, or its donor, day and amount.
+        var sharesID = false
+        var hasTwin = false
+        var unknownFields = UnknownFields()
+
+        init(line: Int) { self.line = line }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            line = try reader.tally(1)
+            refunds = try reader.records(2)
+            repetition = try reader.tally(3)
+            giftLine = try reader.tally(4)
+            isDoubtful = try reader.flag(ifPresent: 5) ?? false
+            sharesID = try reader.flag(ifPresent: 6) ?? false
+            hasTwin = try reader.flag(ifPresent: 7) ?? false
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.tally(1, line)
+            writer.records(2, refunds)
+            writer.tally(3, repetition)
+            writer.tally(4, giftLine)
+            writer.flag(5, isDoubtful ? true : nil)
+            writer.flag(6, sharesID ? true : nil)
+            writer.flag(7, hasTwin ? true : nil)
+        }
+    }
+
+    private var links: [Int: Link] = [:]
+    var unknownFields = UnknownFields()
+
+    init() {}
+
+    var count: Int { links.count }
+
+    subscript(line: Int) -> Link {
+        get { links[line] ?? Link(line: line) }
+        set { links[line] = newValue }
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        for link in try reader.records(1, as: Link.self) { links[link.line] = link }
+    }
+
+    func write(to writer: inout RecordWriter) { writer.records(1, links.values.sorted { $0.line < $1.line }) }
+}

@@ -1,0 +1,152 @@
+internal import DomainCalendar
+internal import DomainCore
+
+/// What a row says about a payment, whether or not that is a gift.
+struct ImportedPayment {
+    /// Its amount is positive, and before refunds.
+    var entry: OfflineGiftEntry
+    var isNegative = false
+    /// The day before any conversion between zones.
+    let writtenDate: CalendarDate
+    var transactionID: String?
+    var relatedID: String?
+    /// The amounts in the columns for refunds and disputes.
+    var refunded: Int64 = 0
+    var disputed: Int64 = 0
+    var refundDate: CalendarDate?
+    /// Whether the amount is the gift that was added to a purchase.
+    var isGiftPart = false
+
+    init(_ entry: OfflineGiftEntry, writtenDate: CalendarDate) {
+        self.entry = entry
+        self.writtenDate = writtenDate
+    }
+}
+
+/// Reads the cells of a file that has ``ImportRules``.
+extension ImportRowReader {
+    func payment(_ cells: [String]) throws -> ImportedPayment {
+        try checkWidth(cells)
+        try checkCurrency(cells)
+        let debit = try optionalAmount(.debit, cells)
+        let isDebit = debit > 0 && roughAmount(cell(.amount, cells)) ?? 0 == 0
+        let (digits, isNegative) = Self.unsigned(cell(.amount, cells))
+        let total = isDebit ? debit : try amount(digits)
+        let part = try optionalAmount(.giftPart, cells)
+        let written = try date(cell(.date, cells))
+        let reference = [.reference, .chequeNumber, .transactionId].lazy.map { cell($0, cells) }.first { !$0.isEmpty }
+        let entry = OfflineGiftEntry(
+            amount: part > 0 ? part : total,
+            date: localDay(written, cells),
+            method: Self.method(cell(.method, cells)),
+            donor: try details(cells),
+            reference: try text(.reference, reference ?? "", limit: OfflineGift.referenceCharacters),
+            note: try text(.note, cell(.note, cells), limit: OfflineGift.noteCharacters)
+        )
+        var payment = ImportedPayment(entry, writtenDate: written)
+        (payment.isNegative, payment.isGiftPart) = (isNegative || isDebit, part > 0)
+        payment.transactionID = Self.identifier(cell(.transactionId, cells))
+        payment.relatedID = Self.identifier(cell(.relatedTransactionId, cells))
+        payment.refunded = try optionalAmount(.refunded, cells)
+        payment.disputed = try optionalAmount(.disputed, cells)
+        if layout.columns[.refundDate] != nil { payment.refundDate = try? date(cell(.refundDate, cells)) }
+        return payment
+    }
+
+    // MARK: Amounts
+
+    /// Splits off the sign of `-5`, `$-5`, `5.00-`, `(5)` and `5 DR`. `5,-` is a whole amount.
+    static func unsigned(_ text: String) -> (digits: String, isNegative: Bool) {
+        if text.utf8.allSatisfy({ (48...57).contains($0) || $0 == 46 || $0 == 44 }) { return (text, false) }
+        if text.first == "(", text.last == ")" { return (String(text.dropFirst().dropLast()), true) }
+        if text.hasSuffix(" DR") || text.hasSuffix(" CR") { return (String(text.dropLast(3)), text.hasSuffix("DR")) }
+        if text.last == "-", text.dropLast().last?.isNumber == true { return (String(text.dropLast()), true) }
+        guard let sign = text.prefix(while: { !$0.isNumber }).firstIndex(where: "+-−–".contains) else {
+            return (text, false)
+        }
+        return (String(text[..<sign] + text[sign...].dropFirst()), text[sign] != "+")
+    }
+
+    /// Reads a signed amount before the file's notation is known.
+    func roughAmount(_ text: String) -> Int64? {
+        let (digits, isNegative) = Self.unsigned(text)
+        switch TypedAmount.parse(digits, in: currency) {
+        case .amount(let value), .ambiguous(_, let value): return isNegative ? -value : value
+        // Such a row is left out, but its cell is an amount.
+        case .invalid(.otherCurrency): return 0
+        case .invalid: return nil
+        }
+    }
+
+    private func optionalAmount(_ column: ImportColumn, _ cells: [String]) throws -> Int64 {
+        let text = cell(column, cells)
+        if text.isEmpty || Self.blanks.contains(text.lowercased()) { return 0 }
+        let digits = Self.unsigned(text).digits
+        return TypedAmount.parse(digits, in: currency) == .amount(0) ? 0 : try amount(digits, in: column)
+    }
+
+    /// Words such as `cash` identify nothing, and neither does a number that a spreadsheet has rounded to `1.2E+17`.
+    private static func identifier(_ text: String) -> String? {
+        let hasDigit = text.utf8.contains { (49...57).contains($0) }
+        guard hasDigit || text.utf8.count >= 14, !text.utf8.contains(where: " +".utf8.contains) else { return nil }
+        return text
+    }
+
+    // MARK: Days
+
+    private func localDay(_ written: CalendarDate, _ cells: [String]) -> CalendarDate {
+        guard let zone, let time = ImportTime(in: cell(.date, cells)) ?? ImportTime(in: cell(.time, cells)),
+            let source = time.zone ?? ImportTime.Zone(in: cell(.timeZone, cells)) ?? headerZone
+        else { return written }
+        return time.day(on: written, in: source, convertedTo: zone)
+    }
+
+    // MARK: Donors
+
+    private static let companyTypes = ImportVocabulary.set("organization organisation company business corporate firma")
+
+    private func filled(_ column: ImportColumn, _ cells: [String]) -> String? {
+        let text = cell(column, cells)
+        return text.isEmpty || Self.blanks.contains(text.lowercased()) ? nil : text
+    }
+
+    /// The anonymous flag is not read: it hides the name from the public, who see no imported name anyway.
+    private func details(_ cells: [String]) throws -> ContactDetails? {
+        let (first, last) = (cell(.firstName, cells), cell(.lastName, cells))
+        let parts = [first, last].filter { !$0.isEmpty }.joined(separator: " ")
+        var name = prefersNameParts && !parts.isEmpty ? parts : filled(.name, cells) ?? parts
+        var isCompany = Self.companyTypes.contains(cell(.donorType, cells).searchable)
+        if let company = filled(.company, cells), name.isEmpty || isCompany || prefersCompany {
+            (name, isCompany) = (company, true)
+        }
+        let folded = name.searchable
+        if Self.anonymousNames.contains(folded)
+            || first == last && Self.anonymousNames.contains(first.searchable) && !isCompany
+        {
+            return nil
+        }
+        let email = try email(cell(.email, cells))
+        if Self.blanks.contains(folded) { name = email ?? "" }
+        guard let name = try text(.name, name, limit: ContactDetails.nameCharacters) else { return nil }
+        let address = try text(.address, postalAddress(cells), limit: ContactDetails.addressCharacters)
+        var details = ContactDetails(name: name, email: email, address: address)
+        details.isCompany = isCompany
+        if !isCompany {
+            details.firstName = try text(.firstName, first, limit: ContactDetails.nameCharacters)
+            details.lastName = try text(.lastName, last, limit: ContactDetails.nameCharacters)
+        }
+        details.consent = filled(.allowsContact, cells).map { ImportVocabulary.yes.contains($0.searchable) }
+        return details
+    }
+
+    /// A country alone is no address, and must not replace one.
+    private func postalAddress(_ cells: [String]) -> String {
+        guard [.address, .town, .postalCode].contains(where: { filled($0, cells) != nil }) else { return "" }
+        let lines: [[ImportColumn]] =
+            hasContinentalAddresses
+            ? [[.address, .houseNumber], [.addressLine2], [.postalCode, .town], [.region], [.country]]
+            : [[.houseNumber, .address], [.addressLine2], [.town, .region, .postalCode], [.country]]
+        return lines.map { $0.compactMap { filled($0, cells) }.joined(separator: " ") }.filter { !$0.isEmpty }
+            .joined(separator: "\n")
+    }
+}

@@ -1,0 +1,148 @@
+package import DomainCore
+package import KVStore
+
+extension FeatureLevel {
+    /// Imports have ``ImportRules``, further columns and transaction ids.
+    package static let importRules: FeatureLevel = 4
+}
+
+/// Decides which rows of a file are gifts: the columns that may say otherwise, and the organizer's choices.
+package struct ImportRules: Record, Hashable {
+    package static let maxExcludedLines = 2_000
+
+    var filters: [ImportFilter] = []
+    /// Whether to include the rows of a value, by ``ImportValue/id``. It has only answers, and changes of a default.
+    var choices: [UInt64: Bool] = [:]
+    package internal(set) var excludedLines: Set<Int> = []
+    /// The organization's zone. Without one, days are taken as written.
+    var timeZone: String?
+    /// In such a file, a refund with a positive amount is money that came in.
+    var hasNegativeAmounts = false
+    var hasChosenExtraColumns = false
+    package var unknownFields = UnknownFields()
+
+    init(timeZone: String?) { self.timeZone = timeZone }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        filters = try reader.records(1)
+        for id in try reader.numbers(2) { choices[id] = true }
+        for id in try reader.numbers(3) { choices[id] = false }
+        excludedLines = Set(try reader.numbers(4).map { Int(clamping: $0) })
+        timeZone = try reader.text(ifPresent: 5)
+        hasNegativeAmounts = try reader.flag(6)
+        hasChosenExtraColumns = try reader.flag(7)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.records(1, filters)
+        writer.numbers(2, choices.filter(\.value).keys.sorted())
+        writer.numbers(3, choices.filter { !$0.value }.keys.sorted())
+        writer.numbers(4, excludedLines.sorted().map { UInt64($0) })
+        writer.text(5, timeZone)
+        writer.flag(6, hasNegativeAmounts)
+        writer.flag(7, hasChosenExtraColumns)
+    }
+}
+
+/// A column whose values may say that a row is no gift.
+struct ImportFilter: Record, Hashable {
+    /// The raw values are persisted.
+    enum Kind: UInt64 {
+        case status = 1
+        case type, direction, dispute
+        /// `Paid`, `Captured`: a gift has a yes, a date or an amount.
+        case confirmation
+        /// `Refunded`, `Cancelled on`: a gift has nothing.
+        case cancellation
+        /// Amounts of unknown meaning that only some rows have.
+        case amounts
+        /// Free text, which matters only if it has a warning word.
+        case text
+    }
+
+    /// A group of cells that are included or left out together.
+    struct Value {
+        let id: UInt64
+        /// Nil for a doubt about the row as a whole.
+        let column: Int?
+        let label: String
+        let meaning: ValueMeaning
+
+        init(_ label: String, _ meaning: ValueMeaning, in column: Int? = nil) {
+            let words = label.searchWords
+            id = importHash("\(column ?? -1) \(meaning) \(words.isEmpty ? label : words.joined(separator: " "))")
+            self.column = column
+            self.label = String(label.unicodeScalars.prefix(80))
+            self.meaning = meaning
+        }
+    }
+
+    let column: Int
+    let kind: Kind
+    /// It has too many values to list, so they are grouped by their meaning.
+    var isGrouped = false
+    var unknownFields = UnknownFields()
+
+    init(_ kind: Kind, column: Int) {
+        self.kind = kind
+        self.column = column
+    }
+
+    /// Returns nil if the cell says nothing.
+    func value(of cell: String) -> Value? {
+        guard let (label, meaning) = reading(cell, cell.searchWords) else { return nil }
+        return Value(isGrouped ? Self.group(meaning) : label, meaning, in: column)
+    }
+
+    private func reading(_ cell: String, _ words: [String]) -> (String, ValueMeaning)? {
+        let word = words.joined()
+        let isNothing = ImportVocabulary.no.contains(word) || word.allSatisfy { $0 == "0" } || word == "na"
+        let isSomething = ImportVocabulary.yes.contains(word) || word.contains(where: \.isNumber)
+        let meaning = ImportVocabulary.meaning(of: words)
+        switch kind {
+        case .status: return (cell.isEmpty ? "(empty)" : cell, meaning == .refund ? .returned : meaning)
+        case .type: return cell.isEmpty ? nil : (cell, meaning)
+        case .direction:
+            if cell == "+" || ["c", "h", "in"].contains(word) { return (cell, .gift) }
+            if cell == "-" || ["d", "s", "out"].contains(word) { return (cell, .outgoing) }
+            return (cell.isEmpty ? "(empty)" : cell, meaning)
+        case .dispute:
+            if isNothing { return nil }
+            if ["won", "gewonnen", "gagne", "ganada", "warningclosed"].contains(word) { return (cell, .gift) }
+            return (cell, ["lost", "verloren", "perdu", "perdida"].contains(word) ? .returned : .unknown)
+        case .confirmation:
+            if word.isEmpty { return (cell.isEmpty ? "(empty)" : cell, .unknown) }
+            return isNothing ? ("No", .unpaid) : isSomething ? ("Yes", .gift) : (cell, meaning)
+        case .cancellation:
+            if isNothing { return nil }
+            return ImportVocabulary.yes.contains(word) ? ("Yes", .returned) : ("(not empty)", .unknown)
+        case .amounts: return isNothing ? nil : ("(not zero)", .unknown)
+        case .text: return ImportVocabulary.warning(in: words).map { ("… \($0) …", .unknown) }
+        }
+    }
+
+    private static func group(_ meaning: ValueMeaning) -> String {
+        switch meaning {
+        case .gift: "(gifts)"
+        case .unpaid: "(not paid)"
+        case .other: "(not gifts)"
+        case .returned: "(refunded)"
+        case .partlyReturned: "(partly refunded)"
+        case .refund: "(refunds)"
+        case .outgoing: "(outgoing)"
+        case .unknown: "(all other values)"
+        }
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        column = try reader.tally(1)
+        kind = try reader.choice(2)
+        isGrouped = try reader.flag(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.tally(1, column)
+        writer.choice(2, kind)
+        writer.flag(3, isGrouped)
+    }
+}

@@ -1,0 +1,71 @@
+internal import DomainCore
+
+/// How often imports have booked a row. Its key is a digest of the event and the row's transaction id or, without one, of
+/// its donor, day, amount and reference.
+///
+/// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
+/// while a file that was corrected, extended or saved in another way adds only what is new.
+struct ImportedRow: Record, Hashable {
+    /// What the last file said about a transaction. The gift cannot tell, because staff may have changed its donor.
+    struct Source: Record, Hashable {
+        var gift: OfflineGiftID
+        var donor: DonorDigest
+        var writtenDate: CalendarDate
+        /// The refund rows of all files.
+        var refunds: [ImportLinks.Refund] = []
+        var unknownFields = UnknownFields()
+
+        init(gift: OfflineGiftID, donor: DonorDigest, writtenDate: CalendarDate) {
+            self.gift = gift
+            self.donor = donor
+            self.writtenDate = writtenDate
+        }
+
+        init(from reader: inout RecordReader) throws(RecordError) {
+            gift = try reader.id(1)
+            donor = DonorDigest(bytes: try reader.bytes(2))
+            writtenDate = try reader.day(3)
+            refunds = try reader.records(4)
+        }
+
+        func write(to writer: inout RecordWriter) {
+            writer.id(1, gift)
+            writer.bytes(2, donor.bytes)
+            writer.text(3, writtenDate.description)
+            writer.records(4, refunds)
+        }
+    }
+
+    var booked = 0
+    /// The import that met the row last, and the number of copies that it has met.
+    private var lastImport: GiftImportID
+    private var seen = 0
+    /// Only a row with a transaction id has one.
+    var source: Source?
+    var unknownFields = UnknownFields()
+
+    init(_ id: GiftImportID) { lastImport = id }
+
+    /// Whether a copy is booked that the import has not met yet.
+    func hasCopy(for id: GiftImportID) -> Bool { booked > (lastImport == id ? seen : 0) }
+
+    /// Counts a copy, as booked if it is new.
+    mutating func meet(in id: GiftImportID) {
+        (seen, lastImport) = (lastImport == id ? seen + 1 : 1, id)
+        booked = max(booked, seen)
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        booked = try reader.tally(1)
+        lastImport = try reader.id(2)
+        seen = try reader.tally(3)
+        source = try reader.record(ifPresent: 4)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.tally(1, booked)
+        writer.id(2, lastImport)
+        writer.tally(3, seen)
+        writer.record(4, source)
+    }
+}

@@ -1,0 +1,124 @@
+internal import DomainCore
+
+/// Finds the ``ImportLinks`` of a file, in whichever order its rows are. It keeps 56 bytes for each payment.
+struct LinkSurvey {
+    /// Bounds the search among the payments of one donor.
+    private static let maxCandidates = 500
+
+    private struct Payment {
+        let line: Int
+        /// Hashes; 0 if the row has none.
+        let id: UInt64
+        let donor: UInt64
+        let day: Int
+        let amount: Int64
+        var remaining: Int64
+        let role: RowClassifier.Role
+
+        var twinKey: UInt64 { importHash("\(donor) \(day) \(amount)") }
+    }
+
+    private struct Refund {
+        let row: Payment
+        let relatedID: UInt64
+        let refund: ImportLinks.Refund
+        let hasUnknownValue: Bool
+    }
+
+    private var payments: [Payment] = []
+    private var refunds: [Refund] = []
+    private var links = ImportLinks()
+
+    mutating func note(_ row: RowClassifier.Reading) {
+        guard let payment = row.payment else { return }
+        let entry = payment.entry
+        let found = Payment(
+            line: row.line,
+            id: payment.transactionID.map(importHash) ?? 0,
+            donor: entry.donor.map { importHash($0.name.searchable + " " + ($0.email?.lowercased() ?? "")) } ?? 0,
+            day: entry.date.daysSince1970,
+            amount: entry.amount,
+            remaining: entry.amount,
+            role: row.role
+        )
+        if row.role == .refund || row.role == .outgoing {
+            let related = payment.relatedID.map(importHash) ?? 0
+            refunds.append(
+                Refund(row: found, relatedID: related, refund: .init(payment), hasUnknownValue: !row.unknown.isEmpty)
+            )
+        } else if !payment.isNegative {
+            payments.append(found)
+        }
+    }
+
+    /// - Throws: `invalid` if there are too many links.
+    mutating func conclude(_ rules: ImportRules) throws -> ImportLinks {
+        try linkRepetitions()
+        try linkRefunds(deductsDoubtful: rules.choices[ImportFilter.Value.possibleRefund.id] == true)
+        return links
+    }
+
+    private func checkSize() throws {
+        guard links.count > ImportLinks.maxCount else { return }
+        let rule = "must have at most \(ImportLinks.maxCount / 2) rows that refund or repeat another: divide it by year"
+        throw DomainError.invalid("/file", "too-many-rows", rule)
+    }
+
+    private mutating func linkRepetitions() throws {
+        let ended = payments.filter { $0.role == .unpaid || $0.role == .returned }
+        var unmatched = Set(ended.map(\.twinKey))
+        var counts: [UInt64: Int] = [:]
+        for gift in payments where gift.role == .gift {
+            if !unmatched.isEmpty { unmatched.remove(gift.twinKey) }
+            guard gift.id != 0 else { continue }
+            if let count = counts[gift.id] { links[gift.line].repetition = count }
+            counts[gift.id, default: 0] += 1
+            try checkSize()
+        }
+        for payment in ended {
+            if counts[payment.id] != nil { links[payment.line].sharesID = true }
+            if !unmatched.contains(payment.twinKey) { links[payment.line].hasTwin = true }
+            try checkSize()
+        }
+    }
+
+    private mutating func linkRefunds(deductsDoubtful: Bool) throws {
+        let wanted = Set(refunds.flatMap { [$0.relatedID, $0.row.id, $0.row.donor] }).subtracting([0])
+        var indexes: [UInt64: [Int]] = [:]
+        for (index, payment) in payments.enumerated() where payment.role != .unpaid {
+            for key in [payment.id, payment.donor] where wanted.contains(key) {
+                indexes[key, default: []].append(index)
+            }
+        }
+        for refund in refunds {
+            let row = refund.row
+            // A refund that names its payment belongs to no other, even if that one is not in the file.
+            let named = refund.relatedID == 0 ? indexes[row.id] : indexes[refund.relatedID] ?? []
+            guard let index = payment(of: row, among: named ?? indexes[row.donor] ?? [], isNamed: named != nil) else {
+                continue
+            }
+            let gift = payments[index]
+            let isDoubtful =
+                row.role == .outgoing && gift.role == .gift && (refund.hasUnknownValue || gift.amount != row.amount)
+            links[row.line].giftLine = gift.line
+            links[row.line].isDoubtful = isDoubtful
+            if !isDoubtful || deductsDoubtful {
+                payments[index].remaining -= row.amount
+                links[gift.line].refunds.append(refund.refund)
+            }
+            try checkSize()
+        }
+    }
+
+    /// Prefers the same amount, then a payment that is marked as refunded, then a gift, then the latest.
+    private func payment(of refund: Payment, among indexes: [Int], isNamed: Bool) -> Int? {
+        func rank(_ index: Int) -> (Int, Int, Int) {
+            let payment = payments[index]
+            let role = payment.role == .returned ? 2 : payment.role == .gift ? 1 : 0
+            return (!isNamed && payment.remaining == refund.amount ? 1 : 0, role, payment.day)
+        }
+        return indexes.suffix(Self.maxCandidates)
+            .filter { isNamed || payments[$0].day <= refund.day && payments[$0].remaining >= refund.amount }
+            .max { rank($0) < rank($1) }
+    }
+}
