@@ -17,9 +17,13 @@ struct LedgerExport: AsyncParsableCommand {
             Reads a consistent snapshot while the cluster keeps running. All user wallets are merged into one account \
             to protect anonymous donors. The journal includes only posted and pending transfers.
 
+            With --from, --to or --time-zone, it has the transfers that were posted in that period, oldest first, with \
+            the names of events and the references of the gateway and the bank. They are sorted in memory.
+
             EXAMPLES
               galactl ledger export > ledger.journal && hledger -f ledger.journal balance
               galactl ledger export --format csv --at 2026-11-21T12:00:00Z > transfers.csv
+              galactl ledger export --from 2026-11-01 --to 2026-11-30 --time-zone Europe/Berlin > november.journal
             """
     )
 
@@ -43,6 +47,12 @@ struct LedgerExport: AsyncParsableCommand {
     var format = Format.hledger
     @Option(help: "The snapshot time, such as 2026-11-21T12:00:00Z or a numeric timestamp. Default: now.")
     var at: String?
+    @Option(help: "The first day of a period, such as 2026-11-01.")
+    var from: String?
+    @Option(help: "The last day of a period.")
+    var to: String?
+    @Option(help: "The time zone of the period's days. Default: UTC.")
+    var timeZone: String?
     @OptionGroup var connection: ConnectionOptions
 
     /// In seconds. Fetching a page from a large store is slow.
@@ -54,6 +64,15 @@ struct LedgerExport: AsyncParsableCommand {
             let snapshot = try await cluster.request(.GET, "/v1/ledger/balances" + query, isSafeToRetry: true).decoded(
                 Snapshot.self
             )
+            let period = [("from", from), ("to", to), ("timeZone", timeZone)]
+                .compactMap { name, value in value.map { "&\(name)=\(PercentEncoding.encode($0.utf8))" } }.joined()
+            guard period.isEmpty else {
+                var entries: [JournalEntry] = []
+                try await cluster.forEachPage(of: "/v1/ledger/journal", query: "&at=\(snapshot.at)" + period) {
+                    (page: [JournalEntry]) in entries += page
+                }
+                return Console.write(JournalEntry.text(of: entries, format))
+            }
             Console.write(Self.head(format))
             try await cluster.forEachPage(of: "/v1/ledger/transfers", query: "&at=\(snapshot.at)") {
                 (page: [Transfer]) in
@@ -90,7 +109,7 @@ struct LedgerExport: AsyncParsableCommand {
     }
 
     /// Prefixes the account with its category, as accounting software expects.
-    private static func account(_ name: String) -> String {
+    static func account(_ name: String) -> String {
         switch name {
         case "gateway-clearing", "bank": "assets:" + name
         case "gateway-fees", "promo", "dispute-loss": "expenses:" + name

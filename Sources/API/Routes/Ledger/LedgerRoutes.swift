@@ -14,11 +14,13 @@ struct LedgerRoutes: RouteGroup {
 
     private let books: LedgerBooks
     private let database: Database
+    private let events: Events
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         books = LedgerBooks(platform.services)
         database = platform.services.database
+        events = platform.events
     }
 
     var routes: [Route] {
@@ -45,8 +47,74 @@ struct LedgerRoutes: RouteGroup {
                 if let timestamp = call.at, page.next != nil { try? await database.pin(timestamp) }
                 return page
             },
+            Route(
+                .get("/v1/ledger/journal"),
+                "Lists the transfers that were posted in a period, with names and references, in no particular order.",
+                details: "Request all pages with the same `at`. A page may be empty and still have a `nextCursor`.",
+                for: .admins,
+                acceptsTimestamp: true,
+                query: [Self.from, Self.to, Self.zone],
+                reply: .page(Self.journalEntry)
+            ) { call in
+                try await journal(call)
+            },
         ]
     }
+
+    // MARK: Journal
+
+    private static let from = QueryParameter("from", .date, "The first day.")
+    private static let to = QueryParameter("to", .date, "The last day.")
+    private static let zone = QueryParameter("timeZone", .bytes(1...100, example: "Europe/Berlin"), "Defaults to UTC.")
+
+    private struct JournalEntry: Sendable {
+        let transfer: Stored<Transfer>
+        let date: CalendarDate
+        let eventName: String?
+        let references: TransferReferences
+    }
+
+    private func journal(_ call: Call<Void>) async throws -> Page<JournalEntry> {
+        let (from, to) = (try call.parameter(Self.from), try call.parameter(Self.to))
+        guard let zone = NamedTimeZone(try call.parameter(Self.zone) ?? "UTC") else {
+            throw DomainError.invalid("/timeZone", "unknown-time-zone", "must be a time zone such as Europe/Berlin")
+        }
+        if let from, let to, to < from {
+            throw DomainError.invalid("/to", "out-of-range", "must not be before the first day")
+        }
+        let snapshot = try await database.snapshot(at: call.at)
+        let page = try await books.transfers(call.page, at: snapshot.timestamp)
+        if let timestamp = call.at, page.next != nil { try? await database.pin(timestamp) }
+        let kept = zip(page.items, page.places).filter { transfer, _ in
+            let date = zone.date(at: transfer.version.instant)
+            return transfer.record.state == .posted && date >= from ?? date && date <= to ?? date
+        }
+        let origins = kept.map { TransferOrigin($0.0.record) }
+        let named = try await events.events(origins.compactMap(\.account.event))
+        let references = try await snapshot.references(of: origins)
+        let entries = kept.indices.map { index in
+            JournalEntry(
+                transfer: kept[index].0,
+                date: zone.date(at: kept[index].0.version.instant),
+                eventName: origins[index].account.event.flatMap { named[$0]?.record.details.name },
+                references: references[index]
+            )
+        }
+        return Page(items: entries, places: kept.map(\.1), next: page.next)
+    }
+
+    // MARK: Schemas
+
+    private static let journalEntry = ResponseSchema<JournalEntry>(
+        "LedgerJournalEntry",
+        [
+            .member("transfer", transfer) { $0.transfer }, .time("postedAt") { $0.transfer.version.instant },
+            .member("date", .date, "The day of `postedAt` in `timeZone`.") { $0.date },
+            .text("eventName", .orAbsent) { $0.eventName },
+            .text("gatewayId", .orAbsent, "Absent for an anonymous gift.") { $0.references.gatewayID },
+            .text("bankReference", .orAbsent) { $0.references.bankReference },
+        ]
+    )
 
     private struct Balances: Sendable {
         let at: Timestamp
@@ -106,7 +174,7 @@ extension LedgerAccount {
 
 extension Money {
     /// The amount in major units with all decimal places, such as `12.50`.
-    fileprivate var decimal: String {
+    var decimal: String {
         let digits = String(amount.magnitude)
         let sign = amount < 0 ? "-" : ""
         guard currency.exponent > 0 else { return sign + digits }

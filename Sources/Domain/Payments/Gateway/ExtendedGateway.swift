@@ -81,6 +81,8 @@ package protocol ExtendedGateway: PaymentGateway {
     func fetchPayout(_ id: String, timeout: Duration) async -> GatewayResponse<GatewayPayoutStatus>
 
     /// Returns the transactions of an automatic payout, which may include its own. The newest page comes first.
+    ///
+    /// - Parameter cursor: The id of one of them, to continue with older ones.
     func transactions(
         inPayout id: String,
         after cursor: String?,

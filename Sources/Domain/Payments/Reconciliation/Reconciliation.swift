@@ -21,6 +21,7 @@ package struct Reconciliation: Sendable {
     let payments: Payments
     let refunds: Refunds
     let disputes: Disputes
+    var partProvider: (any PaymentPartProvider.Type)?
     /// The last report that this node has made, for metrics.
     package let latest = LatestReport()
 
@@ -36,7 +37,7 @@ package struct Reconciliation: Sendable {
 
     // MARK: Running
 
-    /// Books missing transactions, and compares the balances.
+    /// Books missing transactions, compares the balances, and itemizes new payouts.
     ///
     /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
     package func run() async throws -> ReconciliationReport {
@@ -58,8 +59,10 @@ package struct Reconciliation: Sendable {
                 if isComplete { run.completedAt = now } else { run.dueAt = nil }
                 if let balances { (run.balances, run.comparedAt) = (balances, now) }
             }
+            let isItemized = isComplete ? try await itemizePayouts(gateway, until: deadline) : false
+            if isComplete, !isItemized { try await runSoon() }
             var report = try await report()
-            report.hasMore = !isComplete
+            report.hasMore = !isItemized
             return report
         } catch let error as GatewayError {
             try await updateRun { run, _ in run.failure = String(error.message.prefix(500)) }

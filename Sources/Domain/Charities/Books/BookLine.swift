@@ -1,0 +1,127 @@
+package import DomainCore
+
+/// An account in an organization's own books. The raw values are persisted.
+package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
+    /// What the platform holds for the organization's events.
+    case online = 1
+    /// Cheques and cash that are in no deposit.
+    case undeposited = 2
+    case bank = 3
+    /// Offline gifts of another method, such as those on other platforms.
+    case elsewhere = 4
+    case gifts = 5
+    case tickets = 6
+    case refunds = 7
+    case chargebacks = 8
+    case fees = 9
+    /// Debts that the platform has written off.
+    case adjustments = 10
+
+    package var name: String { "\(self)" }
+
+    /// Whether its balance is carried from one period to the next. Gala sees only a part of the other assets.
+    package var isCarried: Bool { self == .online || self == .undeposited }
+}
+
+/// One movement of an organization's money. It names no person, so that no correction or erasure changes it.
+package struct BookLine: Record, Hashable {
+    /// The raw values are persisted.
+    package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
+        case gift = 1
+        case tickets = 2
+        case refund = 3
+        case chargeback = 4
+        case fee = 5
+        case payout = 6
+        case deposit = 7
+        case repayment = 8
+        case adjustment = 9
+
+        package var name: String { "\(self)" }
+
+        /// The account on the other side of the asset.
+        package var account: BookAccount {
+            switch self {
+            case .gift: .gifts
+            case .tickets: .tickets
+            case .refund: .refunds
+            case .chargeback: .chargebacks
+            case .fee: .fees
+            case .payout, .deposit, .repayment: .bank
+            case .adjustment: .adjustments
+            }
+        }
+    }
+
+    package let kind: Kind
+    package let asset: BookAccount
+    /// The change of the asset.
+    package internal(set) var money: Money
+    /// The day on which it happened.
+    package let date: CalendarDate
+    /// Later than `date` if that month was closed by then.
+    package internal(set) var bookedOn: CalendarDate
+    package internal(set) var event: EventID?
+    /// The id of the gift, reservation, payout or deposit.
+    package internal(set) var subject: UInt64?
+    package internal(set) var method: String?
+    /// A cheque's number, or the bank's reference.
+    package internal(set) var reference: String?
+    package internal(set) var gatewayID: String?
+    package var unknownFields = UnknownFields()
+
+    package var debit: BookAccount { money.amount < 0 ? kind.account : asset }
+    package var credit: BookAccount { money.amount < 0 ? asset : kind.account }
+
+    init(_ kind: Kind, _ money: Money, in asset: BookAccount, on date: CalendarDate) {
+        self.kind = kind
+        self.asset = asset
+        self.money = money
+        self.date = date
+        bookedOn = date
+    }
+
+    /// Returns a line about the same subject that takes an amount out of an asset.
+    func deducting(_ amount: Int64, as kind: Kind, from asset: BookAccount, on date: CalendarDate) -> BookLine {
+        var line = BookLine(kind, Money(-amount, money.currency), in: asset, on: date)
+        (line.event, line.subject, line.method, line.reference) = (event, subject, method, reference)
+        return line
+    }
+
+    func reversed(on date: CalendarDate) -> BookLine { deducting(money.amount, as: kind, from: asset, on: date) }
+
+    mutating func add(_ other: BookLine) { money = Money(money.amount + other.money.amount, money.currency) }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        kind = try reader.choice(1)
+        asset = try reader.choice(2)
+        money = try reader.money(3)
+        date = try reader.calendarDate(4)
+        bookedOn = try reader.calendarDate(5)
+        event = try reader.id(ifPresent: 6)
+        subject = try reader.number(ifPresent: 7)
+        method = try reader.text(ifPresent: 8)
+        reference = try reader.text(ifPresent: 9)
+        gatewayID = try reader.text(ifPresent: 10)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.choice(1, kind)
+        writer.choice(2, asset)
+        writer.money(3, money)
+        writer.text(4, date.description)
+        writer.text(5, bookedOn.description)
+        writer.id(6, event)
+        writer.number(7, subject)
+        writer.text(8, method)
+        writer.text(9, reference)
+        writer.text(10, gatewayID)
+    }
+}
+
+extension RecordReader {
+    mutating func calendarDate(_ field: Int) throws(RecordError) -> CalendarDate {
+        guard let date = CalendarDate(try text(field)) else { throw RecordError("field \(field) is not a date") }
+        return date
+    }
+}

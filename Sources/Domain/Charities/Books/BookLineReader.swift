@@ -1,0 +1,61 @@
+internal import DomainCore
+internal import KVStore
+
+/// Reads a period's lines, oldest first, in bounded memory.
+///
+/// Histories can only be read newest first, so each batch scans the period and keeps the oldest lines that are left.
+package struct BookLineReader: Sendable {
+    private let period: BookPeriod
+    private let batchSize: Int
+    private var batch: ArraySlice<BookPeriod.Entry> = []
+    private var cursor: [UInt64] = []
+    private var isExhausted = false
+
+    package init(_ period: BookPeriod, batchSize: Int) {
+        self.period = period
+        self.batchSize = batchSize
+    }
+
+    package var hasMore: Bool { !isExhausted || !batch.isEmpty }
+
+    /// Returns up to 1,000 lines. After an error, it can be called again.
+    package mutating func next() async throws -> [BookLine] {
+        if batch.isEmpty, !isExhausted { try await readBatch() }
+        let entries = batch.prefix(PageRequest.limits.upperBound)
+        var references = try await period.snapshot.references(of: entries.compactMap(\.origin))[...]
+        batch = batch.dropFirst(entries.count)
+        return entries.map { entry in
+            guard entry.origin != nil else { return entry.line }
+            var line = entry.line
+            let found = references.removeFirst()
+            (line.subject, line.method) = (found.subject, found.method)
+            (line.gatewayID, line.reference) = (found.gatewayID, found.bankReference)
+            return line
+        }
+    }
+
+    private mutating func readBatch() async throws {
+        var (kept, isComplete) = ([BookPeriod.Entry](), true)
+        let (cursor, batchSize) = (cursor, batchSize)
+        func compact() {
+            kept.sort { $0.position.lexicographicallyPrecedes($1.position) }
+            kept = kept.reduce(into: []) { merged, entry in
+                if merged.last?.position == entry.position {
+                    merged[merged.count - 1].line.add(entry.line)
+                } else if merged.count < batchSize {
+                    merged.append(entry)
+                } else {
+                    isComplete = false
+                }
+            }
+        }
+        try await period.scan { entry, isEarlier in
+            guard !isEarlier, cursor.lexicographicallyPrecedes(entry.position) else { return }
+            kept.append(entry)
+            if kept.count >= 2 * batchSize { compact() }
+        }
+        compact()
+        (batch, isExhausted) = (kept[...], isComplete)
+        self.cursor = kept.last?.position ?? cursor
+    }
+}

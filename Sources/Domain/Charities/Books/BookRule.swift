@@ -1,0 +1,53 @@
+internal import DomainCore
+internal import DomainDonors
+internal import KVStore
+
+/// Checks that bookings add up to their gifts and deposits, and that the last closed day has its closing.
+struct BookRule: VerificationRule {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+        switch item.table {
+        case .bookings:
+            let booking: Booking = try item.record()
+            if booking.lines.first?.kind == .deposit { return [] }
+            return [
+                gift(OfflineGiftID(booking.subject), of: booking.organization, "its booking") {
+                    Self.sum($0) == Self.sum(booking.lines)
+                }
+            ]
+        case .deposits:
+            let deposit: Deposit = try item.record()
+            let key = BookKeys.booking(deposit.id.rawValue, of: deposit.organization)
+            let booking = Expectation("books", key, "the booking of deposit \(deposit.id)") { (booking: Booking) in
+                Self.sum(booking.lines) == Self.sum(deposit.bookLines)
+            }
+            let gifts = (deposit.isCancelled ? [] : deposit.items).map { item in
+                gift(item.gift, of: deposit.organization, "deposit \(deposit.id)") { lines in
+                    lines.first?.money.amount == (item.returnedOn == nil ? item.amount : nil)
+                }
+            }
+            return gifts + [booking]
+        case .bookCounters:
+            let id = OrganizationID(try item.number(at: 0))
+            guard item.keyBytes == BookKeys.closedDays(of: id).bytes else { return [] }
+            let key = BookKeys.closedMonths(of: id).appendingNewestFirst(UInt64(clamping: try item.counter()))
+            return [Expectation("books", key, "the last closed month of \(id)") { (_: ClosedMonth) in true }]
+        default: return []
+        }
+    }
+
+    /// - Parameter holds: Gets the gift's lines; none if it is void or removed.
+    private func gift(
+        _ id: OfflineGiftID,
+        of organization: OrganizationID,
+        _ other: String,
+        holds: @escaping ([BookLine]) -> Bool
+    ) -> Expectation {
+        let key = OfflineGift.key(id, of: organization)
+        return Expectation("books", key) { entry in
+            let gift = entry.flatMap { try? Stored<OfflineGift>($0, at: key.bytes).record }
+            return holds(gift?.bookLines ?? []) ? nil : "offline gift \(id) does not match \(other)"
+        }
+    }
+
+    private static func sum(_ lines: [BookLine]) -> Int128 { lines.reduce(0) { $0 + Int128($1.money.amount) } }
+}

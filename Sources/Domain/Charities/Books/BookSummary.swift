@@ -1,0 +1,67 @@
+package import DomainCore
+
+/// The trial balance of a period. Debits are positive.
+package struct BookSummary: Sendable {
+    package struct Account: Hashable, Sendable {
+        package let account: BookAccount
+        package let currency: Currency
+        package let code: String?
+        /// Zero unless the account is carried.
+        package var opening: Int64 = 0
+        package var debits: Int64 = 0
+        package var credits: Int64 = 0
+        /// The change by each kind of line.
+        package var movements: [BookLine.Kind: Int64] = [:]
+
+        package var closing: Int64 { opening + debits - credits }
+    }
+
+    package let period: BookPeriod
+    /// By currency, then account. Those without a balance or a line are omitted.
+    package private(set) var accounts: [Account] = []
+    /// The number of entries, which is at least that of the lines.
+    package private(set) var entryCount = 0
+    private(set) var events: Set<EventID> = []
+    /// The sum of all magnitudes. While it fits into an Int64, no other sum overflows.
+    private var turnover: Int128 = 0
+
+    /// - Throws: `balance-limit`, or a store error.
+    package init(of period: BookPeriod) async throws {
+        self.period = period
+        for balance in period.base?.balances ?? [] { change(balance.account, balance.money) { $0.opening += $1 } }
+        try await period.scan { entry, isEarlier in
+            let line = entry.line
+            if !isEarlier { return add(line) }
+            if line.asset.isCarried { change(line.asset, line.money) { $0.opening += $1 } }
+        }
+        guard turnover <= Int64.max else {
+            throw DomainError(.conflict, "balance-limit", "The sums of this period are too large.")
+        }
+        accounts.removeAll { $0.opening == 0 && $0.movements.isEmpty }
+        accounts.sort { ($0.currency, $0.account.rawValue) < ($1.currency, $1.account.rawValue) }
+    }
+
+    package var carried: [Account] { accounts.filter(\.account.isCarried) }
+
+    private mutating func add(_ line: BookLine) {
+        entryCount += 1
+        if let event = line.event { events.insert(event) }
+        for (account, amount) in [(line.asset, line.money.amount), (line.kind.account, -line.money.amount)] {
+            change(account, Money(amount, line.money.currency)) { account, amount in
+                if amount > 0 { account.debits += amount } else { account.credits -= amount }
+                account.movements[line.kind, default: 0] += amount
+            }
+        }
+    }
+
+    private mutating func change(_ account: BookAccount, _ money: Money, _ body: (inout Account, Int64) -> Void) {
+        turnover += Int128(money.amount.magnitude)
+        guard turnover <= Int64.max else { return }
+        let index = accounts.firstIndex { $0.account == account && $0.currency == money.currency } ?? accounts.count
+        if index == accounts.count {
+            let code = period.code(of: account, on: period.days.upperBound)
+            accounts.append(Account(account: account, currency: money.currency, code: code))
+        }
+        body(&accounts[index], money.amount)
+    }
+}

@@ -1,0 +1,50 @@
+internal import DomainCalendar
+internal import DomainCore
+internal import KVStore
+
+/// The lines of a deposit, or of an offline gift whose record no longer determines them.
+///
+/// Most offline gifts have none: their one line is derived from the record. A gift gets one if it is refunded, or if it
+/// is entered, changed or removed after its month was closed. It then takes the record's place in the books.
+struct Booking: Record, Hashable {
+    let organization: OrganizationID
+    let subject: UInt64
+    /// In the order of their booking days. Those of closed months keep their positions.
+    var lines: [BookLine]
+    var unknownFields = UnknownFields()
+
+    init(_ subject: some Identifier, of organization: OrganizationID, _ lines: [BookLine]) {
+        self.organization = organization
+        self.subject = subject.rawValue
+        self.lines = lines
+    }
+
+    /// Keeps the lines of closed months, and books their difference from `wanted` on open days.
+    mutating func correct(to wanted: [BookLine], closedThrough lastClosed: CalendarDate?) {
+        let firstOpen = lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0)
+        let closed = lines.filter { $0.bookedOn < firstOpen }
+        var open: [BookLine] = []
+        for var line in wanted + closed.map({ $0.reversed(on: $0.date) }) {
+            line.bookedOn = max(line.date, firstOpen)
+            let same = open.firstIndex {
+                ($0.kind, $0.asset, $0.date, $0.event, $0.subject) == (
+                    line.kind, line.asset, line.date, line.event, line.subject
+                )
+            }
+            if let same { open[same].add(line) } else { open.append(line) }
+        }
+        lines = closed + open.filter { $0.money.amount != 0 }.sorted { $0.bookedOn < $1.bookedOn }
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        subject = try reader.number(2)
+        lines = try reader.records(3)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.number(2, subject)
+        writer.records(3, lines)
+    }
+}

@@ -1,0 +1,100 @@
+internal import DomainAccounts
+internal import DomainCalendar
+internal import DomainCore
+internal import DomainDonors
+internal import KVStore
+
+/// Books changes of offline gifts and deposits in the transaction that makes them, so that closed months stay as they are.
+struct Bookkeeper {
+    private let organization: OrganizationID
+    private let txn: Transaction
+    private let lastClosed: CalendarDate?
+
+    init(of organization: OrganizationID, in txn: Transaction) async throws {
+        self.organization = organization
+        self.txn = txn
+        // Read at every feature level, because a node learns of a new one late.
+        lastClosed = try await txn.lastClosedDay(of: organization)
+        if txn.level >= .closedMonths { try txn.add(1, to: BookKeys.revision(of: organization).bytes) }
+    }
+
+    static func book(_ change: DonorBookChange, in txn: Transaction) async throws {
+        let changed = change.offlineGifts.filter { $0.old?.bookLines ?? [] != $0.new?.bookLines ?? [] }
+        if changed.isEmpty { return }
+        let keeper = try await Bookkeeper(of: change.organization, in: txn)
+        for (old, new) in changed { try await keeper.book(new, replacing: old) }
+    }
+
+    func save(_ deposit: Deposit, replacing old: Deposit?) async throws {
+        try await txn.save(deposit, replacing: old)
+        try await correct(deposit.id, from: [], to: deposit.bookLines)
+    }
+
+    private func book(_ new: OfflineGift?, replacing old: OfflineGift?) async throws {
+        guard let gift = new ?? old else { return }
+        let before = old?.bookLines ?? []
+        var after = new?.bookLines ?? []
+        if after.isEmpty, gift.asset == .undeposited, let day = try await returnFromDeposit(gift) {
+            after = before + before.map { $0.reversed(on: max(day, $0.date)) }
+        }
+        let isClosed = lastClosed.map { gift.date <= $0 } ?? false
+        // A gift whose refunds were taken back has a booking too, so only a new gift is known to have none.
+        if !isClosed, after.count <= 1, try await old == nil ? true : stored(gift.id) == nil { return }
+        try await correct(gift.id, from: before, to: after)
+    }
+
+    /// A deposited gift that is voided has been at the bank, like a cheque that bounces.
+    ///
+    /// - Returns: The day on which it leaves the bank again, or nil if it is in no deposit.
+    private func returnFromDeposit(_ gift: OfflineGift) async throws -> CalendarDate? {
+        guard
+            let entry = try await txn.record(
+                DepositReference.self,
+                at: BookKeys.deposit(holding: gift.id, of: organization)
+            ),
+            let old = try await txn.record(Deposit.self, at: BookKeys.deposit(entry.record.id, of: organization))?
+                .record,
+            let index = old.items.firstIndex(where: { $0.gift == gift.id })
+        else { return nil }
+        var deposit = old
+        deposit.items[index].returnedOn = max(old.date, try await txn.bookZone(of: organization).date(at: txn.now()))
+        try await save(deposit, replacing: old)
+        return deposit.items[index].returnedOn
+    }
+
+    private func stored(_ id: some Identifier) async throws -> Booking? {
+        try await txn.record(at: BookKeys.booking(id.rawValue, of: organization))?.record
+    }
+
+    /// - Parameter derived: The lines that the books have if there is no booking.
+    private func correct(_ id: some Identifier, from derived: [BookLine], to wanted: [BookLine]) async throws {
+        let old = try await stored(id)
+        var booking = old ?? Booking(id, of: organization, derived)
+        booking.correct(to: wanted, closedThrough: lastClosed)
+        try await txn.save(booking, replacing: old)
+    }
+}
+
+extension OfflineGift {
+    var asset: BookAccount {
+        switch method {
+        case .cash, .cheque: .undeposited
+        case .transfer: .bank
+        case .other: .elsewhere
+        }
+    }
+
+    var bookLines: [BookLine] {
+        if isVoid { return [] }
+        var line = BookLine(.gift, money, in: asset, on: date)
+        (line.event, line.subject, line.method, line.reference) = (event, id.rawValue, method.name, reference)
+        let source = asset == .undeposited ? .bank : asset
+        return [line] + refunds.map { line.deducting($0.amount, as: .refund, from: source, on: $0.date) }
+    }
+}
+
+extension RecordView {
+    func bookZone(of organization: OrganizationID) async throws -> NamedTimeZone {
+        NamedTimeZone(storedOrUTC: try await profile(of: organization)?.timeZone)
+    }
+}

@@ -1,0 +1,138 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+package import DomainDonors
+internal import KVStore
+
+extension Books {
+    /// Returns a page of the deposits, the last recorded first.
+    package func deposits(_ page: PageRequest) async throws -> Page<Deposit> {
+        try await snapshot().records(Deposit.self, under: BookKeys.deposits(of: organization), page).map(\.record)
+    }
+
+    package func deposit(_ id: DepositID) async throws -> Deposit { try await deposit(id, in: snapshot()) }
+
+    /// Returns a deposit's gifts, without those of an import that was undone.
+    package func gifts(in deposit: Deposit) async throws -> [ReceivedGift] {
+        let snapshot = try await snapshot()
+        let gifts: [OfflineGift?] = try await snapshot.optionalRecords(
+            at: deposit.items.map { OfflineGift.key($0.gift, of: organization) }
+        )
+        return try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: gifts.compactMap(\.self))
+    }
+
+    /// Returns a page of the cheques and cash that are in no deposit, latest first.
+    package func undepositedGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
+        let snapshot = try await snapshot()
+        let reader = try await GiftReader(of: organization, in: snapshot, details: [])
+        var filter = ReceivedGiftFilter()
+        filter.source = .offline
+        let found = try await ListCursor(after: page.after) { request in
+            let all = try await reader.page(filter, request)
+            let eligible = zip(all.items.compactMap(\.offline), all.places).filter { $0.0.isDepositable }
+            let deposits = try await snapshot.entries(
+                at: eligible.map { BookKeys.deposit(holding: $0.0.id, of: organization) }
+            )
+            let kept = zip(eligible, deposits).filter { $1 == nil }.map(\.0)
+            return Page(items: kept.map(\.0), places: kept.map(\.1), next: all.next)
+        }.collect(limit: page.limit)
+        let gifts = try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: found.items)
+        return Page(items: gifts, places: found.places, next: found.next)
+    }
+
+    /// - Throws: `invalid`, `already-deposited` or `upgrade-not-finished`.
+    package func record(
+        _ draft: Deposit.Draft,
+        once key: RequestKey?,
+        answer: (Deposit) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        let id = try await services.ids.mint(DepositID.self)
+        return try await Requests(services).run(key, .init(.organizationChange, organization)) { txn in
+            try await authorizeChange(in: txn)
+            let gifts = try await gifts(of: draft, in: txn)
+            let today = try await txn.bookZone(of: organization).date(at: txn.now())
+            // Without a time zone in the profile, it may be tomorrow where the organization is.
+            guard gifts.allSatisfy({ $0.date <= draft.date }), draft.date <= today.adding(days: 1) else {
+                throw DomainError.invalid("/date", "out-of-range", "must be a day from the latest gift to today")
+            }
+            let deposit = Deposit(id, draft, of: gifts)
+            try await save(deposit, replacing: nil, ActivityAction("deposit-recorded", "recorded a deposit"), in: txn)
+            return answer(deposit)
+        }
+    }
+
+    /// Takes a deposit out of the books, so that its gifts can be deposited again. Idempotent.
+    package func cancel(_ id: DepositID) async throws -> Deposit {
+        try await services.database.transact { txn in
+            try await authorizeChange(in: txn)
+            let old = try await deposit(id, in: txn)
+            if old.isCancelled { return old }
+            var deposit = old
+            deposit.isCancelled = true
+            try await save(deposit, replacing: old, ActivityAction("deposit-cancelled", "cancelled a deposit"), in: txn)
+            return deposit
+        }.value
+    }
+
+    private func deposit(_ id: DepositID, in view: some RecordView) async throws -> Deposit {
+        guard let found = try await view.record(Deposit.self, at: BookKeys.deposit(id, of: organization)) else {
+            throw DomainError.notFound
+        }
+        return found.record
+    }
+
+    private func gifts(of draft: Deposit.Draft, in txn: Transaction) async throws -> [OfflineGift] {
+        guard Deposit.giftCounts.contains(draft.gifts.count), Set(draft.gifts).count == draft.gifts.count else {
+            throw DomainError.invalid(
+                "/giftIds",
+                "out-of-range",
+                "must be 1 to \(Deposit.giftCounts.upperBound) different gifts"
+            )
+        }
+        var gifts: [OfflineGift] = []
+        for (index, id) in draft.gifts.enumerated() {
+            guard let gift = try await txn.record(OfflineGift.self, at: OfflineGift.key(id, of: organization))?.record,
+                gift.isDepositable
+            else {
+                throw DomainError.invalid(
+                    "/giftIds/\(index)",
+                    "unknown-gift",
+                    "must be the organization's cheque or cash, and not void"
+                )
+            }
+            guard gift.money.currency == (gifts.first ?? gift).money.currency else {
+                throw DomainError.invalid(
+                    "/giftIds/\(index)",
+                    "currency-mismatch",
+                    "must have the same currency as the others"
+                )
+            }
+            guard try await txn.get(BookKeys.deposit(holding: id, of: organization).bytes) == nil else {
+                throw DomainError(.conflict, "already-deposited", "Gift \(id) is in another deposit.")
+            }
+            gifts.append(gift)
+        }
+        return gifts
+    }
+
+    private func save(
+        _ deposit: Deposit,
+        replacing old: Deposit?,
+        _ action: ActivityAction,
+        in txn: Transaction
+    ) async throws {
+        try await Bookkeeper(of: organization, in: txn).save(deposit, replacing: old)
+        try await services.recordActivity(
+            action,
+            by: user,
+            for: organization,
+            subject: deposit.id.rawValue,
+            amount: deposit.total,
+            in: txn
+        )
+    }
+}
+
+extension OfflineGift {
+    fileprivate var isDepositable: Bool { asset == .undeposited && !isVoid }
+}

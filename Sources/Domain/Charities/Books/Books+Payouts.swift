@@ -1,0 +1,119 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainEvents
+internal import DomainLedger
+package import DomainPayments
+internal import KVStore
+
+/// What an organization may know of a payout of the gateway.
+package struct VisibleGatewayPayout: Sendable {
+    /// `amount = share.net - accountFees + unassigned + unexplained`
+    package struct Whole: Sendable {
+        package let amount: Int64
+        package let accountFees: Int64
+        package let unassigned: Int64
+        /// Zero unless the gateway's list does not add up to its payout.
+        package let unexplained: Int64
+    }
+
+    package let id: String
+    package let currency: Currency
+    package let created: Instant
+    package let arrival: CalendarDate?
+    package let isAutomatic: Bool
+    package let isReturned: Bool
+    package let share: GatewayPayoutShare
+    /// Nil if it would reveal another organization's income or, to one that is not approved, the platform's.
+    package private(set) var whole: Whole?
+
+    init(_ found: Snapshot.SharedPayout, isApproved: Bool) {
+        let payout = found.payout
+        (id, currency, created, arrival) = (payout.id, payout.money.currency, payout.created, payout.arrival)
+        (isAutomatic, isReturned, share) = (payout.state == .itemized, payout.isReturned, found.share)
+        guard payout.organizations == 1, isApproved || payout.unassigned == 0 else { return }
+        whole = Whole(
+            amount: payout.money.amount,
+            accountFees: payout.accountFees,
+            unassigned: payout.unassigned,
+            unexplained: payout.money.amount - share.net + payout.accountFees - payout.unassigned
+        )
+    }
+}
+
+extension Books {
+    // MARK: From the gateway to the platform
+
+    /// Returns a page of the gateway's payouts, newest first.
+    package func gatewayPayouts(_ page: PageRequest) async throws -> Page<VisibleGatewayPayout> {
+        let snapshot = try await snapshot()
+        let isApproved = try await snapshot.isApproved(organization)
+        return try await snapshot.gatewayPayouts(of: organization, page).map {
+            VisibleGatewayPayout($0, isApproved: isApproved)
+        }
+    }
+
+    package func gatewayPayout(_ id: String) async throws -> VisibleGatewayPayout {
+        let snapshot = try await snapshot()
+        return try await VisibleGatewayPayout(
+            gatewayPayout(id, in: snapshot),
+            isApproved: snapshot.isApproved(organization)
+        )
+    }
+
+    /// Returns a page of the organization's lines, oldest first.
+    package func lines(inGatewayPayout id: String, _ page: PageRequest) async throws -> Page<GatewayPayoutLine> {
+        let snapshot = try await snapshot()
+        return try await snapshot.lines(in: gatewayPayout(id, in: snapshot).payout, of: organization, page)
+    }
+
+    private func gatewayPayout(_ id: String, in snapshot: Snapshot) async throws -> Snapshot.SharedPayout {
+        guard let found = try await snapshot.gatewayPayout(id, of: organization) else { throw DomainError.notFound }
+        return found
+    }
+
+    // MARK: From the platform to the organization
+
+    /// Returns a page of the payouts of all its events, newest first.
+    package func payouts(_ page: PageRequest) async throws -> Page<Payout> {
+        let snapshot = try await snapshot()
+        return try await snapshot.payouts(of: snapshot.eventIDs(of: organization), page)
+    }
+
+    // MARK: Movements between two payouts
+
+    func period(endingWithPayout id: String, _ calendar: BookCalendar, _ snapshot: Snapshot) async throws -> BookPeriod
+    {
+        func period(_ accounts: [LedgerAccount], after start: Timestamp?, through end: Timestamp) -> BookPeriod {
+            let first = start.map { calendar.days(of: $0).bookedOn } ?? CalendarDate(daysSince1970: 0)
+            return BookPeriod(
+                organization: organization,
+                snapshot: snapshot,
+                calendar: calendar,
+                days: first...max(first, calendar.days(of: end).bookedOn),
+                extent: .commits(accounts, after: start ?? .zero, through: end)
+            )
+        }
+        guard let id = PayoutID(id) else {
+            let payout = try await gatewayPayout(id, in: snapshot).payout
+            let accounts = calendar.events.filter { $0.currency == payout.money.currency }.flatMap(\.ledgerAccounts)
+            return period(accounts, after: try await snapshot.gatewayPayout(before: payout)?.end, through: payout.end)
+        }
+        guard let payout = try await snapshot.payouts(withIDs: [id]).first, payout.status == .paid,
+            calendar.events.contains(where: { $0.id == payout.event })
+        else { throw DomainError.notFound }
+        // Payouts need not be paid in the order of their requests.
+        let others = try await ListCursor { try await snapshot.payouts(of: [payout.event], $0) }.collect()
+            .filter { $0.status == .paid && $0.purse == payout.purse && $0.id != id }
+        let commits = try await snapshot.transfers(([payout] + others).map { $0.transfers[0] }).map(\.version)
+        let account = payout.purse == .gifts ? LedgerAccount.cause(payout.event) : .eventSales(payout.event)
+        var found = period([account], after: commits.filter { $0 < commits[0] }.max(), through: commits[0])
+        found.payout = payout
+        return found
+    }
+}
+
+extension GatewayPayout {
+    /// The gateway's times are whole seconds.
+    fileprivate var end: Timestamp { Timestamp(milliseconds: created.milliseconds + 1_000) }
+}

@@ -1,0 +1,110 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainEvents
+package import KVStore
+
+/// One organization's books, as one of its managers or owners uses them. The admin role gives no access.
+///
+/// Every method throws `not-found` or `forbidden` for anybody else.
+package struct Books: Sendable {
+    package enum Selection: Sendable {
+        /// A missing day is the first or last of the other's month; without either, of the running month.
+        case days(from: CalendarDate?, to: CalendarDate?)
+        /// The movements that led up to a payout of the platform, or of the gateway.
+        case payout(String)
+    }
+
+    package static let codeCharacters = 1...20
+
+    let services: Services
+    package let organization: OrganizationID
+    let user: UserID
+
+    package init(of organization: OrganizationID, for user: UserID, _ services: Services) {
+        self.services = services
+        self.organization = organization
+        self.user = user
+    }
+
+    package func snapshot() async throws -> Snapshot {
+        let snapshot = try await services.database.snapshot()
+        try await services.require(.manager, in: organization, Actor(user: user, roles: []), snapshot)
+        return snapshot
+    }
+
+    func authorizeChange(in txn: Transaction) async throws {
+        try await services.require(.manager, in: organization, Actor(user: user, roles: []), txn)
+        guard txn.level >= .closedMonths else { throw DomainError.upgradeNotFinished }
+        try await txn.recordAction(of: user, for: organization)
+    }
+
+    // MARK: Periods
+
+    package func summary(of selection: Selection) async throws -> BookSummary {
+        let snapshot = try await snapshot()
+        let calendar = try await BookCalendar(of: organization, in: snapshot)
+        switch selection {
+        case .payout(let id): return try await BookSummary(of: period(endingWithPayout: id, calendar, snapshot))
+        case .days(let from, let to):
+            let first = from ?? (to ?? calendar.zone.date(at: snapshot.timestamp.instant)).start(of: .month)
+            let last = to ?? first.lastOfMonth
+            guard first.year >= 1970 else {
+                throw DomainError.invalid("/from", "out-of-range", "must be in 1970 or later")
+            }
+            guard first <= last else {
+                throw DomainError.invalid("/to", "out-of-range", "must not be before the first day")
+            }
+            return try await BookSummary(
+                of: BookPeriod(organization: organization, snapshot: snapshot, calendar: calendar, days: first...last)
+            )
+        }
+    }
+
+    /// Like ``summary(of:)``, and records the export in the activity log.
+    package func export(_ selection: Selection) async throws -> BookSummary {
+        let summary = try await summary(of: selection)
+        try await services.recordActivity(
+            ActivityAction("books-exported", "exported the books"),
+            by: user,
+            for: organization
+        )
+        return summary
+    }
+
+    // MARK: Account codes
+
+    package func codes() async throws -> [BookAccount: String] {
+        let stored = try await snapshot().record(BookLabels.self, at: BookKeys.codes(of: organization))?.record
+        return BookAccount.allCases.reduce(into: [:]) { $0[$1] = stored?.texts[$1.rawValue] }
+    }
+
+    /// Replaces the codes of the open months.
+    package func setCodes(_ codes: [BookAccount: String]) async throws {
+        _ = try await services.database.transact { txn in
+            try await authorizeChange(in: txn)
+            var (labels, errors) = (BookLabels(), ValidationErrorCollector())
+            for account in BookAccount.allCases {
+                guard let code = codes[account] else { continue }
+                labels.texts[account.rawValue] = code
+                if !Self.codeCharacters.contains(code.count)
+                    || !code.allSatisfy({ $0.isLetter || $0.isNumber || ".-/_ ".contains($0) })
+                {
+                    errors.add(
+                        "/" + account.name,
+                        "invalid-format",
+                        "must be up to 20 letters, digits, spaces or . - / _"
+                    )
+                }
+            }
+            try errors.finish()
+            txn.put(labels, at: BookKeys.codes(of: organization))
+            let action = ActivityAction("account-codes-changed", "changed the account codes")
+            try await services.recordActivity(action, by: user, for: organization, in: txn)
+        }
+    }
+}
+
+extension CalendarDate {
+    package var lastOfMonth: CalendarDate { adding(days: daysInMonth - day) }
+}

@@ -1,0 +1,98 @@
+package import DomainCore
+internal import KVStore
+
+/// Closes all days after the previous closing, up to the end of a month. It never changes.
+///
+/// It holds everything that those days' export depends on, apart from the lines.
+package struct ClosedMonth: Record, Hashable {
+    package let lastDay: CalendarDate
+    package let closedAt: Instant
+    /// The last commit whose ledger entries belong to it.
+    let cutoff: Timestamp
+    let zone: String
+    let codes: BookLabels
+    /// The names of the events that have lines.
+    var causes = BookLabels()
+    /// The closing balances of the carried accounts.
+    package internal(set) var balances: [Balance] = []
+    package var unknownFields = UnknownFields()
+
+    package struct Balance: Record, Hashable {
+        package let account: BookAccount
+        package let money: Money
+        package var unknownFields = UnknownFields()
+
+        init(_ account: BookAccount, _ money: Money) {
+            self.account = account
+            self.money = money
+        }
+
+        package init(from reader: inout RecordReader) throws(RecordError) {
+            account = try reader.choice(1)
+            money = try reader.money(2)
+        }
+
+        package func write(to writer: inout RecordWriter) {
+            writer.choice(1, account)
+            writer.money(2, money)
+        }
+    }
+
+    /// Such as `2026-11`.
+    package var month: String { String(lastDay.description.prefix(7)) }
+
+    init(through lastDay: CalendarDate, at closedAt: Instant, cutoff: Timestamp, zone: String, codes: BookLabels) {
+        self.lastDay = lastDay
+        self.closedAt = closedAt
+        self.cutoff = cutoff
+        self.zone = zone
+        self.codes = codes
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        lastDay = try reader.calendarDate(1)
+        closedAt = try reader.instant(2)
+        cutoff = Timestamp(try reader.number(3))
+        zone = try reader.text(4)
+        codes = try reader.record(5)
+        causes = try reader.record(6)
+        balances = try reader.records(7)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, lastDay.description)
+        writer.instant(2, closedAt)
+        writer.number(3, cutoff.rawValue)
+        writer.text(4, zone)
+        writer.record(5, codes)
+        writer.record(6, causes)
+        writer.records(7, balances)
+    }
+}
+
+/// Texts by number: the codes of accounts, or the names of events.
+struct BookLabels: Record, Hashable {
+    var texts: [UInt64: String] = [:]
+    var unknownFields = UnknownFields()
+
+    init() {}
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        let (numbers, values) = (try reader.numbers(1), try reader.texts(2))
+        for (number, text) in zip(numbers, values) { texts[number] = text }
+    }
+
+    func write(to writer: inout RecordWriter) {
+        let sorted = texts.sorted { $0.key < $1.key }
+        writer.numbers(1, sorted.map(\.key))
+        writer.texts(2, sorted.map(\.value))
+    }
+}
+
+extension RecordView {
+    /// In a transaction, this conflicts with a closing.
+    func lastClosedDay(of organization: OrganizationID) async throws -> CalendarDate? {
+        let days = try await count(at: BookKeys.closedDays(of: organization))
+        return days == 0 ? nil : CalendarDate(daysSince1970: Int(days))
+    }
+}

@@ -1,0 +1,166 @@
+internal import DomainCore
+internal import DomainDonations
+package import DomainLedger
+package import DomainPayments
+internal import DomainTickets
+package import KVStore
+
+/// The fields by which a transfer refers to its gift, reservation, refund, payment or payout.
+package struct TransferOrigin: Hashable, Sendable {
+    let id: TransferID
+    let kind: Transfer.Kind
+    let label: Transfer.Label?
+    let reference: UInt64
+    let payer: UserID?
+    /// The event's side or, without one, the credited account.
+    package let account: LedgerAccount
+
+    package init(_ transfer: Transfer) {
+        (id, kind, label, reference, payer) = (
+            transfer.id, transfer.kind, transfer.label, transfer.reference, transfer.payer
+        )
+        account = transfer.debit.event == nil ? transfer.credit : transfer.debit
+    }
+
+    init(_ posting: Posting, at account: LedgerAccount) {
+        let entry = posting.entry
+        (id, kind, label, reference) = (posting.transfer, entry.kind, entry.label, entry.reference)
+        payer = if case .wallet(let user) = entry.counterpart { user } else { entry.giver }
+        self.account = account
+    }
+
+    var fund: Fund { if case .eventSales = account { .sales } else { .gifts } }
+}
+
+/// The numbers by which a transfer is found elsewhere. None of them changes once it is posted.
+package struct TransferReferences: Sendable {
+    /// The id of the gift's transaction, the reservation or the payout.
+    package var subject: UInt64?
+    package var method: String?
+    /// Nil for an anonymous gift.
+    package var gatewayID: String?
+    package var bankReference: String?
+}
+
+/// What a payer has paid for.
+private struct Purchase {
+    let payer: UserID
+    var donation: DonationID?
+    var reservation: ReservationID?
+    var payment: PaymentID?
+
+    init(_ purpose: Payment.Purpose, by payer: UserID, with payment: PaymentID? = nil) {
+        self.payer = payer
+        self.payment = payment
+        if purpose.kind == .donation { donation = DonationID(purpose.id) }
+        if purpose.kind == .reservation { reservation = ReservationID(purpose.id) }
+    }
+
+    init(_ payment: Payment) {
+        self.init(payment.purpose, by: payment.payer, with: payment.id)
+        donation = payment.donationID.map { DonationID($0) }
+    }
+}
+
+extension CharitiesCapability: PaymentPartProvider {
+    package static func parts(of payments: [Payment], in snapshot: Snapshot) async throws -> [[PaymentPart]] {
+        try await zip(payments, snapshot.parts(of: payments.map { Purchase($0) })).map { payment, parts in
+            parts.filter { $0.payment == payment.id }
+        }
+    }
+}
+
+extension Snapshot {
+    /// Returns the references of each transfer.
+    package func references(of origins: [TransferOrigin]) async throws -> [TransferReferences] {
+        let purchases = try await purchases(of: origins)
+        var found = origins.map { _ in TransferReferences() }
+        var charged: [(index: Int, id: PaymentID, payer: UserID)] = []
+        for (index, parts) in try await parts(of: purchases).enumerated() {
+            let origin = origins[index]
+            let part = parts.first { $0.event == origin.account.event && $0.fund == origin.fund }
+            (found[index].subject, found[index].method) = (
+                part?.subject, part.map { $0.payment == nil ? "wallet" : "card" }
+            )
+            let isAnonymous = part?.isAnonymous ?? parts.contains(where: \.isAnonymous)
+            if !isAnonymous, let purchase = purchases[index], let id = purchase.payment ?? part?.payment {
+                charged.append((index, id, purchase.payer))
+            }
+        }
+        for (charge, payment) in zip(charged, try await payments(charged.map { ($0.id, $0.payer) })) {
+            found[charge.index].gatewayID = payment.record.intent
+        }
+        let payouts = try await payouts(withIDs: origins.references(of: [.payout]))
+        for (index, origin) in origins.enumerated() where origin.kind == .payout {
+            let payout = payouts.first { $0.id.rawValue == origin.reference }
+            (found[index].subject, found[index].bankReference) = (payout?.id.rawValue, payout?.bankReference)
+            if origin.label == .settlement { found[index].gatewayID = try await gatewayPayoutID(bookedBy: origin.id) }
+        }
+        return found
+    }
+
+    private func purchases(of origins: [TransferOrigin]) async throws -> [Purchase?] {
+        var known: [UInt64: Purchase] = [:]
+        for refund in try await refunds(withIDs: origins.references(of: [.refund])) {
+            known[refund.id.rawValue] = Purchase(refund.purpose, by: refund.payer, with: refund.payment)
+        }
+        for payment in try await payments(
+            withIDs: origins.references(of: [.gatewayFee, .dispute, .disputeWon, .unmatched])
+        ) {
+            known[payment.id.rawValue] = Purchase(payment)
+        }
+        let topUps = origins.compactMap { origin -> (TransferID, UserID)? in
+            if origin.kind == .topUp, case .wallet(let user) = origin.account { (origin.id, user) } else { nil }
+        }
+        for ((id, user), payment) in zip(topUps, try await paymentIDs(ofTopUps: topUps)) {
+            known[id.rawValue] = Purchase(.init(.topUp, id), by: user, with: payment)
+        }
+        return origins.map { origin in
+            switch (origin.kind, origin.label, origin.payer) {
+            case (.donation, nil, let payer?): Purchase(.init(.donation, id: origin.reference), by: payer)
+            case (.ticketSale, nil, let payer?): Purchase(.init(.reservation, id: origin.reference), by: payer)
+            default: known[origin.reference]
+            }
+        }
+    }
+
+    /// A part has its payment only if the event has received the money. A payment can arrive too late for that.
+    fileprivate func parts(of purchases: [Purchase?]) async throws -> [[PaymentPart]] {
+        let all = purchases.compactMap(\.self)
+        var donations = try await donations(all.compactMap { each in each.donation.map { ($0, each.payer) } })[...]
+        var reservations = try await reservations(
+            withIDs: all.compactMap { each in each.reservation.map { ($0, each.payer) } }
+        )[...]
+        return purchases.map { purchase in
+            let tickets =
+                purchase?.reservation == nil ? [] : [reservations.removeFirst()?.paymentPart].compactMap(\.self)
+            return tickets + (purchase?.donation == nil ? [] : donations.removeFirst().record.paymentParts)
+        }
+    }
+}
+
+extension [TransferOrigin] {
+    fileprivate func references<ID: Identifier>(of kinds: [Transfer.Kind]) -> [ID] {
+        filter { kinds.contains($0.kind) }.compactMap { ID(checking: $0.reference) }
+    }
+}
+
+extension Donation {
+    fileprivate var paymentParts: [PaymentPart] {
+        legs.map { leg in
+            var part = PaymentPart(leg.event, .gifts, subject: leg.transfer, amount: leg.amount)
+            (part.refunded, part.isAnonymous) = (leg.refunded, isAnonymous)
+            part.payment = status == .succeeded ? payment : nil
+            return part
+        }
+    }
+}
+
+extension Reservation {
+    fileprivate var paymentPart: PaymentPart? {
+        guard !tickets.isEmpty, total.amount > 0 else { return nil }
+        var part = PaymentPart(event, .sales, subject: id, amount: total.amount)
+        (part.refunded, part.payment) = (refunded.amount, payment)
+        return part
+    }
+}

@@ -1,0 +1,164 @@
+internal import DomainCore
+internal import DomainEvents
+internal import KVStore
+
+/// Divides the transactions of each automatic payout among the events. Nothing is booked.
+///
+/// Each commit moves the payout's cursor, so a transaction is counted once, whichever nodes run or crash.
+extension Reconciliation {
+    /// A commit ends with the transaction that reaches this number. One transaction has at most 101 lines.
+    private static let linesPerCommit = 150
+
+    private struct Item {
+        let entry: BalanceEntry
+        var lines: [(organization: OrganizationID, line: GatewayPayoutLine)] = []
+    }
+
+    /// Takes at least one step, even after the deadline.
+    ///
+    /// - Returns: False if time ran out.
+    func itemizePayouts(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
+        let snapshot = try await services.database.snapshot()
+        guard try await snapshot.state(of: .gatewayPayouts) == .readable else { return true }
+        for try await stored in snapshot.all(GatewayPayout.byState, under: GatewayPayoutKeys.payouts(.pending)) {
+            var payout = stored.record
+            while payout.state == .pending, let next = try await advance(payout, gateway) {
+                if services.now >= deadline { return false }
+                payout = next
+            }
+        }
+        return true
+    }
+
+    /// Returns nil if the payout has to wait for a later run.
+    private func advance(_ old: GatewayPayout, _ gateway: any ExtendedGateway) async throws -> GatewayPayout? {
+        var payout = old
+        if payout.arrival == nil {
+            switch await gateway.fetchPayout(payout.id, timeout: Self.requestTimeout) {
+            case .success(let status):
+                if status.listing == .inProgress { return nil }
+                if status.listing == .unavailable { payout.state = .manual }
+                payout.arrival = status.arrival
+            // It belongs to an account that the cluster has used before.
+            case .failure(let error) where error.kind == .notFound: payout.state = .manual
+            case .failure(let error): throw error
+            }
+            if payout.state == .manual { return try await commit([], to: payout, replacing: old) }
+        }
+        let page = try await gateway.transactions(
+            inPayout: payout.id,
+            after: payout.cursor,
+            timeout: Self.requestTimeout
+        ).get()
+        let items = try await items(of: page.transactions.reversed())
+        if items.isEmpty, !page.transactions.isEmpty { return nil }
+        if items.count == page.transactions.count, !page.hasMore { payout.state = .itemized }
+        return try await commit(items, to: payout, replacing: old)
+    }
+
+    /// Returns nil if another run has changed the payout.
+    private func commit(
+        _ items: [Item],
+        to new: GatewayPayout,
+        replacing old: GatewayPayout
+    ) async throws -> GatewayPayout? {
+        try await services.database.transact { txn in
+            guard try await txn.record(at: GatewayPayoutKeys.payout(old.id))?.record == old else { return nil }
+            var payout = new
+            payout.cursor = items.last?.entry.id ?? old.cursor
+            for item in items where item.entry.source != payout.id {
+                let rest = item.lines.reduce(item.entry.net?.amount ?? 0) { $0 - $1.line.net }
+                if item.entry.kind == .fee { payout.accountFees -= rest } else { payout.unassigned += rest }
+            }
+            for (organization, line) in items.flatMap(\.lines) {
+                let key = GatewayPayoutKeys.entry(payout, in: GatewayPayoutKeys.shares(of: organization))
+                var share = try await txn.record(at: key)?.record ?? GatewayPayoutShare(of: payout.id)
+                if share.count == 0 { payout.organizations += 1 }
+                share.add(line)
+                txn.put(share, at: key)
+                // The gateway lists the newest first.
+                let lines = GatewayPayoutKeys.lines(in: payout.id, of: organization)
+                txn.put(line, at: lines.appendingNewestFirst(UInt64(share.count)))
+            }
+            try await txn.save(payout, replacing: old)
+            return payout
+        }.value
+    }
+
+    // MARK: Dividing
+
+    /// Returns the leading transactions that fit into a commit, up to the first that the ledger has not booked.
+    private func items(of transactions: [BalanceTransaction]) async throws -> [Item] {
+        let snapshot = try await services.database.snapshot()
+        let entries: [BalanceEntry?] = try await snapshot.optionalRecords(
+            at: transactions.map { ReconciliationKeys.entry($0.id) }
+        )
+        let payments = try await snapshot.payments(withIDs: transactions.compactMap(\.payment))
+        let parts = try await partProvider?.parts(of: payments, in: snapshot) ?? []
+        var organizations: [EventID: OrganizationID] = [:]
+        var (items, count) = ([Item](), 0)
+        for (transaction, entry) in zip(transactions, entries) {
+            guard let entry, entry.obstacle == nil, count < Self.linesPerCommit else { break }
+            var item = Item(entry: entry)
+            if let (payment, parts) = zip(payments, parts).first(where: { $0.0.intent == entry.intent }), !parts.isEmpty
+            {
+                let weights = try await weights(of: transaction, payment, parts, snapshot)
+                for line in Self.lines(of: entry, parts, weights) {
+                    if organizations[line.event] == nil {
+                        organizations[line.event] = try await snapshot.event(line.event)?.organizationID
+                    }
+                    if let organization = organizations[line.event] { item.lines.append((organization, line)) }
+                }
+            }
+            items.append(item)
+            count += item.lines.count
+        }
+        return items
+    }
+
+    /// Returns each part's share of a transaction, in the payment's currency.
+    private func weights(
+        of transaction: BalanceTransaction,
+        _ payment: Payment,
+        _ parts: [PaymentPart],
+        _ snapshot: Snapshot
+    ) async throws -> [Int64] {
+        switch transaction.source {
+        case .charge: return parts.map(\.amount)
+        case .refund(let found):
+            let shares = try await booked(found, of: payment, snapshot).flatMap(\.shares)
+            return parts.map { part in
+                shares.filter { $0.event == part.event && $0.purse == part.fund }.reduce(0) { $0 + $1.amount }
+            }
+        case .dispute:
+            // A dispute's record has no shares once it is won.
+            let kept = parts.map { $0.amount - $0.refunded }
+            return kept.reduce(0, +) >= abs(transaction.money?.amount ?? 0) ? kept : parts.map(\.amount)
+        // The money of a failed refund goes to the payer's wallet.
+        case .refundFailure, .payout, .fee, .other: return []
+        }
+    }
+
+    private func booked(_ found: GatewayRefund, of payment: Payment, _ snapshot: Snapshot) async throws -> [Refund] {
+        if let own = try await refunds.ownRefund(found, in: snapshot) { return [own] }
+        let key = RefundKeys.external(of: payment).appending(found.id ?? "")
+        let ids = try await snapshot.record(ExternalRefund.self, at: key)?.record.refunds ?? []
+        return try await snapshot.refunds(ids.map { ($0, payment.payer) }).map(\.record)
+    }
+
+    private static func lines(of entry: BalanceEntry, _ parts: [PaymentPart], _ weights: [Int64]) -> [GatewayPayoutLine]
+    {
+        guard let money = entry.money, let settled = entry.settled, weights.contains(where: { $0 > 0 }) else {
+            return []
+        }
+        func divide(_ amount: Int64, by weights: [Int64]) -> [Int64] {
+            LargestRemainder.divide(abs(amount), by: weights).map { $0 * amount.signum() }
+        }
+        let unassigned = max(0, weights.reduce(abs(money.amount), -))
+        let gross = divide(settled.amount, by: weights + [unassigned])
+        let fees = divide(entry.fee, by: parts.map(\.amount))
+        return parts.indices.reversed().filter { gross[$0] != 0 || fees[$0] != 0 }.map {
+            GatewayPayoutLine(entry, parts[$0], gross: gross[$0], fee: fees[$0])
+        }
+    }
+}

@@ -1,0 +1,173 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIRoutes
+@testable import DomainPayments
+
+@Suite struct GatewayPayoutTests {
+    @Test func anOrganizationSeesOnlyItsOwnLines() async throws {
+        try await TreasurerScene.run { scene in
+            let other = try await scene.create("/v1/events", #"{"name": "B", "currency": "USD"}"#, as: scene.owner)
+            try await scene.give(3_350, and: (other, 6_650))
+            scene.sandbox.refundInDashboard(scene.lastIntent, amount: 1_000, at: scene.now)
+            let payout = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+
+            #expect(try await scene.lines(of: payout) == ["gift 3350 34", "refund -335 0"])
+            let (own, path) = (try await scene.get("/gateway-payouts/\(payout.id)"), "/gateway-payouts/\(payout.id)")
+            let theirs = try await scene.client.send(
+                .get,
+                "/v1/organizations/\(scene.owner.id)" + path,
+                as: scene.owner
+            )
+            #expect(own.json["net"].int == 2_981 && theirs.json["net"].int == 5_919 && payout.amount == 8_900)
+            #expect(!own.text.contains("whole"))
+            #expect(try await scene.rows(TreasurerScene.march, "Amount").last == "29.81", "the ledger divides alike")
+            #expect(
+                try await scene.client.send(.get, "/v1/organizations/\(scene.dora.id)" + path, as: scene.dora).status
+                    == 404
+            )
+        }
+    }
+
+    @Test func thePlatformsOwnMoneyIsShownOnlyToAnApprovedOrganization() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.give(1_000)
+            try await scene.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
+            let path = "/gateway-payouts/\(try scene.runPayoutSchedule().id)"
+            try await scene.reconcile()
+            #expect(try await !scene.get(path).text.contains("whole"))
+            _ = try await scene.client.send(.post, scene.uri + "/approve", body: "{}")
+            let whole = try await scene.get(path).json["whole"]
+            #expect(["amount", "unassigned", "unexplained"].map { whole[$0].int } == [5_940, 4_950, 0])
+        }
+    }
+
+    @Test func overlappingRunsCountEachLineOnceAfterTheGatewayHasListedThem() async throws {
+        try await TreasurerScene.run { scene in
+            for amount in 1...16 { try await scene.give(amount * 100) }
+            let payout = try scene.runPayoutSchedule(isReconciled: false)
+            try await scene.give(9_900)
+            try await scene.reconcile()
+            #expect(try await scene.items("/gateway-payouts").isEmpty)
+
+            scene.sandbox.perform(.reconcilePayout(payout.id))
+            let reconciliation = scene.server.platform.reconciliation
+            let gateway = try #require(scene.server.platform.payments.gateway).extended
+            #expect(try await !reconciliation.itemizePayouts(gateway, until: Instant(milliseconds: 0)))
+            #expect(try await scene.items("/gateway-payouts").isEmpty, "one page is not the payout")
+            async let first = reconciliation.itemizePayouts(gateway, until: .latest)
+            async let second = reconciliation.itemizePayouts(gateway, until: .latest)
+            _ = try await (first, second)
+            #expect(try await scene.lines(of: payout) == (1...16).map { "gift \($0 * 100) \($0)" })
+        }
+    }
+
+    @Test func linesAreInThePayoutsCurrencyAndAWonDisputeComesBack() async throws {
+        try await TreasurerScene.run { scene in
+            scene.sandbox.perform(.convert(currency: "USD", to: "EUR", rate: 900_000))
+            try await scene.give(10_000)
+            scene.sandbox.win(dispute: try #require(scene.sandbox.dispute(scene.lastIntent, at: scene.now)))
+            let payout = try scene.runPayoutSchedule(currency: "EUR")
+            try await scene.reconcile()
+            #expect(
+                try await scene.lines(of: payout) == ["gift 9000 90", "chargeback -9000 1500", "chargeback 9000 -1500"]
+            )
+        }
+    }
+
+    @Test func ticketsWithAGiftAreTwoLinesOfOneCharge() async throws {
+        try await TreasurerScene.run { scene in
+            let path = try await scene.reserve(price: 4_550)
+            _ = try await scene.client.send(
+                .put,
+                path + "/gift",
+                as: scene.dora,
+                body: #"{"amount": 1050, "samePayment": true}"#
+            )
+            try await scene.create(
+                path + "/payment",
+                #"{"source": {"type": "card", "token": "tok_ok"}}"#,
+                as: scene.dora
+            )
+            scene.sandbox.refundInDashboard(scene.lastIntent, amount: 560, at: scene.now)
+            let payout = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+            #expect(
+                try await scene.lines(of: payout) == [
+                    "tickets 4550 46", "gift 1050 10", "refund -455 0", "refund -105 0",
+                ]
+            )
+            let booked = ["tickets 45.50", "gift 10.50", "fee 0.46", "fee 0.10", "refund 4.55", "refund 1.05"]
+            let rows = try await scene.rows(TreasurerScene.march, "Kind", "Amount", "Gateway ID").dropFirst().dropLast()
+            #expect(rows.sorted() == booked.map { "\($0) \(scene.lastIntent)" }.sorted())
+        }
+    }
+
+    @Test func payoutsFromBeforeTheUpgradeAreItemized() async throws {
+        try await TreasurerScene.run(isBackfilled: false) { scene in
+            try await scene.give(1_000)
+            scene.sandbox.perform(.failPayout(try scene.runPayoutSchedule().id))
+            try await scene.reconcile()
+            #expect(try await scene.items("/gateway-payouts").isEmpty)
+            try await scene.backfill()
+            try await scene.reconcile()
+            let found = try #require(try await scene.items("/gateway-payouts").first)
+            #expect(found["whole"]["amount"].int == 990 && found["returned"] == .bool(true))
+        }
+    }
+
+    @Test func aManualPayoutShowsTheMovementsSinceThePreviousOne() async throws {
+        try await TreasurerScene.run { scene in
+            for amount in [1_000, 2_000, 4_000] {
+                try await scene.give(amount)
+                scene.sandbox.perform(.payOut(currency: "USD", amount: 100), at: scene.now)
+                try await scene.reconcile()
+            }
+            let id = try #require(try await scene.items("/gateway-payouts").dropFirst().first?["id"].string)
+            #expect(
+                try await scene.rows("payout=\(id)", "Kind", "Amount") == [
+                    "opening balance 9.90", "gift 20.00", "fee 0.20", "closing balance 29.70",
+                ]
+            )
+        }
+    }
+
+    @Test func theLedgersJournalHasAPeriodWithNamesAndReferences() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.give(700)
+            try await scene.advance(to: "2031-04-01T02:00:00Z")
+            try await scene.give(10_000)
+            let intent = scene.lastIntent
+            try await scene.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
+            let topUp = scene.lastIntent
+            try await scene.give(5_000, anonymous: true)
+            let payout = try scene.runPayoutSchedule()
+            try await scene.reconcile()
+            try await scene.payOut(4_000, reference: "TR-1")
+
+            let path = "/v1/ledger/journal?from=2031-03-31&to=2031-03-31"
+            let journal = try await scene.client.send(.get, path + "&timeZone=America/New_York")
+            let entries = (journal.json["items"].array ?? []).filter { $0["transfer"]["kind"].string != "gateway-fee" }
+                .map { entry in
+                    [entry["transfer"]["value"], entry["eventName"], entry["gatewayId"], entry["bankReference"]]
+                        .compactMap(\.string).joined(separator: " ")
+                }
+            #expect(
+                entries.sorted() == [
+                    "100.00 Roofs \(intent)", "204.93 \(payout.id)", "40.00 Roofs TR-1", "50.00 Roofs",
+                    "50.00 \(topUp)",
+                ]
+            )
+            #expect(!journal.text.contains(scene.lastIntent))
+            #expect(try await scene.client.send(.get, path).json["items"].array?.isEmpty == true)
+            #expect(try await scene.client.send(.get, path + "&timeZone=Mars").code == "invalid")
+        }
+    }
+}
