@@ -58,6 +58,10 @@ import Testing
             if route.pattern == "/v1/transactions/:transaction/receipt" {
                 return "/v1/transactions/\(ids["gift"] ?? "5")/receipt"
             }
+            var ids = ids
+            if route.pattern.hasSuffix("/receipt") {
+                (ids["reservations"], ids["gifts"]) = (ids["valued-sale"], ids["offline-gifts"])
+            }
             var parts: [String] = []
             for part in route.pattern.split(separator: "/").map(String.init) {
                 let isID = part.hasPrefix(":") || part == "**"

@@ -29,6 +29,12 @@ extension CharitiesCapability {
             content.organization = mail.organization
             content.documents = [MailDocument(kind: MailDocument.statement, id: mail.subject.id)]
             if mail.user?.isGuest == false { content.paragraphs = [site + "/me/statements"] }
+        case Notices.receiptCopy.rawValue, Notices.receiptCancelled.rawValue:
+            guard let sender = mail.organization, try await !mail.snapshot.isSuspended(sender) else { return nil }
+            content.organization = sender
+            content.documents = try await mail.registeredDocuments().indices.map {
+                MailDocument(kind: MailDocument.registered, id: UInt64($0))
+            }
         case Notices.newGifts.rawValue, Notices.newSales.rawValue:
             let home = "\(site)/organizations/\(mail.subject.id)"
             content.paragraphs = [home, frequencyLine(in: mail.language) + "\n\(home)/notifications"]
@@ -59,6 +65,9 @@ extension CharitiesCapability: MailDecorator {
                 let link = "\(mail.settings.siteURL)/me/gifts/\(mail.subject.id)"
                 content.paragraphs.append(giftLine(in: mail.language) + "\n" + link)
             }
+        }
+        if try await TicketMail.purchase(in: mail)?.hasReceipt == true {
+            content.documents.append(MailDocument(kind: MailDocument.ticketReceipt, id: mail.subject.id))
         }
         guard content.organization == nil else { return }
         let ids = try await eventIDs(of: mail.subject, user, mail.snapshot)
@@ -101,17 +110,14 @@ extension CharitiesCapability: MailDecorator {
 extension MailDocument {
     /// The id is the donation's.
     package static let receipt = "receipt"
-    /// The id is the user's, or the contact's if the mail has no user. See ``MailContext/statement()``.
+    /// The id is the reservation's.
+    package static let ticketReceipt = "ticket-receipt"
+    /// The id is an index into ``MailContext/registeredDocuments()``.
+    package static let registered = "registered-receipt"
+    /// See ``Receipts/statements(in:)``.
     package static let statement = "statement"
 }
 
 extension MailContext {
-    fileprivate var organization: OrganizationID? { text("organizationId").flatMap { OrganizationID($0) } }
-
-    /// Returns the statement that a `yearly-statement` mail carries.
-    package func statement() async throws -> YearlyStatement? {
-        guard let organization, let year = text("year").flatMap({ Int($0) }) else { return nil }
-        let recipient = StatementRecipient(subject.id, isContact: user == nil)
-        return try await snapshot.statement(of: recipient, from: organization, year: year)
-    }
+    var organization: OrganizationID? { text("organizationId").flatMap { OrganizationID($0) } }
 }

@@ -4,7 +4,9 @@ internal import DomainNotifications
 internal import KVStore
 
 extension CharitiesCapability: PersonalDataProvider {
-    package static let personalData: [PersonalDataPart] = [
+    package static let personalData = commonParts + Books.personalData
+
+    private static let commonParts: [PersonalDataPart] = [
         .export("organizerNotifications", under: Table.organizerAlerts.rows(of:)) { (choice: AlertChoice) in
             ["organizationId": .init(choice.organization), "frequency": .text(choice.frequency.name)]
         },
@@ -15,6 +17,8 @@ extension CharitiesCapability: PersonalDataProvider {
             ["action": .text(entry.action.name), "at": .init(entry.at), "eventId": .init(entry.event)]
         },
         .delete(under: Table.activity.rows(of:)),
+        .issuedReceipts, .ticketReceipts, .privateReceipts,
+        .delete(under: Table.privateReceipts.rows(of:)),
         .concealed(statementNotifications),
     ]
 

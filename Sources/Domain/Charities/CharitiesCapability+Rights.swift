@@ -1,5 +1,6 @@
 package import DomainAccounts
 package import DomainCore
+internal import DomainTickets
 
 extension CharitiesCapability: RightsProvider {
     package static let grants = [
@@ -7,7 +8,8 @@ extension CharitiesCapability: RightsProvider {
         Grant("organization-pages", endsWith: [.block, .hiding]),
         Grant("income-digests", endsWith: [.block, .removal], jobs: [OrganizerDigest.kind]),
         Grant("statement-mailings", endsWith: [.hiding], jobs: [StatementMailingStep.kind]),
+        Grant("receipt-mails", endsWith: [.hiding], jobs: [ReceiptMail.kind]),
     ]
 
-    package static let unconditionalJobs: [JobKind] = []
+    package static let unconditionalJobs: [JobKind] = [DonorBookChanged.kind, ValuedSaleChanged.kind]
 }

@@ -3,6 +3,7 @@ package import DomainCore
 package import DomainDonations
 internal import DomainEvents
 package import DomainNotifications
+internal import DomainTickets
 internal import KVStore
 
 /// What an organization needs beside its events: a profile, a team, an activity log, news of its income, and yearly
@@ -17,13 +18,18 @@ package enum CharitiesCapability: NotificationProvider {
             jobHandlers: [TeamInvitationJob.handler(notifier)]
         )
         registry.add(OrganizerAlerts(services), jobHandlers: [OrganizerDigest.collector(), OrganizerDigest.sender()])
+        let receipts = Receipts(services: services, notifications: notifier.settings)
+        registry.add(
+            receipts,
+            jobHandlers: [DonorBookChanged.handler, ValuedSaleChanged.handler, ReceiptMail.handler(notifier)]
+        )
         registry.add(
             YearlyStatements(services, hasMail: notifier.settings.hasMail),
-            jobHandlers: [StatementMailingStep.handler(notifier)]
+            jobHandlers: [StatementMailingStep.handler(notifier, receipts)]
         )
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [CharityRule()] }
+    package static func verificationRules() -> [any VerificationRule] { [CharityRule(), RegisterRule(), BookRule()] }
 
     package static let requestSubjects = [
         RequestSubjectRule(deletable: .organizationChange) { (id: OrganizationID) in DomainKey.organization(id) }
@@ -31,7 +37,7 @@ package enum CharitiesCapability: NotificationProvider {
 
     package static let templates = [
         Notices.teamInvitation, Notices.newGifts, Notices.newSales, Notices.yearlyStatement,
-        Notices.bankAccountChanged,
+        Notices.bankAccountChanged, Notices.receiptCopy, Notices.receiptCancelled,
     ]
 }
 

@@ -28,7 +28,7 @@ struct CharityRule: VerificationRule {
             let year = Int(clamping: try key.number())
             return [
                 Expectation("organization", StatementMailing.key(id, year: year), "the running mailing of \(id)") {
-                    (mailing: StatementMailing) in !mailing.isFinished
+                    (mailing: StatementMailing) in mailing.phase != .finished
                 }
             ]
         default: return []

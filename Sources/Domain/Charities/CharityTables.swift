@@ -11,7 +11,8 @@ extension Table {
 
 extension CharitiesCapability {
     package static let tables: [any DeclaredTables] = [
-        TeamInvitation.table,
+        TeamInvitation.table, Receipt.table, ReceiptSeries.table, ReceiptSettings.table, PrivateReceipt.table,
+        BookTables(),
         profilePart(1, "organization-profiles", OrganizationProfile.self),
         profilePart(2, "organization-texts", OrganizationTexts.self),
         profilePart(3, "organization-bank-accounts", SavedBankAccount.self),

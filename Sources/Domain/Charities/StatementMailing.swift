@@ -2,15 +2,17 @@ package import DomainCore
 
 /// The progress of mailing one year's statements.
 ///
-///     each event's gifts ──▶ offline gifts ──▶ one row per donor ──▶ mails ──▶ finished
+///     anonymous payers ──▶ donor records ──▶ mails to donors ──▶ mails to anonymous payers
 ///
 /// The rows remove duplicates without holding all donors in memory. The commit that schedules a donor's mail deletes
 /// their row, so each gets one statement whatever fails.
+///
+/// A mailing that began below feature level 4 collects all payers and then the contacts, as older nodes expect.
 package struct StatementMailing: Record, Hashable {
     package let organization: OrganizationID
     package let year: Int
     package let startedAt: Instant
-    /// The number of statements handed to the mail queue.
+    /// The number of statements handed to the mail queue, without those of anonymous gifts.
     package internal(set) var sent = 0
     var phase = Phase.onlineGifts
     /// The number of completed steps.
@@ -22,6 +24,9 @@ package struct StatementMailing: Record, Hashable {
     var cursor: [UInt8]?
     /// Nil below feature level 4.
     var author: UserID?
+    var isByDonorRecord = false
+    /// Whether only anonymous payers are left. Its duration would tell staff their number.
+    var isPastNamedDonors = false
     package var unknownFields = UnknownFields()
 
     enum Phase: UInt64, Hashable, Sendable {
@@ -31,7 +36,8 @@ package struct StatementMailing: Record, Hashable {
         case finished = 4
     }
 
-    package var isFinished: Bool { phase == .finished }
+    /// The status that staff see.
+    package var isFinished: Bool { phase == .finished || isPastNamedDonors }
 
     init(_ organization: OrganizationID, year: Int, startedAt: Instant) {
         self.organization = organization
@@ -50,6 +56,8 @@ package struct StatementMailing: Record, Hashable {
         eventCursor = try reader.bytes(ifPresent: 8)
         cursor = try reader.bytes(ifPresent: 9)
         author = try reader.id(ifPresent: 10)
+        isByDonorRecord = try reader.flag(ifPresent: 11) ?? false
+        isPastNamedDonors = try reader.flag(ifPresent: 12) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -63,6 +71,8 @@ package struct StatementMailing: Record, Hashable {
         writer.bytes(8, eventCursor)
         writer.bytes(9, cursor)
         writer.id(10, author)
+        writer.flag(11, isByDonorRecord ? true : nil)
+        writer.flag(12, isPastNamedDonors ? true : nil)
     }
 
     var key: DomainKey { Self.key(organization, year: year) }
@@ -83,7 +93,7 @@ package struct StatementMailing: Record, Hashable {
 
 /// A donor who has not been sent their statement yet.
 struct StatementRecipient: Record, Hashable {
-    /// The id of a user, or of a contact of the organization.
+    /// The id of a user, or of a donor record.
     let donor: UInt64
     let isContact: Bool
     var unknownFields = UnknownFields()

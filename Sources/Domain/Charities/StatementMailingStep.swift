@@ -38,7 +38,7 @@ struct StatementMailingStep: Job {
         writer.number(3, step)
     }
 
-    static func handler(_ notifier: Notifier) -> JobHandler {
+    static func handler(_ notifier: Notifier, _ receipts: Receipts) -> JobHandler {
         JobHandler.commit(StatementMailingStep.self) { job, run in
             let key = StatementMailing.key(job.organization, year: job.year)
             guard var mailing = try await run.snapshot.record(StatementMailing.self, at: key)?.record,
@@ -47,9 +47,10 @@ struct StatementMailingStep: Job {
             let due = mailing.phase == .sending ? run.now.advanced(by: .seconds(1)) : run.now
             let changes: JobChanges
             switch mailing.phase {
-            case .onlineGifts: changes = try await collectDonors(&mailing, run)
+            case .onlineGifts: changes = try await collectPayers(&mailing, run)
+            case .offlineGifts where mailing.isByDonorRecord: changes = try await collectDonors(&mailing, run)
             case .offlineGifts: changes = try await collectContacts(&mailing, run)
-            case .sending: changes = try await send(&mailing, notifier, run)
+            case .sending: changes = try await send(&mailing, notifier, receipts, run)
             case .finished: return { _ in }
             }
             mailing.step += 1
@@ -57,15 +58,15 @@ struct StatementMailingStep: Job {
             return { txn in
                 try await changes(txn)
                 txn.put(next, at: key)
-                if !next.isFinished { try txn.schedule(StatementMailingStep(next), at: run.home, due: due) }
+                if next.phase != .finished { try txn.schedule(StatementMailingStep(next), at: run.home, due: due) }
             }
         }
     }
 
     // MARK: Collecting
 
-    /// Includes anonymous donors: only they see their statement.
-    private static func collectDonors(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
+    /// Reads the ledger, because the reader of gifts does not disclose who gave anonymously.
+    private static func collectPayers(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
         let snapshot = run.snapshot
         if mailing.event == nil {
             let page = try await snapshot.events(
@@ -78,7 +79,7 @@ struct StatementMailingStep: Job {
         }
         guard let event = mailing.event else { return { _ in } }
         let issuer = try await snapshot.identity(of: mailing.organization)
-        let earliest = YearlyStatement(mailing.organization, issuer, year: mailing.year, now: run.now).earliest
+        let earliest = StatementPeriod(mailing.year, of: issuer?.profile, now: run.now).earliest
         let homes = try await snapshot.homes(of: event).all
         let page = try await snapshot.entries(
             of: .cause(event),
@@ -89,7 +90,9 @@ struct StatementMailingStep: Job {
         let isPast = !page.items.isEmpty && page.items.allSatisfy { $0.at.instant < earliest }
         mailing.cursor = isPast ? nil : page.next
         if mailing.cursor == nil { mailing.event = nil }
-        let donors = page.items.filter { $0.entry.kind == .donation && $0.at.instant >= earliest }.compactMap {
+        let prefix = mailing.recipients.appending(byte: mailing.isByDonorRecord ? 2 : 0)
+        let gifts = page.items.filter { $0.entry.kind == .donation && $0.at.instant >= earliest }
+        let donors = gifts.filter { $0.entry.isAnonymous || !mailing.isByDonorRecord }.compactMap {
             posting -> UserID? in
             if case .wallet(let donor) = posting.entry.counterpart { donor } else { posting.entry.giver }
         }
@@ -98,7 +101,7 @@ struct StatementMailingStep: Job {
             let donor = id.isGuest ? try await snapshot.user(id)?.claimedBy?.user ?? id : id
             // An account's statement includes its gifts as a guest, so both share a row, and the account wins.
             let guest = donor.isGuest ? donor : try await snapshot.guestUsers(of: donor).first
-            rows.append((mailing.recipients.appending(byte: 0).appending(guest ?? donor), donor))
+            rows.append((prefix.appending(guest ?? donor), donor))
         }
         let recipients = rows
         return { txn in
@@ -109,13 +112,25 @@ struct StatementMailingStep: Job {
         }
     }
 
+    private static func collectDonors(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
+        let profile = try await run.snapshot.profile(of: mailing.organization)
+        let filter = StatementPeriod(mailing.year, of: profile, now: mailing.startedAt).filter
+        let reader = try await GiftReader(of: mailing.organization, in: run.snapshot, details: .donor)
+        let page = try await reader.page(filter, PageRequest(limit: pageSize, after: mailing.cursor))
+        return add(page.items.compactMap { $0.donor?.id }, next: page.next, to: &mailing)
+    }
+
     private static func collectContacts(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
         let request = PageRequest(limit: pageSize, after: mailing.cursor)
         let page = try await run.snapshot.contacts(of: mailing.organization, request)
-        mailing.cursor = page.next
-        if page.next == nil { mailing.phase = .sending }
+        let contacts = page.items.filter { $0.details.email != nil }
+        return add(contacts.map(\.id.rawValue), next: page.next, to: &mailing)
+    }
+
+    private static func add(_ ids: [UInt64], next: [UInt8]?, to mailing: inout StatementMailing) -> JobChanges {
+        mailing.cursor = next
+        if next == nil { mailing.phase = .sending }
         let prefix = mailing.recipients.appending(byte: 1)
-        let ids = page.items.filter { $0.details.email != nil && $0.giftCount > 0 }.map(\.id.rawValue)
         return { txn in
             for id in ids { txn.put(StatementRecipient(id, isContact: true), at: prefix.appending(id)) }
         }
@@ -126,6 +141,7 @@ struct StatementMailingStep: Job {
     private static func send(
         _ mailing: inout StatementMailing,
         _ notifier: Notifier,
+        _ receipts: Receipts,
         _ run: JobRun
     ) async throws -> JobChanges {
         let request = PageRequest(limit: mailsPerStep, after: mailing.cursor)
@@ -133,63 +149,19 @@ struct StatementMailingStep: Job {
         mailing.cursor = page.next
         if page.next == nil { mailing.phase = .finished }
         var mails: [JobChanges] = []
+        let mailer = StatementMailer(mailing: mailing, notifier: notifier, receipts: receipts, run: run)
         let isSuspended = try await run.snapshot.isSuspended(mailing.organization)
         for item in page.items where !isSuspended {
             let recipient = try Stored<StatementRecipient>(item.entry, at: item.key).record
-            if let mail = try await mail(to: recipient, mailing, notifier, run) { mails.append(mail) }
+            mailing.isPastNamedDonors = mailing.isByDonorRecord && !recipient.isContact
+            guard let mail = try await mailer.mail(to: recipient) else { continue }
+            mails.append(mail.changes)
+            if mail.isCounted { mailing.sent += 1 }
         }
-        mailing.sent += mails.count
         let outgoing = mails
         return { txn in
             for mail in outgoing { try await mail(txn) }
             for item in page.items { txn.delete(item.key) }
         }
-    }
-
-    /// Returns nil for a donor who is gone, or who has no gift left in the year.
-    private static func mail(
-        to recipient: StatementRecipient,
-        _ mailing: StatementMailing,
-        _ notifier: Notifier,
-        _ run: JobRun
-    ) async throws -> JobChanges? {
-        let (snapshot, organization) = (run.snapshot, mailing.organization)
-        let statement: YearlyStatement
-        do {
-            statement = try await snapshot.statement(of: recipient, from: organization, year: mailing.year)
-        } catch is DomainError {
-            // A deleted contact, or a statement that is too long, must not stop the others.
-            return nil
-        }
-        let totals = statement.totals.filter { $0.amount > 0 }
-        guard let first = statement.lines.first, !totals.isEmpty else { return nil }
-        let facts =
-            [
-                NoticeArgument("organization", .text(statement.issuer?.name ?? first.cause)),
-                NoticeArgument("label", .text(statement.label)), NoticeArgument("year", .text(String(mailing.year))),
-                NoticeArgument(organization: organization),
-            ] + totals.map { NoticeArgument("total", .money($0)) }
-        let subject = NoticeSubject("statement", recipient.donor)
-        // A mailing without an author has a quota of its own, under the organization's id.
-        let cause = MailCause.account(mailing.author ?? UserID(organization.rawValue), for: organization)
-        if recipient.isContact {
-            let contact = try await snapshot.contact(DonorContactID(recipient.donor), of: organization).record
-            guard let address = contact.details.email else { return nil }
-            var mail = AddressMail(
-                to: address,
-                notice: Notices.yearlyStatement,
-                subject: subject,
-                facts: facts,
-                cause: cause
-            )
-            mail.sender = organization
-            return try await notifier.notify([mail], run.group)
-        }
-        let user = UserID(recipient.donor)
-        guard try await snapshot.userExists(user) else { return nil }
-        return try await notifier.notify(
-            .init(user: user, notice: Notices.yearlyStatement, subject: subject, facts: facts, cause: cause),
-            run
-        )
     }
 }

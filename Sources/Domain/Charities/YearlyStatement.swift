@@ -1,82 +1,93 @@
 package import DomainAccounts
-internal import DomainCalendar
 package import DomainCore
 internal import DomainDonations
+internal import DomainDonors
 internal import DomainEvents
-internal import DomainPayments
 package import KVStore
 
-/// One donor's gifts to one organization in one of its tax years.
+/// The gifts that one user paid to one organization in one of its tax years, including anonymous ones.
+///
+/// It does not depend on donor records, so a merge shows a user nothing of another's gifts.
 package struct YearlyStatement: Sendable {
     package let organization: OrganizationID
     /// Nil for the causes of a person.
     package let issuer: OrganizationIdentity?
-    package let year: Int
-    /// The days of the year, up to today if it is still running.
-    package let period: ClosedRange<CalendarDate>
-    package internal(set) var donor: String?
-    /// The postal address of a contact.
-    package internal(set) var donorAddress: String?
-    /// Oldest first.
-    package internal(set) var lines: [Line] = []
+    package let period: StatementPeriod
+    var parts: [Part] = []
 
-    package struct Line: Sendable {
-        /// In the organization's time zone or, if it has none, in the event's.
-        package let date: CalendarDate
-        package let cause: String
-        /// The id of the transaction or the offline gift.
-        package let reference: UInt64
-        package let money: Money
-        /// Refunds and chargebacks, in minor units.
-        package let returned: Int64
+    /// The gifts that share a document. Several people may give with one address.
+    struct Part: Sendable {
+        let name: String?
+        let isAnonymous: Bool
+        /// Oldest first.
+        var lines: [ReceiptLine] = []
     }
 
     package static let years = 1970...9_998
     package static let lineLimit = 5_000
 
-    init(_ organization: OrganizationID, _ issuer: OrganizationIdentity?, year: Int, now: Instant) {
-        self.organization = organization
-        self.issuer = issuer
-        self.year = year
-        let days = (issuer?.profile.taxYearStart ?? .january).days(of: year)
-        let today = NamedTimeZone(storedOrUTC: issuer?.profile.timeZone).date(at: now)
-        period = days.contains(today) ? days.lowerBound...today : days
+    package var lines: [ReceiptLine] { parts.flatMap(\.lines) }
+
+    /// Returns a part as a document outside the register.
+    func summary(of part: Part, for user: UserID) -> Receipt {
+        let recipient = ReceiptRecipient(name: part.name)
+        var draft =
+            Receipt(.statement, user.rawValue, of: organization, from: .init(issuer), to: recipient, lines: part.lines)
+        draft.period = period
+        return draft
     }
+}
 
-    /// `2026` or `2026/27`.
-    package var label: String { (issuer?.profile.taxYearStart ?? .january).label(of: year) }
-
-    /// The amounts that were not returned, by currency.
-    package var totals: [Money] {
-        var totals: [Money] = []
-        for line in lines {
-            let known = totals.first { $0.currency == line.money.currency }?.amount ?? 0
-            totals.removeAll { $0.currency == line.money.currency }
-            totals.append(Money(known + line.money.amount - line.returned, line.money.currency))
+extension Receipts {
+    /// Returns the documents of a user's own gifts: one for each name, and separate ones for anonymous gifts.
+    ///
+    /// - Throws: `too-many-gifts`.
+    package func statements(ofUser user: UserID, from id: OrganizationID, year: Int) async throws -> [Receipt] {
+        let snapshot = try await database.snapshot()
+        let own = try await snapshot.statement(of: user, from: id, year: year)
+        if own.parts.isEmpty {
+            return [
+                own.summary(of: .init(name: try await snapshot.accountName(of: user), isAnonymous: false), for: user)
+            ]
         }
-        return totals.sorted { $0.currency.code < $1.currency.code }
+        var documents: [Receipt] = []
+        for part in own.parts {
+            documents.append(try await registered(part, of: own, snapshot) ?? own.summary(of: part, for: user))
+        }
+        return documents
     }
 
-    /// The earliest time at which a gift of the year can be listed. Two days cover every zone, and the skew between
-    /// the order of ids and of times.
-    var earliest: Instant { Instant(milliseconds: UInt64(max(0, period.lowerBound.daysSince1970 - 2)) * 86_400_000) }
+    /// Returns the organization's statement if it has exactly the user's name and gifts.
+    private func registered(
+        _ part: YearlyStatement.Part,
+        of own: YearlyStatement,
+        _ snapshot: Snapshot
+    ) async throws -> Receipt? {
+        let (id, year) = (own.organization, own.period.year)
+        guard hasRegister, !part.isAnonymous,
+            let listed = try await GiftReader(of: id, in: snapshot, details: .donor).gift(part.lines[0].gift)?.donor,
+            let donor = try await snapshot.donor(DonorID(listed.id), of: id),
+            donor.name?.searchWords == part.name?.searchWords
+        else { return nil }
+        let draft = try await snapshot.statementDraft(of: donor, from: id, year: year)
+        guard Set(draft.lines.map(\.gift)) == Set(part.lines.map(\.gift)) else { return nil }
+        let target = RegisterTarget(draft, of: donor, year: year)
+        // Otherwise a donor could add a statement to the register after each gift.
+        guard own.period.isOver else { return try await RegisterUpdate([target], of: id, snapshot).unchanged?[0] }
+        return try await register(target, of: id, snapshot)
+    }
 }
 
 extension Snapshot {
-    /// Returns a user's statement. It includes the gifts that they made as a guest with their confirmed address.
+    /// Includes the gifts that the user made as a guest with their confirmed address.
     ///
     /// - Throws: `too-many-gifts`.
-    package func statement(of user: UserID, from id: OrganizationID, year: Int) async throws -> YearlyStatement {
-        let empty = YearlyStatement(id, try await identity(of: id), year: year, now: timestamp.instant)
-        let all = try await statements(of: user, only: id, since: empty.earliest)
-        guard var found = all.first(where: { $0.year == year }) else {
-            var statement = empty
-            statement.donor = try await accountName(of: user)
-            return statement
-        }
-        guard found.lines.count <= YearlyStatement.lineLimit else { throw DomainError.tooManyStatementLines }
-        found.donor = try await accountName(of: user) ?? found.donor
-        return found
+    func statement(of user: UserID, from id: OrganizationID, year: Int) async throws -> YearlyStatement {
+        let issuer = try await identity(of: id)
+        let period = StatementPeriod(year, of: issuer?.profile, now: timestamp.instant)
+        let found = try await statements(of: user, only: id, since: period.earliest).first { $0.period.year == year }
+        guard found?.lines.count ?? 0 <= YearlyStatement.lineLimit else { throw DomainError.tooManyStatementLines }
+        return found ?? YearlyStatement(organization: id, issuer: issuer, period: period)
     }
 
     /// Returns all statements of a user that have a gift, newest year first.
@@ -84,7 +95,7 @@ extension Snapshot {
         try await statements(of: user, only: nil, since: Instant(milliseconds: 0))
     }
 
-    private func accountName(of user: UserID) async throws -> String? {
+    fileprivate func accountName(of user: UserID) async throws -> String? {
         user.isGuest ? nil : try await self.user(user)?.profile.name
     }
 
@@ -93,60 +104,53 @@ extension Snapshot {
         only wanted: OrganizationID?,
         since: Instant
     ) async throws -> [YearlyStatement] {
-        var gifts = try await settledGifts(of: user, since: since)
-        for guest in try await guestUsers(of: user) {
-            gifts += try await settledGifts(of: guest, since: since)
+        var donations: [Stored<Donation>] = []
+        for payer in try await [user] + guestUsers(of: user) {
+            donations += try await settledGifts(of: payer, since: since)
         }
-        let events = try await statementEvents(gifts.flatMap { $0.donation.legs.map(\.event) })
-        let isWanted = { (leg: Donation.Leg) in wanted == nil || events[leg.event]?.organizationID == wanted }
-        gifts = gifts.filter { $0.donation.legs.contains(where: isWanted) }
-            .sorted { ($0.made, $0.donation.id) < ($1.made, $1.donation.id) }
-        let issuers = try await identities(
-            of: gifts.flatMap { $0.donation.legs.compactMap { events[$0.event]?.namedOrganization } }
-        )
-        let receipts = try await receipts(of: gifts.map(\.donation))
-        let returned = try await returnsByLeg(of: gifts.map(\.donation))
+        let accountName = try await accountName(of: user)
+        var names: [UInt64: String] = [:]
+        for stored in donations {
+            for leg in stored.record.legs { names[leg.transfer.rawValue] = stored.record.guest?.name ?? accountName }
+        }
+        let events = try await statementEvents(donations.flatMap { $0.record.legs.map(\.event) })
         var statements: [YearlyStatement] = []
-        var given: [Int: [String?: Int64]] = [:]
-        for ((donation, made), receipt) in zip(gifts, receipts) {
-            for (leg, share) in zip(donation.legs, receipt.shares) where isWanted(leg) {
-                guard let event = events[leg.event] else { continue }
-                let (id, issuer) = (event.organizationID, issuers[event.organizationID])
-                let date = NamedTimeZone(storedOrUTC: issuer?.profile.timeZone ?? event.details.timeZone).date(at: made)
-                let year = (issuer?.profile.taxYearStart ?? .january).year(of: date)
-                let index = statements.lastIndex { $0.organization == id && $0.year == year } ?? statements.count
-                if index == statements.count {
-                    statements.append(YearlyStatement(id, issuer, year: year, now: timestamp.instant))
-                }
-                // Anybody can give under a guest's address, so the name under which most was given counts.
-                given[index, default: [:]][receipt.donor, default: 0] += leg.amount
-                let amounts = given[index, default: [:]]
-                if !donation.donor.isGuest || amounts[receipt.donor] == amounts.values.max() {
-                    statements[index].donor = receipt.donor
-                }
-                statements[index].lines.append(
-                    YearlyStatement.Line(
-                        date: date,
-                        cause: share.cause,
-                        reference: leg.transfer.rawValue,
-                        money: Money(leg.amount, donation.currency),
-                        returned: returned[leg.transfer] ?? 0
-                    )
-                )
-            }
+        for id in Set(events.values.map(\.organizationID)).sorted() where id == wanted ?? id {
+            let gifts = try await GiftReader(of: id, in: self, details: .returns).gifts(of: donations)
+            statements += try await self.statements(of: gifts, named: names, to: id)
         }
-        return statements.sorted { ($1.year, $0.organization) < ($0.year, $1.organization) }
+        return statements.sorted { ($1.period.year, $0.organization) < ($0.period.year, $1.organization) }
     }
 
-    private func settledGifts(
-        of user: UserID,
-        since: Instant
-    ) async throws -> [(donation: Donation, made: Instant)] {
-        var found: [(donation: Donation, made: Instant)] = []
+    private func statements(
+        of gifts: [ReceivedGift],
+        named names: [UInt64: String],
+        to id: OrganizationID
+    ) async throws -> [YearlyStatement] {
+        let issuer = try await identity(of: id)
+        let gifts = gifts.sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
+        var (years, indexes): ([Int: [YearlyStatement.Part]], [String: Int]) = ([:], [:])
+        for (gift, line) in zip(gifts, try await statementLines(of: gifts, issuer)) {
+            let (year, name) = ((issuer?.profile.taxYearStart ?? .january).year(of: line.date), names[gift.id])
+            let key = "\(year) \(gift.isAnonymous) \(name?.searchWords.joined(separator: " ") ?? "")"
+            let index = indexes[key] ?? years[year, default: []].count
+            if indexes.updateValue(index, forKey: key) == nil {
+                years[year, default: []].append(.init(name: name, isAnonymous: gift.isAnonymous))
+            }
+            years[year]?[index].lines.append(line)
+        }
+        return years.sorted { $0.key < $1.key }.map { year, parts in
+            let period = StatementPeriod(year, of: issuer?.profile, now: timestamp.instant)
+            return YearlyStatement(organization: id, issuer: issuer, period: period, parts: parts)
+        }
+    }
+
+    private func settledGifts(of user: UserID, since: Instant) async throws -> [Stored<Donation>] {
+        var found: [Stored<Donation>] = []
         for try await stored in ListCursor({ try await donations(of: user, $0) }) {
             let made = stored.record.made ?? stored.version.instant
             if made < since { break }
-            if stored.record.status == .succeeded { found.append((stored.record, made)) }
+            if stored.record.status == .succeeded { found.append(stored) }
         }
         return found
     }

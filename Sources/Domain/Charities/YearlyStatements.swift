@@ -1,6 +1,7 @@
 package import DomainAccounts
 internal import DomainCalendar
 package import DomainCore
+internal import DomainDonations
 internal import DomainEvents
 internal import KVStore
 
@@ -53,8 +54,9 @@ package struct YearlyStatements: Sendable {
             try check(year, profile, isApproved: await txn.isApproved(id))
             var mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
             if txn.level >= .quotas { mailing.author = actor.user }
+            mailing.isByDonorRecord = txn.level >= .receiptRegister
             if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record,
-                !last.isFinished || mailing.startedAt < last.startedAt.advanced(by: Self.pause)
+                last.phase != .finished || mailing.startedAt < last.startedAt.advanced(by: Self.pause)
             {
                 throw DomainError(.conflict, "mailed-recently", "The statements of a year can be mailed once a day.")
             }

@@ -1,4 +1,4 @@
-package import DomainAccounts
+internal import DomainAccounts
 public import DomainCore
 public import DomainDonations
 public import DomainEvents
@@ -47,9 +47,6 @@ public struct DocumentContents: Sendable {
         public let returned: Int64
         /// The amount for each cause.
         public let shares: [Share]
-        /// The organization that received all of it, with its current address. Nil for personal causes, and for a
-        /// donation that is split among organizations.
-        package let issuer: OrganizationIdentity?
     }
 
     /// Returns the content of a donation's receipt. Names are those at its settlement; refunds are current.
@@ -74,22 +71,13 @@ public struct DocumentContents: Sendable {
             disputed = try await snapshot.payment(payment, of: donation.donor)?.record.disputed ?? 0
         }
         let issued = try await snapshot.receipts(of: [donation])[0]
-        let events = try await snapshot.requiredEvents(donation.legs.map(\.event))
-        var issuer: OrganizationIdentity?
-        if let id = events.first?.namedOrganization, events.allSatisfy({ $0.namedOrganization == id }),
-            let current = try await snapshot.identity(of: id)
-        {
-            let name = issued.shares.first?.organization ?? current.name
-            issuer = OrganizationIdentity(id: id, name: name, profile: current.profile)
-        }
         return Receipt(
             donation: donation,
             made: donation.made ?? stored.version.instant,
             donor: issued.donor,
             language: try await snapshot.reader(erased == nil ? donation.donor : user).language,
             returned: min(donation.total.amount, donation.refunded + disputed),
-            shares: Receipt.Share.all(of: donation, issued),
-            issuer: issuer
+            shares: Receipt.Share.all(of: donation, issued)
         )
     }
 

@@ -47,6 +47,8 @@ public struct GiftReceipt: Sendable {
     package var donorAddress: String?
     /// What the payer got in return. It makes this a receipt for tickets.
     package var benefit: (text: String, value: Amount)?
+    /// The payment that ``total`` is a part of.
+    package var charge: Amount?
     package var marks = RegisterMarks()
     package var terms = ReceiptTerms()
 
@@ -124,6 +126,7 @@ public struct GiftReceipt: Sendable {
             let labels = RegisterStrings(language)
             more = [(labels.received, benefit.text), (labels.value, benefit.value.text(in: language))] + more
         }
+        if let charge { more.insert((RegisterStrings(language).charge, charge.text(in: language)), at: 0) }
         return facts + marks.facts(in: language)
             + more.map { LabeledValue(DocumentText(own: $0), DocumentText(written: $1)) }
     }

@@ -9,6 +9,7 @@ struct RegisterStrings {
     let value: String
     let noTaxReceipt: String
     let summary: String
+    let charge: String
 
     init(_ language: DocumentLanguage) {
         switch language {
@@ -22,6 +23,7 @@ struct RegisterStrings {
             value = "Value received"
             noTaxReceipt = "This is not a tax receipt."
             summary = "This summary does not certify any gift a second time."
+            charge = "Part of a payment of"
         case .german:
             issued = "Ausgestellt am"
             replaces = "Ersetzt"
@@ -32,6 +34,7 @@ struct RegisterStrings {
             value = "Wert der Gegenleistung"
             noTaxReceipt = "Dies ist keine Zuwendungsbestätigung."
             summary = "Diese Übersicht bescheinigt keine Spende ein zweites Mal."
+            charge = "Teil einer Zahlung von"
         case .spanish:
             issued = "Emitido el"
             replaces = "Sustituye a"
@@ -42,6 +45,7 @@ struct RegisterStrings {
             value = "Valor recibido"
             noTaxReceipt = "Este documento no es un certificado fiscal."
             summary = "Este resumen no certifica ninguna donación por segunda vez."
+            charge = "Parte de un pago de"
         case .french:
             issued = "Délivré le"
             replaces = "Remplace"
@@ -52,6 +56,7 @@ struct RegisterStrings {
             value = "Valeur de la contrepartie"
             noTaxReceipt = "Ce document n’est pas un reçu fiscal."
             summary = "Ce relevé ne certifie aucun don une seconde fois."
+            charge = "Partie d’un paiement de"
         }
     }
 }

@@ -24,11 +24,12 @@ struct CharityWorld {
     private let outside: SimulatedOutbound
 
     /// Runs a script, and then verifies the store.
-    static func run(_ script: @Sendable (CharityWorld) async throws -> Void) async throws {
+    static func run(sandbox: SandboxWorld? = nil, _ script: @Sendable (CharityWorld) async throws -> Void) async throws
+    {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000
         let outside = SimulatedOutbound(seed: 1)
-        let server = try await TestServer(options, hasMail: true, outside: outside)
+        let server = try await TestServer(options, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test { client async throws in
             let owner = try await client.user("amelie")
             var world = CharityWorld(server: server, client: client, owner: owner, outside: outside)

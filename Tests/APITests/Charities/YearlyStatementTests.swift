@@ -64,7 +64,7 @@ import Testing
             #expect(try await world.get("/v1/users/me/export", as: carl).text.contains("yearly-statement"))
             #expect(try await !world.client.send(.get, "/v1/users/\(carl.id)/export").text.contains("yearly-statement"))
             let mailing = try #require(try await world.get(uri).json["items"].array?.first)
-            #expect(mailing["status"].string == "finished" && mailing["sent"].int == 3)
+            #expect(mailing["status"].string == "finished" && mailing["sent"].int == 2)
         }
     }
 }

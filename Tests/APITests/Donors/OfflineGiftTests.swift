@@ -36,7 +36,7 @@ import Testing
             for _ in 0..<2 { #expect(try await world.post(path + "/void").json["status"].string == "void") }
             #expect(try await world.offline() == 700)
             #expect(try await world.items("/donors").map { $0["given"].array?.first?["amount"].int } == [700])
-            #expect(try await world.get(path + "/receipt").code == "not-paid")
+            #expect(try await world.get(path + "/receipt").pdfText.contains("Cancelled on"))
         }
     }
 

@@ -59,7 +59,11 @@ import Testing
     private static func markedResponses(_ world: World, _ history: World.History) async throws -> [String] {
         var marked: [String] = []
         for (method, path) in world.server.service.routes where method == .get && path.hasPrefix("/v1/") {
-            if ["/feed", "/receipt", "/paper", "/statement", "**"].contains(where: path.hasSuffix) { continue }
+            if ["/feed", "/receipt", "/receipts", "/receipts.csv", "/paper", "/statement", "**"].contains(
+                where: path.hasSuffix
+            ) {
+                continue
+            }
             var uris = [""]
             let segments = path.split(separator: "/").map(String.init)
             for (previous, segment) in zip([""] + segments, segments) {

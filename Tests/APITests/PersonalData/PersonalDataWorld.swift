@@ -166,7 +166,12 @@ struct PersonalDataWorld {
             if case .bytes(let value) = item.entry.content { bytes += value }
             return !Self.marks(in: String(decoding: bytes.map { $0 < 0x80 ? $0 : 0x20 }, as: UTF8.self)).isEmpty
         }
-        return Set(marked.map { $0.key[3] })
+        return Set(marked.map { Self.table(of: $0.key) })
+    }
+
+    /// The register of receipts counts as ``receiptsTable``.
+    static func table(of key: [UInt8]) -> UInt8 {
+        (try? KeyReader(key))?.table == .extended(170) ? receiptsTable : key[3]
     }
 
     static let receiptsTable: UInt8 = 0x52

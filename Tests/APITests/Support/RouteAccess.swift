@@ -35,9 +35,10 @@ enum RouteAccess: Sendable {
         .guests,
         .giving,
         .charities,
+        .books,
         .consent,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
-        .orders, .billing, .webPush,
+        .orders, .billing, .webPush, .receipts,
     ]
     static let table = parts.reduce(commonTable) { $0.merging($1.table) { $1 } }
     /// Bodies for routes that would reject `{}` before they check ownership.

@@ -12,6 +12,7 @@ import Testing
         "Tickets": "receipts, and news of the user's own reservation",
         "Guests": "sign-in links, of which at most three are unused",
         "Donors": "offline receipts, which their request has counted",
+        "Charities": "resent receipts, which their request has counted, and statements of anonymous gifts",
         "Meetings": "answers to the organizer, and mail that an attendee has asked for",
         "Support": "mail to agents, and about the requester's own case",
         "Dispatch": "news of the user's own orders and offers",

@@ -33,6 +33,8 @@ def pages(sample):
         ("organization-door-staff", sample.gil, root),
         ("organization-member", fay, f"{root}/team/{sample.gil.id}"),
         ("organization-activity", fay, f"{root}/activity"),
+        ("organization-receipts", fay, f"{root}/receipts"),
+        ("organization-receipt-settings", heir, f"/organizations/{other}/receipt-settings"),
         ("organization-statements", fay, f"{root}/statements"),
         ("organization-notifications", fay, f"{root}/notifications"),
         ("organization-profile", heir, f"/organizations/{other}/profile"),

@@ -3,7 +3,9 @@ internal import Domain
 extension CharitiesCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [
         OrganizationHomePages.self, OrganizationProfilePages.self, TeamPages.self, InvitationPages.self,
-        ActivityPages.self, StatementPages.self, PublicOrganizationPages.self,
+        ActivityPages.self, StatementPages.self, ReceiptPages.self, ReceiptSettingsPages.self,
+        PublicOrganizationPages.self,
+        BookPages.self, BookPayoutPages.self, DepositPages.self,
     ]
     static let accountLinks = [AccountLink.statements]
 }

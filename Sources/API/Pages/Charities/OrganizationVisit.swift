@@ -28,6 +28,8 @@ struct OrganizationVisit: Sendable {
         case overview = ""
         case profile = "/profile"
         case team = "/team"
+        case receipts = "/receipts"
+        case books = "/books"
         case statements = "/statements"
         case activity = "/activity"
         case notifications = "/notifications"
@@ -50,7 +52,7 @@ struct OrganizationVisit: Sendable {
             case .overview: true
             case .profile: role == .owner && identity != nil
             case .team: identity != nil
-            case .statements, .activity, .notifications: role >= .manager
+            case .receipts, .books, .statements, .activity, .notifications: role >= .manager
             }
         }
         let items = tabs.map { OrganizerNav.Item(address: home + $0.rawValue, text: $0.text, isCurrent: $0 == current) }

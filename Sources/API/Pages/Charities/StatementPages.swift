@@ -35,10 +35,10 @@ struct StatementPages: OrganizerPageGroup {
         let statements = try await platform.services.database.snapshot().statements(of: call.user())
         let rows = statements.map { statement in
             OwnRow(
-                address: "/me/statements/\(statement.organization)/statement.pdf?year=\(statement.year)",
-                label: statement.label,
+                address: "/me/statements/\(statement.organization)/statement.pdf?year=\(statement.period.year)",
+                label: statement.period.label,
                 name: statement.issuer?.name ?? statement.lines.first?.cause ?? "",
-                total: statement.totals.map { MoneyText.exact($0) }.joined(separator: " + ")
+                total: statement.lines.totals.map { MoneyText.exact($0) }.joined(separator: " + ")
             )
         }
         return .page("my-statements", Own(nav: AccountNav(current: .statements), rows: rows), title: tr("Statements"))
@@ -69,7 +69,7 @@ struct StatementPages: OrganizerPageGroup {
         let isApproved: Bool
         let hasMail: Bool
         let mailings: [MailingRow]
-        /// The contact whose statements are offered for printing.
+        /// The donor whose statements are offered for printing.
         let contact: String?
     }
 
@@ -94,7 +94,7 @@ struct StatementPages: OrganizerPageGroup {
                 let (label, when) = (start.label(of: mailing.year), clock.text(mailing.startedAt))
                 return MailingRow(label: label, when: when, sent: mailing.sent, isFinished: mailing.isFinished)
             },
-            contact: call.query["contact"].flatMap { DonorContactID($0) }?.description
+            contact: call.query["contact"].flatMap { DonorID($0) }?.description
         )
         return .page("organization-statements", view, title: "Statements of " + visit.name)
     }

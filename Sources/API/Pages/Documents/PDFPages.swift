@@ -4,14 +4,16 @@ internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
 
-/// Serves the API's PDF receipts and tickets to browser sessions.
+/// Serves the API's receipts, statements and tickets to browser sessions.
 struct PDFPages: PageGroup {
     private let pdfRoutes: [String: Route]
     private let dependencies: RouteDependencies
 
     init?(_ services: PageServices) {
-        guard let papers = PDFRoutes(services.api), let statements = StatementRoutes(services.api) else { return nil }
-        let found = (papers.routes + statements.routes).filter { $0.operation.method == .get }
+        guard let papers = PDFRoutes(services.api), let statements = StatementRoutes(services.api),
+            let receipts = ReceiptRoutes(services.api)
+        else { return nil }
+        let found = (papers.routes + statements.routes + receipts.routes).filter { $0.operation.method == .get }
         pdfRoutes = Dictionary(uniqueKeysWithValues: found.map { ($0.operation.path, $0) })
         dependencies = RouteDependencies(bodies: services.bodies, timestamps: nil)
     }
@@ -22,6 +24,9 @@ struct PDFPages: PageGroup {
             pdfRoute("/receipts/{transaction}/receipt.pdf", .transactionReceipt),
             pdfRoute("/me/statements/{organization}/statement.pdf", .donorStatement, guests: .address),
             pdfRoute("/organizations/{organization}/statements/{contact}/statement.pdf", .contactStatement),
+            pdfRoute("/organizations/{organization}/receipts/{number}/receipt.pdf", .printedReceipt),
+            pdfRoute("/organizations/{organization}/receipts.csv", .exportReceipts),
+            pdfRoute("/reservations/{reservation}/receipt.pdf", .reservationReceipt, guests: .object(.reservation)),
             pdfRoute("/tickets/{ticket}/ticket.pdf", .printedTicket, guests: .object(.ticket)),
         ]
     }

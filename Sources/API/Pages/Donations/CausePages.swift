@@ -18,6 +18,7 @@ struct CausePages: PageGroup {
         /// Other causes that the form offers.
         let others: [Event]
         let organizer: OrganizerByline?
+        let country: CountryProfile?
     }
 
     private let platform: Platform
@@ -42,6 +43,7 @@ struct CausePages: PageGroup {
             async let event = platform.events.event(id)
             async let found = totals.totals(of: id)
             let stored = try await event
+            async let country = platform.receipts.profile(of: stored.record.namedOrganization)
             let isOpen = stored.record.status == .open
             let more = try await isOpen ? others.value(of: stored.record.currency).value : []
             return Cause(
@@ -49,7 +51,8 @@ struct CausePages: PageGroup {
                 made: stored.record.made ?? stored.version.instant,
                 totals: try await found,
                 others: Array(more.filter { $0.id != id }.prefix(Self.othersShown)),
-                organizer: try await OrganizerByline(stored.record, platform)
+                organizer: try await OrganizerByline(stored.record, platform),
+                country: try await country
             )
         } isCacheable: { cause in
             !cause.event.isHidden
@@ -105,14 +108,21 @@ struct CausePages: PageGroup {
         var (wallet, gifts): (Money?, String?) = (nil, nil)
         if cause.oldSince == nil, let user = call.optionalUser {
             async let balances = platform.wallets.balances(of: user)
-            gifts = try await feed.gifts(of: id)
+            gifts = try await feed.gifts(of: event)
             wallet = try await balances.first { $0.available.currency == currency }?.available ?? .zero(currency)
         }
         let paragraphs = event.details.description?.paragraphs ?? []
         var form = call.form
         let giftForm =
             event.acceptsDonations
-            ? GiftFormView(event, others: cause.value.others, wallet: wallet, form: &form, platform) : nil
+            ? GiftFormView(
+                event,
+                others: cause.value.others,
+                wallet: wallet,
+                country: cause.value.country,
+                form: &form,
+                platform
+            ) : nil
         let view = View(
             id: "\(id)",
             name: event.details.name,

@@ -176,6 +176,7 @@ struct DonorPages: PageGroup {
         }
 
         let id: String
+        let number: String
         let date: String
         let donor: String
         let paidWith: String
@@ -189,21 +190,20 @@ struct DonorPages: PageGroup {
     }
 
     @Sendable private func showReceipt(_ call: PageCall) async throws -> PageReply {
-        let (donation, made) = try await donation(call)
+        let donation = try await donation(call).donation
         guard donation.status == .succeeded else { return .redirect("/me/gifts/\(donation.id)") }
-        let issued = try await platform.services.database.snapshot().receipts(of: [donation])[0]
+        let issued = try await platform.receipts.receipts(ofDonation: donation.id, by: donation.donor)
         let chargedBack = try await platform.services.database.snapshot().chargebacks(of: [donation])[donation.id]
         let view = ReceiptView(
             id: "\(donation.id)",
-            date: TimeText.parts(made).fullDate,
-            donor: issued.donor ?? "",
+            number: issued.map(\.printedNumber).joined(separator: ", "),
+            date: TimeText.Parts(date: issued[0].lines[0].date, hour: 0, minute: 0).fullDate,
+            donor: issued[0].recipient.name ?? "",
             paidWith: donation.payment == nil ? tr("Wallet") : tr("Card"),
-            rows: zip(donation.legs, issued.shares).map { leg, share in
-                ReceiptView.Row(
-                    name: share.cause,
-                    organizer: share.organization,
-                    amount: MoneyText.exact(Money(leg.amount, donation.currency))
-                )
+            rows: issued.flatMap { receipt in
+                receipt.lines.map {
+                    ReceiptView.Row(name: $0.cause, organizer: receipt.issuer.name, amount: MoneyText.exact($0.money))
+                }
             },
             total: MoneyText.exact(donation.total),
             refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,

@@ -5,10 +5,12 @@ internal import Domain
 /// The parsed donation form.
 struct GiftForm: Sendable {
     /// The fields that are preserved across sign-in and that links can prefill.
-    static let names = [
-        "amount", "own", "to-*", "interval", "source", "anonymous", "message", "fee", "public", "contact", "tribute",
-        "pledge", "attempt",
-    ]
+    static let names =
+        [
+            "amount", "own", "to-*", "interval", "source", "anonymous", "message", "fee", "public", "contact",
+            "tribute",
+            "pledge", "attempt",
+        ] + TaxDetails.fieldNames
 
     /// The API route that scopes the idempotency key. Recurring gifts use it too, so a donor who reuses a submitted
     /// form with another interval must confirm first, as with another amount.
@@ -66,6 +68,7 @@ struct GiftForm: Sendable {
         options.showsName = form.isTicked("public")
         options.allowsContact = form.isTicked("contact")
         options.fulfillsPledge = form.isTicked("pledge")
+        options.taxDetails = TaxDetails.read(from: &form)
         if form.isTicked("anonymous"), options.showsName || options.allowsContact {
             let detail = tr("With a hidden name, nobody can show it or write to you. Please untick one or the other.")
             form.refuse("anonymous", tr("Hide my name"), detail)
@@ -75,10 +78,15 @@ struct GiftForm: Sendable {
 
     /// Returns the text of the pay button: with what the form would charge, or without an amount if it is invalid.
     static func label(of filled: Form, for event: Event, fee: CardFee) -> String {
+        withValidAmounts(filled, for: event, fee: fee).map { tr("Give \($0.words)") } ?? tr("Give")
+    }
+
+    /// Reads a form that is still being filled in. Returns nil if an amount is invalid.
+    static func withValidAmounts(_ filled: Form, for event: Event, fee: CardFee) -> Self? {
         var form = filled
         let gift = read(&form, for: event, fee: fee)
         let isValid = !form.faults.contains { $0.name == "own" || $0.name == "amount" || $0.name.hasPrefix("to-") }
-        return isValid ? tr("Give \(gift.words)") : tr("Give")
+        return isValid ? gift : nil
     }
 
     private static func readInterval(_ form: inout Form) -> GiftRepetition? {
@@ -133,6 +141,9 @@ struct GiftForm: Sendable {
         ]
         if let interval { members.append(.init(name: "interval", value: .string(interval.name))) }
         if let tribute = options.tribute { members.append(.init(name: "inHonorOf", value: .string(tribute))) }
+        if let parts = options.taxDetails?.parts {
+            members.append(.init(name: "taxReceipt", value: .object(parts.map { .init(name: $0, value: .string($1)) })))
+        }
         let flags = [
             ("showName", options.showsName), ("allowContact", options.allowsContact),
             ("fulfillsPledge", options.fulfillsPledge), ("coverFee", fee != nil),

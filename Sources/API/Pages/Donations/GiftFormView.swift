@@ -23,20 +23,24 @@ struct GiftFormView: Sendable {
     /// Nil if the visitor has no wallet.
     let wallet: String?
     let hasCards: Bool
-    /// The fee for the preselected amount, as an example; nil if none can be covered.
-    let fee: FeeExample?
+    /// The hint about the card fee; nil if none can be covered.
+    let fee: String?
     /// The URL that returns the button's text for the form's fields.
     let totalAddress: String
     /// The button's text for the form as it is rendered. Only the script shows it, because it follows the fields.
     let label: String
-
-    struct FeeExample: Sendable {
-        let amount: String
-        let addition: String
-    }
+    let asksTaxDetails: Bool
+    let wantsTaxReceipt: Bool
 
     /// Creates the view, and preselects the amount and the source in `form`.
-    init(_ event: Event, others: [Event], wallet: Money?, form: inout Form, _ platform: Platform) {
+    init(
+        _ event: Event,
+        others: [Event],
+        wallet: Money?,
+        country: CountryProfile?,
+        form: inout Form,
+        _ platform: Platform
+    ) {
         let currency = event.currency
         let amounts = event.offeredAmounts.map(\.amount)
         let values = amounts.map { MoneyText.plain(Money($0, currency)) }
@@ -66,13 +70,19 @@ struct GiftFormView: Sendable {
         }
         self.wallet = wallet.map { MoneyText.exact($0) }
         let cardFee = platform.cardFee
-        let example = FeeExample(
-            amount: presets[usual].text,
-            addition: MoneyText.short(Money(cardFee.addition(to: Money(amounts[usual], currency)), currency))
-        )
-        fee = hasCards && cardFee.isOffered ? example : nil
+        fee = hasCards && cardFee.isOffered ? Self.feeHint(of: form, for: event, fee: cardFee) : nil
+        wantsTaxReceipt = TaxDetails.isWanted(in: form)
+        asksTaxDetails = wantsTaxReceipt || country?.needsDonorAddress == true
         totalAddress = "/causes/\(event.id)/total"
         label = GiftForm.label(of: form, for: event, fee: cardFee)
+    }
+
+    /// Says what covering the fee adds to the form's amount or, if that is invalid, to the first suggested one.
+    static func feeHint(of filled: Form, for event: Event, fee: CardFee) -> String {
+        let typed = GiftForm.withValidAmounts(filled, for: event, fee: fee)?.allocations.reduce(0) { $0 + $1.amount }
+        let money = Money(typed ?? event.offeredAmounts[0].amount, event.currency)
+        let addition = MoneyText.short(Money(fee.addition(to: money), money.currency))
+        return tr("Adds \(addition) to a gift of \(MoneyText.short(money)), if you pay by card")
     }
 
     private static func intervals(chosen name: String?) -> [Preset] {

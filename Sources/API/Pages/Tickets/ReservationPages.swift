@@ -75,6 +75,9 @@ struct ReservationPages: PageGroup {
         let headline =
             count == 0 ? tr("Your reservation") : tr(count, "You have \(places) place", "You have \(places) places")
         var view = try await PurchaseView(headline, tickets, event, catalog, call, platform)
+        if shown.reservation.hasReceipt {
+            view.links.append(.init("/reservations/\(shown.reservation.id)/receipt.pdf", tr("Receipt")))
+        }
         view.addedGift = AddedGiftView(madeWith: shown.reservation, pass: call.context.caller?.guest)
         let sentences = try await MoneyStatement(shown.reservation, platform).sentences
         if !sentences.isEmpty { view.refunded = sentences.joined(separator: " ") }

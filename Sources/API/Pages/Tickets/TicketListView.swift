@@ -107,7 +107,7 @@ struct PurchaseView: Sendable {
     let lead: String
     var refunded: String?
     var addedGift: AddedGiftView?
-    let links: [ResultView.Link]
+    var links: [ResultView.Link]
     let list: TicketListView
 
     init(

@@ -94,6 +94,7 @@ struct TicketTypePages: OrganizerPageGroup {
             keeping: known?.refundableUntil
         )
         details.isTransferable = form.isTicked("transferable")
+        details.valueReceived = form.amount("valueReceived", "Value received", in: event.currency, allowingZero: true)
         if let quantity = details.quantity, details.blocked > quantity {
             form.refuse("blocked", "Kept back", "There are only \(quantity) places of this type.")
         }
@@ -158,6 +159,7 @@ struct TicketTypePages: OrganizerPageGroup {
         var form = call.form
         form.suggest(details.name, for: "name")
         form.suggest(MoneyText.plain(stored.record.price), for: "price")
+        form.suggest(details.valueReceived.map { MoneyText.plain(Money($0, event.currency)) }, for: "valueReceived")
         form.suggest(details.quantity.map { "\($0)" }, for: "quantity")
         form.suggest(details.blocked == 0 ? nil : "\(details.blocked)", for: "blocked")
         form.suggest("\(details.placesPerUser)", for: "perUser")
@@ -194,7 +196,9 @@ extension TicketTypeDetails {
     /// All fields as JSON, for the idempotency fingerprint.
     fileprivate var json: JSONInput {
         let times = [saleStarts, saleEnds, refundableUntil].map { $0.map { JSONInput.string($0.description) } ?? .null }
-        let numbers = [price, quantity ?? -1, blocked, placesPerUser].map { JSONInput.integer($0) }
+        let numbers = [price, quantity ?? -1, blocked, placesPerUser, valueReceived].compactMap {
+            $0.map(JSONInput.integer)
+        }
         return .array([.string(name), .bool(isTransferable)] + numbers + times)
     }
 }

@@ -3,7 +3,8 @@ package import Domain
 
 extension CharitiesCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
-        OrganizationProfileRoutes.self, TeamRoutes.self, StatementRoutes.self,
+        OrganizationProfileRoutes.self, TeamRoutes.self, StatementRoutes.self, ReceiptRoutes.self,
+        BookRoutes.self, DepositRoutes.self, GatewayPayoutRoutes.self,
     ]
 }
 
@@ -11,5 +12,6 @@ extension Platform {
     package var profiles: OrganizationProfiles { registry[OrganizationProfiles.self] }
     package var teams: Teams { registry[Teams.self] }
     package var organizerAlerts: OrganizerAlerts { registry[OrganizerAlerts.self] }
+    package var receipts: Receipts { registry[Receipts.self] }
     package var statements: YearlyStatements { registry[YearlyStatements.self] }
 }

@@ -44,6 +44,7 @@ package struct StatementRoutes: RouteGroup {
             Route(
                 .donorStatement,
                 "Returns the caller's statement from one organization.",
+                details: "Each name that the caller has given under has its own pages, and so have anonymous gifts.",
                 for: .users(foreign: 200),
                 guests: .address,
                 query: [Self.year, PDFRoutes.size],
@@ -52,8 +53,8 @@ package struct StatementRoutes: RouteGroup {
             ) { call in
                 let (id, user): (OrganizationID, UserID) = (try call.id("organization"), try call.user())
                 let snapshot = try await platform.services.database.snapshot()
-                let statement = try await snapshot.statement(of: user, from: id, year: year(call, id, snapshot))
-                return try await print(statement, for: user, call, snapshot)
+                let year = try await year(call, id, snapshot)
+                return try await printer.print(platform.receipts.statements(ofUser: user, from: id, year: year), call)
             },
         ]
     }
@@ -62,7 +63,7 @@ package struct StatementRoutes: RouteGroup {
         [
             Route(
                 .contactStatement,
-                "Returns the statement of a contact's offline gifts, for sending by post. For managers.",
+                "Returns the statement of a contact or another donor, and issues it if necessary. For managers.",
                 for: .users(foreign: 403),
                 query: [Self.year, PDFRoutes.size],
                 reply: .paper,
@@ -77,14 +78,14 @@ package struct StatementRoutes: RouteGroup {
                 // As with the donor list, the admin role gives no access to an organization's contacts.
                 try await platform.services.require(.manager, in: id, Actor(user: call.user(), roles: []), snapshot)
                 let year = try await year(call, id, snapshot)
-                let statement = try await snapshot.statement(ofContact: call.id("contact"), from: id, year: year)
-                return try await print(statement, for: call.user(), call, snapshot)
+                let statement = try await platform.receipts.statement(ofDonor: call.id("contact"), from: id, year: year)
+                return try await printer.print([statement], call)
             },
             Route(
                 .mailStatements,
                 "Mails each donor of a tax year their statement. For managers of an approved organization.",
                 details: """
-                    Anonymous donors, and contacts with an e-mail address, get theirs too. A year can be mailed again \
+                    A donor record gets one statement. Anonymous gifts get a separate one. A year can be mailed again \
                     after 24 hours.
                     """,
                 for: .users(foreign: 403),
@@ -115,17 +116,6 @@ package struct StatementRoutes: RouteGroup {
         return platform.statements.currentYear(of: try await snapshot.profile(of: id))
     }
 
-    private func print(
-        _ statement: YearlyStatement,
-        for reader: UserID,
-        _ call: Call<Void>,
-        _ snapshot: Snapshot
-    ) async throws -> PDFFile {
-        let language = try await snapshot.reader(reader).language
-        let document = statement.document(in: language, size: try call.parameter(PDFRoutes.size), platform)
-        return try await printer.print(document, as: "gifts-\(statement.year)", call.context)
-    }
-
     // MARK: Schemas
 
     private static let summary = ResponseSchema<YearlyStatement>(
@@ -133,10 +123,10 @@ package struct StatementRoutes: RouteGroup {
         [
             .id("organizationId") { $0.organization },
             .text("organization", .orNull, "Null for the causes of a person.") { $0.issuer?.name },
-            .integer("year") { Int64($0.year) }, .member("from", .date) { $0.period.lowerBound },
-            .member("to", .date, "The last day, or today if the year is running.") { $0.period.upperBound },
+            .integer("year") { Int64($0.period.year) }, .member("from", .date) { $0.period.first },
+            .member("to", .date, "The last day, or today if the year is running.") { $0.period.last },
             .integer("count") { Int64($0.lines.count) },
-            .member("totals", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.totals },
+            .member("totals", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.lines.totals },
         ]
     )
 
@@ -150,7 +140,7 @@ package struct StatementRoutes: RouteGroup {
         [
             .integer("year") { Int64($0.year) },
             .choice("status", ["running", "finished"]) { $0.isFinished ? "finished" : "running" },
-            .integer("sent", "The statements that were queued for mail.") { Int64($0.sent) },
+            .integer("sent", "The statements queued for mail, without those of anonymous gifts.") { Int64($0.sent) },
             .time("startedAt") { $0.startedAt },
         ]
     )

@@ -2,6 +2,7 @@ package import APIKit
 internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
+internal import KVStore
 internal import Logging
 internal import PDF
 
@@ -24,16 +25,12 @@ package struct PDFRoutes: RouteGroup {
     )
 
     private let facts: DocumentContents
-    private let platformName: String
-    private let site: String
-    private let payments: Payments
+    private let platform: Platform
 
     package init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         facts = DocumentContents(platform.services, donations: platform.donations, tickets: platform.tickets.holders)
-        platformName = platform.name
-        site = platform.site
-        payments = platform.payments
+        self.platform = platform
     }
 
     package var routes: [Route] {
@@ -42,7 +39,8 @@ package struct PDFRoutes: RouteGroup {
                 .donationReceipt,
                 "Returns the receipt for a settled donation. For its donor.",
                 details: """
-                    Names are as at settlement, and later refunds are included. Once the donor is erased, admins and \
+                    It has a page for each organization. After a refund or a correction, it is the latest \
+                    replacement. Once the donor is erased, admins and \
                     the events' organizers may read it, unless it is anonymous.
                     """,
                 for: .users(foreign: 404),
@@ -87,7 +85,7 @@ package struct PDFRoutes: RouteGroup {
                 let facts = try await facts.year(year, of: call.user())
                 let usual = facts.gifts.last.map { PaperSize(defaultFor: $0.returned.currency) }
                 let size = try call.parameter(Self.size) ?? usual ?? .a4
-                let document = GiftStatement(facts, platform: platformName, site: site)
+                let document = GiftStatement(facts, platform: platform.name, site: platform.site)
                     .document(in: DocumentLanguage(facts.language), size)
                 return try await print(document, as: "gifts-\(facts.year)", call.context)
             },
@@ -103,7 +101,7 @@ package struct PDFRoutes: RouteGroup {
             ) { call in
                 let facts = try await facts.ticket(call.id("ticket"), for: call.user())
                 let size = try call.parameter(Self.size) ?? PaperSize(defaultFor: facts.ticket.price.currency)
-                let page = TicketDocument(facts, platform: platformName, site: site)
+                let page = TicketDocument(facts, platform: platform.name, site: platform.site)
                 let document = TicketDocument.document([page], in: DocumentLanguage(facts.language), size)
                 return try await print(document, as: "ticket-\(facts.ticket.id)", call.context)
             },
@@ -111,16 +109,20 @@ package struct PDFRoutes: RouteGroup {
     }
 
     private func print(_ facts: DocumentContents.Receipt, _ call: Call<Void>) async throws -> PDFFile {
-        let size = try call.parameter(Self.size) ?? PaperSize(defaultFor: facts.donation.currency)
-        let document = GiftReceipt(facts, platform: platformName, site: site).document(
-            in: DocumentLanguage(facts.language),
-            size
-        )
+        let found = try await platform.receipts.receipts(ofDonation: facts.donation.id, by: facts.donation.donor)
+        let document = found.document(in: facts.language, size: try call.parameter(Self.size), platform)
         return try await print(document, as: "receipt-\(facts.donation.id)", call.context)
     }
 
+    /// Prints receipts or statements in the caller's language.
+    func print(_ receipts: [Receipt], as name: String? = nil, _ call: Call<Void>) async throws -> PDFFile {
+        let language = try await platform.services.database.snapshot().language(ofUser: call.user())
+        let document = receipts.document(in: language, size: try call.parameter(Self.size), platform)
+        return try await print(document, as: name ?? receipts[0].fileName, call.context)
+    }
+
     func print(_ document: Document, as name: String, _ context: APIContext) async throws -> PDFFile {
-        let document = await payments.ledger.isTestMode ? document.markedAsTest() : document
+        let document = await platform.payments.ledger.isTestMode ? document.markedAsTest() : document
         do {
             let printed = try await DocumentRenderer.shared.print(document)
             if !printed.missing.isEmpty {
@@ -177,25 +179,6 @@ extension DocumentLanguage {
         case .spanish: self = .spanish
         case .french: self = .french
         }
-    }
-}
-
-extension GiftReceipt {
-    init(_ facts: DocumentContents.Receipt, platform: String, site: String) {
-        let donation = facts.donation
-        self.init(
-            platform: platform,
-            site: site,
-            number: donation.id.description,
-            donor: facts.donor,
-            givenAt: Int64(facts.made.milliseconds),
-            source: donation.payment == nil ? .wallet : .card,
-            total: Amount(donation.total),
-            returned: Amount(Money(facts.returned, donation.currency)),
-            shares: facts.shares.map { GiftReceipt.Share($0, donation.currency) }
-        )
-        issuer = facts.issuer.map(DocumentIssuer.init)
-        timeZone = facts.issuer?.profile.timeZone
     }
 }
 

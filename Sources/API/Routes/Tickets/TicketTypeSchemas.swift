@@ -18,6 +18,7 @@ package enum TicketTypeSchemas {
                 $0.record.details.refundableUntil
             },
             .flag("transferable") { $0.record.details.isTransferable }, .time("createdAt") { $0.record.made },
+            .integer("valueReceived", .orAbsent) { $0.record.details.valueReceived },
         ]
     )
 
@@ -94,6 +95,11 @@ package enum TicketTypeSchemas {
             details.placesPerUser = body.optional("maxPerUser", .integer(perUser), or: details.placesPerUser)
             details.refundableUntil = body.optional("refundableUntil", .time, "Absent: only organizers refund.")
             details.isTransferable = body.optional("transferable", .flag, or: true)
+            details.valueReceived = body.optional(
+                "valueReceived",
+                .integer(values),
+                "What a ticket is worth, in minor units. With it, buyers get a receipt."
+            )
             return Self(price: price, draft: details)
         }
 
@@ -106,6 +112,7 @@ package enum TicketTypeSchemas {
     }
 
     fileprivate static let quantities = 0...TicketTypeDetails.greatestQuantity
+    fileprivate static let values: ClosedRange<Int64> = 0...Money.greatestAmount
     fileprivate static let perUser = 1...TicketTypeDetails.greatestPlacesPerUser
 }
 
@@ -120,6 +127,7 @@ struct TicketTypeChange: Sendable {
     let placesPerUser: Int64?
     let refundableUntil: Change<Instant>
     let isTransferable: Bool?
+    let valueReceived: Change<Int64>
 
     @Sendable static func read(_ body: inout Body) -> Self {
         Self(
@@ -131,7 +139,8 @@ struct TicketTypeChange: Sendable {
             saleEnds: body.removableChange("saleEndsAt", .time),
             placesPerUser: body.change("maxPerUser", .integer(TicketTypeSchemas.perUser)),
             refundableUntil: body.removableChange("refundableUntil", .time),
-            isTransferable: body.change("transferable", .flag)
+            isTransferable: body.change("transferable", .flag),
+            valueReceived: body.removableChange("valueReceived", .integer(TicketTypeSchemas.values))
         )
     }
 
@@ -147,6 +156,7 @@ struct TicketTypeChange: Sendable {
         if let placesPerUser { details.placesPerUser = placesPerUser }
         refundableUntil.apply(to: &details.refundableUntil)
         if let isTransferable { details.isTransferable = isTransferable }
+        valueReceived.apply(to: &details.valueReceived)
         return details
     }
 }

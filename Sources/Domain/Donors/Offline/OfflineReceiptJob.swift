@@ -29,7 +29,8 @@ struct OfflineReceiptJob: Job {
     static func handler(_ notifier: Notifier) -> JobHandler {
         .commit(Self.self) { job, run in
             guard let receipt = try await run.snapshot.offlineReceipt(job.gift, of: job.organization),
-                let address = receipt.contact?.details.email
+                let donor = try await run.snapshot.donors(of: [.offline(receipt.gift)], in: job.organization)[0],
+                let address = donor.details.email
             else { return { _ in } }
             let facts = [
                 NoticeArgument("amount", .money(receipt.gift.money)),
@@ -44,7 +45,9 @@ struct OfflineReceiptJob: Job {
                 subject: NoticeSubject("offline-gift", job.gift.rawValue),
                 facts: facts,
                 language: try await run.snapshot.language(ofUser: receipt.event.owner),
-                cause: .reserved
+                isOptional: false,
+                cause: .reserved,
+                tracking: donor.mailTracking
             )
             return try await notifier.notify([mail], run.group)
         }
@@ -52,6 +55,14 @@ struct OfflineReceiptJob: Job {
 }
 
 extension Snapshot {
+    /// Returns nil for a gift whose import was undone.
+    package func offlineGifts(
+        withIDs ids: [OfflineGiftID],
+        of organization: OrganizationID
+    ) async throws -> [OfflineGift?] {
+        try await optionalRecords(at: ids.map { DonorKeys.gift($0, of: organization) })
+    }
+
     /// Contacts have no language of their own, so their mails use that of an organizer.
     package func language(ofUser user: UserID) async throws -> Language {
         try await noticePreferences(of: user)?.language

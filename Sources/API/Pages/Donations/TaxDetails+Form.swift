@@ -1,0 +1,30 @@
+internal import APIKit
+internal import Domain
+
+extension TaxDetails {
+    /// The fields of the partial `tax-fields`.
+    static let fieldNames = ["firstName", "lastName", "street", "town", "postalCode", "region", "country"]
+
+    /// A donor asks for a tax receipt by filling in any field.
+    static func isWanted(in form: Form) -> Bool { fieldNames.contains { form.text($0) != nil } }
+
+    static func read(from form: inout Form) -> TaxDetails? {
+        guard isWanted(in: form) else { return nil }
+        if form.isTicked("anonymous") {
+            let detail = tr(
+                "A tax receipt shows your name to the organizer. Please untick this, or remove your address."
+            )
+            form.refuse("anonymous", tr("Hide my name"), detail)
+        }
+        let part = TextRule.text(1...partLimit)
+        return TaxDetails(
+            firstName: form.required("firstName", tr("First name"), part),
+            lastName: form.required("lastName", tr("Last name"), part),
+            street: form.required("street", tr("Street and house number"), part),
+            town: form.required("town", tr("Town"), part),
+            postalCode: form.required("postalCode", tr("Postal code"), part),
+            region: form.optional("region", tr("Province or state (optional)"), part),
+            country: form.optional("country", tr("Country (optional)"), part)
+        )
+    }
+}

@@ -1,0 +1,76 @@
+package import DomainCore
+internal import DomainDonations
+package import DomainDonors
+package import DomainNotifications
+internal import DomainTickets
+package import KVStore
+
+extension CharitiesCapability: ReceivedGiftObserver {
+    package static func giftsReceived(
+        _ changes: [ReceivedGiftChange],
+        by organization: OrganizationID,
+        _ group: JobGroup,
+        _ notifier: Notifier
+    ) async throws -> JobChanges {
+        let snapshot = group.snapshot
+        let drafts = try await ReceiptDrafter(of: organization, snapshot).drafts(of: changes.map(\.donation))
+        let own = Set(drafts.flatMap { $0.lines.map(\.gift) })
+        func gifts(settled: Bool) -> [DonorGift] {
+            changes.filter { $0.isSettlement == settled }.flatMap { change in
+                change.donation.record.legs.filter { own.contains($0.transfer.rawValue) }
+                    .map { DonorGift.online(change.donation, $0) }
+            }
+        }
+        let refunded = try await snapshot.donors(of: gifts(settled: false), in: organization)
+        let targets = try await drafts.map { RegisterTarget($0) } + snapshot.wrongStatements(of: refunded, organization)
+        let update = try await RegisterUpdate(targets, of: organization, snapshot)
+
+        // The gift's own mail goes to the address that staff have found to be wrong.
+        let settled = notifier.settings.hasMail ? gifts(settled: true) : []
+        let donors = try await snapshot.donors(of: settled, in: organization)
+        let redirected = Set(zip(settled, donors).filter { $1?.isEmailCorrected == true }.map(\.0.id))
+        return { txn in
+            for case let receipt? in try await update.apply(in: txn)
+            where receipt.kind == .donation && redirected.contains(receipt.lines[0].gift) {
+                try await txn.schedule(ReceiptMail(.copy, of: receipt, by: nil))
+            }
+        }
+    }
+}
+
+extension CharitiesCapability: GiftReceiptProvider {
+    package static func receiptNumbers(
+        of gifts: [ReceivedGift],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> [String?] {
+        let found: [ReceiptReference?] =
+            try await snapshot.optionalRecords(at: gifts.map { ReceiptKeys.latest(ofGift: $0.id, of: organization) })
+        guard found.contains(where: { $0 == nil }) else { return found.map { $0?.number.description } }
+        let start = try await SeriesStart(snapshot.remembering())
+        return zip(gifts, found).map { gift, found in
+            found?.number.description ?? (start.follows(gift.createdAt) ? "\(gift.donation?.rawValue ?? gift.id)" : nil)
+        }
+    }
+
+    package static func gifts(
+        withReceiptNumber typed: String,
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> [UInt64] {
+        guard let number = ReceiptNumber(typed), let receipt = try await snapshot.receipt(number, of: organization),
+            receipt.kind == .donation || receipt.kind == .offlineGift
+        else { return [] }
+        return receipt.lines.map(\.gift)
+    }
+}
+
+extension ValuedSaleChanged {
+    static let handler = JobHandler.commit(Self.self) { job, run in
+        guard let draft = try await run.snapshot.receiptDraft(of: job.reservation, by: job.holder) else {
+            return { _ in }
+        }
+        let update = try await RegisterUpdate([RegisterTarget(draft)], of: draft.organization, run.snapshot)
+        return { try await update.apply(in: $0) }
+    }
+}

@@ -1,0 +1,98 @@
+package import DomainNotifications
+
+/// What one country requires on a receipt. `docs/organizers/receipts.md` names the sources.
+///
+/// Issued receipts refer to their profile by name, so new wording for a released profile needs a new name.
+package struct CountryProfile: Sendable, CaseIterable {
+    /// The ISO 3166 code.
+    package let name: String
+    package let title: String
+    /// Every profile also needs the organization's address and registration number.
+    package var requiredFields: [ReceiptSettings.Field] = []
+    package var needsDonorAddress = true
+    package var coversCompanies = true
+    /// Nil if the country prescribes a form of its own, or has no tax receipts.
+    package var form: Form?
+
+    /// The wording of a tax receipt.
+    package struct Form: Sendable {
+        /// The first is for readers of all other languages.
+        package let languages: [Language]
+        package let title: String
+        package var labels: [(field: ReceiptSettings.Field, text: String)] = []
+        /// Labels and values that are the same for all gifts.
+        package var constants: [(label: String, value: String)] = []
+        package let eligibleLabel: String
+        /// Printed before and after the eligible amount.
+        package var amountGuard = ""
+        package var note: String?
+        /// The note for tickets. Without one, tickets get no tax receipt.
+        package var benefitNote: String?
+    }
+
+    package static let allCases = [unitedStates, canada, france, unitedKingdom, germany]
+
+    package static let unitedStates = CountryProfile(
+        name: "US",
+        title: "United States",
+        needsDonorAddress: false,
+        form: Form(
+            languages: [.english],
+            title: "Acknowledgment of your contribution",
+            eligibleLabel: "Deductible part",
+            note: "Keep this acknowledgment with your tax records.",
+            benefitNote: "For federal income tax purposes, you may deduct only the amount by which your payment "
+                + "exceeds the value of the goods or services that you received. That value is our good-faith estimate."
+        )
+    )
+
+    package static let canada = CountryProfile(
+        name: "CA",
+        title: "Canada",
+        requiredFields: [.signatory, .placeOfIssue],
+        form: Form(
+            languages: [.english, .french],
+            title: "Official receipt for income tax purposes / Reçu officiel aux fins de l’impôt sur le revenu",
+            labels: [(.placeOfIssue, "Issued at / Délivré à")],
+            constants: [("Advantage / Avantage", "None / Aucun")],
+            eligibleLabel: "Eligible amount / Montant admissible",
+            note: "Canada Revenue Agency / Agence du revenu du Canada: canada.ca/charities-giving"
+        )
+    )
+
+    package static let france = CountryProfile(
+        name: "FR",
+        title: "France",
+        requiredFields: [.signatory, .purpose, .category],
+        coversCompanies: false,
+        form: Form(
+            languages: [.french],
+            title: "Reçu des dons et versements effectués par les particuliers",
+            labels: [(.purpose, "Objet de l’organisme"), (.category, "Qualité"), (.placeOfIssue, "Fait à")],
+            constants: [("Forme du don", "Déclaration de don manuel"), ("Nature du don", "Numéraire")],
+            eligibleLabel: "Somme reçue",
+            amountGuard: "***",
+            note: "Le bénéficiaire certifie sur l’honneur que les dons et versements qu’il reçoit ouvrent droit à la "
+                + "réduction d’impôt prévue à l’article 200 du code général des impôts."
+        )
+    )
+
+    /// The charity claims Gift Aid, for which it needs the donor's home address.
+    package static let unitedKingdom = CountryProfile(name: "GB", title: "United Kingdom", coversCompanies: false)
+
+    package static let germany = CountryProfile(
+        name: "DE",
+        title: "Germany",
+        requiredFields: [.signatory, .placeOfIssue, .purpose, .taxOffice, .exemptionNotice]
+    )
+
+    /// Returns the names of the settings that are incomplete. `country` stands for the organization's profile.
+    func missingFields(of issuer: ReceiptIssuer) -> [String] {
+        (issuer.address == nil || issuer.registrationNumber == nil ? ["country"] : [])
+            + requiredFields.filter { issuer.settings?.values[$0] == nil }.map(\.name)
+    }
+
+    func accepts(_ donor: ReceiptRecipient) -> Bool {
+        donor.name != nil && (donor.address != nil || !needsDonorAddress) && (coversCompanies || !donor.isCompany)
+    }
+}

@@ -1,0 +1,160 @@
+package import DomainCore
+internal import DomainDonors
+
+/// A receipt or a yearly statement, with everything that it prints. One without ``issuedAt`` is a draft.
+///
+/// Once issued, only its status changes: ``cancelledAt``, ``replacedBy`` and ``isMailed``.
+package struct Receipt: Record, Hashable {
+    package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
+        /// One organization's part of a donation.
+        case donation = 1
+        case offlineGift = 2
+        /// Tickets whose price exceeds their value.
+        case tickets = 3
+        case statement = 4
+
+        package var name: String { self == .offlineGift ? "offline-gift" : "\(self)" }
+    }
+
+    package let organization: OrganizationID
+    package let kind: Kind
+    /// The id of the donation, the offline gift, the reservation or, for a statement, the donor.
+    package let subject: UInt64
+    /// A draft has one only if it stays outside the series.
+    package internal(set) var number: ReceiptNumber?
+    package internal(set) var issuedAt: Instant?
+    package internal(set) var issuer: ReceiptIssuer
+    package internal(set) var recipient: ReceiptRecipient
+    /// Oldest first.
+    package internal(set) var lines: [ReceiptLine]
+    /// The time of an online payment.
+    package internal(set) var paidAt: Instant?
+    /// The whole card payment in minor units, if it was for both tickets and a gift.
+    package internal(set) var charge: Int64?
+    /// Set for a statement.
+    package internal(set) var period: StatementPeriod?
+    /// Whether it has all that the issuer's country profile requires to certify the gift.
+    package internal(set) var isCertifiable = false
+    /// More than one after a merge of donors.
+    package internal(set) var replaces: [ReceiptNumber] = []
+    /// The donor record of an offline gift or a statement.
+    var donor: DonorID?
+    /// The user who paid online.
+    var payer: UserID?
+    /// The timestamp at which its gifts were last read. A draft from an earlier snapshot cannot replace it.
+    var readAt: UInt64 = 0
+
+    package internal(set) var cancelledAt: Instant?
+    package internal(set) var replacedBy: ReceiptNumber?
+    /// Whether the organization has mailed it, so that the donor must hear of a cancellation.
+    var isMailed = false
+    package var unknownFields = UnknownFields()
+
+    init(
+        _ kind: Kind,
+        _ subject: UInt64,
+        of organization: OrganizationID,
+        from issuer: ReceiptIssuer,
+        to recipient: ReceiptRecipient,
+        lines: [ReceiptLine]
+    ) {
+        self.organization = organization
+        self.kind = kind
+        self.subject = subject
+        self.issuer = issuer
+        self.recipient = recipient
+        self.lines = lines
+    }
+
+    package var isValid: Bool { cancelledAt == nil }
+
+    package var status: String { isValid ? "valid" : replacedBy == nil ? "cancelled" : "replaced" }
+
+    /// The profile under which this document itself is a tax receipt.
+    package var taxForm: CountryProfile.Form? {
+        isCertifiable && lines.contains { $0.net > 0 } ? issuer.settings?.profile?.form : nil
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        organization = try reader.id(1)
+        kind = try reader.choice(2)
+        subject = try reader.number(3)
+        number = try reader.receiptNumbers(4).first
+        issuedAt = try reader.instant(5)
+        issuer = try reader.record(6)
+        recipient = try reader.record(7)
+        lines = try reader.records(8)
+        paidAt = try reader.instant(ifPresent: 9)
+        period = try reader.record(ifPresent: 10)
+        isCertifiable = try reader.flag(ifPresent: 11) ?? false
+        replaces = try reader.receiptNumbers(12)
+        donor = try reader.id(ifPresent: 13)
+        payer = try reader.id(ifPresent: 14)
+        readAt = try reader.number(15)
+        cancelledAt = try reader.instant(ifPresent: 16)
+        replacedBy = try reader.receiptNumbers(17).first
+        isMailed = try reader.flag(ifPresent: 18) ?? false
+        charge = try reader.signed(ifPresent: 19)
+        guard number != nil, !lines.isEmpty else { throw RecordError("a receipt has no number or no lines") }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, organization)
+        writer.choice(2, kind)
+        writer.number(3, subject)
+        writer.text(4, number?.description)
+        writer.instant(5, issuedAt)
+        writer.record(6, issuer)
+        writer.record(7, recipient)
+        writer.records(8, lines)
+        writer.instant(9, paidAt)
+        writer.record(10, period)
+        writer.flag(11, isCertifiable ? true : nil)
+        writer.texts(12, replaces.map(\.description))
+        writer.id(13, donor)
+        writer.id(14, payer)
+        writer.number(15, readAt)
+        writer.instant(16, cancelledAt)
+        writer.text(17, replacedBy?.description)
+        writer.flag(18, isMailed ? true : nil)
+        writer.signed(19, charge)
+    }
+}
+
+extension Receipt {
+    /// The number of an issued document.
+    package var issuedNumber: ReceiptNumber {
+        guard let number else { preconditionFailure("an issued document has a number") }
+        return number
+    }
+
+    /// Whether a draft states the same gifts and amounts. Names do not count: only staff correct those.
+    func agrees(with draft: Receipt) -> Bool {
+        guard donor == draft.donor, lines.elementsEqual(draft.lines, by: { $0.agrees(with: $1) }) else { return false }
+        return period?.first == draft.period?.first && period?.isOver == draft.period?.isOver
+    }
+
+    /// Returns the draft of a replacement. A receipt that stays with its donor takes only the new amounts.
+    func corrected(by draft: Receipt) -> Receipt {
+        guard kind != .statement, donor == draft.donor, lines.map(\.gift) == draft.lines.map(\.gift) else {
+            return draft
+        }
+        var next = draft
+        (next.issuer, next.recipient, next.isCertifiable) = (issuer, recipient, isCertifiable)
+        for (index, line) in lines.enumerated() {
+            (next.lines[index].cause, next.lines[index].date) = (line.cause, line.date)
+        }
+        return next
+    }
+
+    /// Sets ``isCertifiable`` on a draft.
+    mutating func applyProfile() {
+        guard kind != .statement, let profile = issuer.settings?.profile else {
+            isCertifiable = false
+            return
+        }
+        isCertifiable =
+            profile.missingFields(of: issuer).isEmpty && profile.accepts(recipient)
+            && (kind != .tickets || profile.form?.benefitNote != nil)
+    }
+}

@@ -1,0 +1,147 @@
+internal import DomainAccounts
+internal import DomainCalendar
+internal import DomainCore
+internal import DomainDonations
+internal import DomainDonors
+internal import DomainEvents
+internal import DomainLedger
+internal import DomainPayments
+internal import DomainTickets
+internal import KVStore
+
+/// Drafts one organization's receipts from the records of a snapshot.
+struct ReceiptDrafter {
+    private let organization: OrganizationID
+    private let snapshot: Snapshot
+    private let identity: OrganizationIdentity?
+    private let start: SeriesStart
+    private let zone: NamedTimeZone
+    let issuer: ReceiptIssuer
+
+    init(of organization: OrganizationID, _ snapshot: Snapshot) async throws {
+        // One round trip fills the cache.
+        let cached = snapshot.remembering()
+        _ = try await cached.entries(at: [
+            .organization(organization), OrganizationProfile.key(organization), ReceiptKeys.settings(of: organization),
+            Backfill.donorRecords.stateKey,
+        ])
+        self.organization = organization
+        self.snapshot = snapshot
+        identity = try await cached.identity(of: organization)
+        start = try await SeriesStart(cached)
+        issuer = ReceiptIssuer(identity, try await cached.receiptSettings(of: organization))
+        zone = NamedTimeZone(storedOrUTC: issuer.timeZone)
+    }
+
+    /// The payer can fetch these, so they show only what the payer has typed, and nothing from the donor record.
+    func drafts(of stored: [Stored<Donation>]) async throws -> [Receipt] {
+        let donations = stored.map(\.record)
+        let events = try await snapshot.statementEvents(donations.flatMap { $0.legs.map(\.event) })
+        let returned = try await snapshot.returnsByLeg(of: donations)
+        let parts = try await snapshot.money(of: donations.filter { $0.payment != nil })
+        return zip(stored, try await snapshot.receipts(of: donations)).compactMap { stored, names in
+            let (donation, paidAt) = (stored.record, stored.record.made ?? stored.version.instant)
+            let shares = zip(donation.legs, names.shares).filter { events[$0.0.event]?.organizationID == organization }
+            guard let first = shares.first?.1 else { return nil }
+            let lines = shares.map { leg, share in
+                ReceiptLine(
+                    gift: leg.transfer.rawValue,
+                    event: leg.event,
+                    cause: share.cause,
+                    date: zone.date(at: paidAt),
+                    method: donation.payment == nil ? "wallet" : "card",
+                    money: Money(leg.amount, donation.currency),
+                    returned: returned[leg.transfer] ?? 0
+                )
+            }
+            let stated = donation.options.taxDetails
+            let recipient = ReceiptRecipient(name: stated?.name ?? names.donor, address: stated?.address)
+            var draft = draft(.donation, donation.id.rawValue, to: recipient, lines, isOld: start.follows(paidAt))
+            draft.issuer.name = identity?.profile.legalName ?? first.organization ?? issuer.name
+            (draft.paidAt, draft.payer) = (paidAt, donation.donor)
+            if let charge = parts[donation.legs[0].transfer]?.chargeTotal, charge != donation.total {
+                draft.charge = charge.amount
+            }
+            return draft
+        }
+    }
+
+    func targets(of gifts: [OfflineGift]) async throws -> [RegisterTarget] {
+        let events = try await snapshot.statementEvents(gifts.map(\.event))
+        return zip(gifts, try await snapshot.donors(of: gifts.map { .offline($0) }, in: organization)).map {
+            gift,
+            donor in
+            let line = ReceiptLine(
+                gift: gift.id.rawValue,
+                event: gift.event,
+                cause: events[gift.event]?.details.name ?? gift.event.description,
+                date: gift.date,
+                method: gift.method.name,
+                money: gift.money,
+                returned: gift.refunded
+            )
+            let isOld = start.follows(gift.recordedAt)
+            var draft = draft(.offlineGift, line.gift, to: ReceiptRecipient(donor), [line], isOld: isOld)
+            draft.donor = gift.contact
+            // The platform that an imported gift comes from may have certified it.
+            if gift.importID != nil { draft.isCertifiable = false }
+            var target = RegisterTarget(draft)
+            target.isWithdrawn = gift.isVoid
+            if gift.isVoid, gift.importID != nil { target.issuesFirst = false }
+            return target
+        }
+    }
+
+    /// Returns nil unless the reservation was paid for, and one of its ticket types states a value.
+    func draft(of reservation: Reservation, _ event: Event) async throws -> Receipt? {
+        guard reservation.hasReceipt, let sale = reservation.sale,
+            let paidAt = try await snapshot.transfer(sale)?.version.instant
+        else { return nil }
+        let returned = try await snapshot.returns(of: [reservation], at: event.id)[reservation.id] ?? .nothing
+        let places = reservation.valuedPlaces
+        let types = try await snapshot.ticketTypes(places.map(\.type), of: event.id)
+        let line = ReceiptLine(
+            gift: sale.rawValue,
+            event: event.id,
+            cause: event.details.name,
+            date: zone.date(at: paidAt),
+            method: reservation.payment == nil ? "wallet" : "card",
+            money: reservation.total,
+            returned: min(reservation.total.amount, returned.refunded + returned.chargedBack),
+            benefit: zip(places, types).map { "\($0.count) × \($1.details.name)" }.joined(separator: ", "),
+            valueReceived: places.reduce(0) { $0 + $1.count * $1.value }
+        )
+        let name = try await snapshot.disclose(.acting(reservation.holder)).name.map { reservation.guest?.name ?? $0 }
+        var draft = draft(.tickets, reservation.id.rawValue, to: ReceiptRecipient(name: name), [line], isOld: false)
+        (draft.paidAt, draft.payer) = (paidAt, reservation.holder)
+        if reservation.charge != reservation.total { draft.charge = reservation.charge.amount }
+        return draft
+    }
+
+    private func draft(
+        _ kind: Receipt.Kind,
+        _ subject: UInt64,
+        to recipient: ReceiptRecipient,
+        _ lines: [ReceiptLine],
+        isOld: Bool
+    ) -> Receipt {
+        var draft = Receipt(kind, subject, of: organization, from: issuer, to: recipient, lines: lines)
+        if isOld { (draft.number, draft.issuer.settings) = (.id(subject), nil) }
+        draft.applyProfile()
+        return draft
+    }
+}
+
+/// The time from which gifts get serial numbers. The receipt of an earlier gift may have been printed with its id.
+///
+/// It is the commit that completed the donor records, on which all nodes agree.
+struct SeriesStart {
+    private let time: Instant?
+
+    init(_ snapshot: Snapshot) async throws {
+        let isReadable = try await snapshot.state(of: .donorRecords) == .readable
+        time = isReadable ? try await snapshot.get(Backfill.donorRecords.stateKey.bytes)?.version.instant : nil
+    }
+
+    func follows(_ gift: Instant) -> Bool { time.map { gift < $0 } ?? true }
+}

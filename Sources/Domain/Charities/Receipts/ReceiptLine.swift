@@ -1,0 +1,123 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import DomainDonors
+
+/// One gift, or one purchase of tickets, on a ``Receipt``.
+package struct ReceiptLine: Record, Hashable {
+    /// The id of the transaction or the offline gift.
+    package let gift: UInt64
+    package let event: EventID
+    package internal(set) var cause: String
+    package internal(set) var date: CalendarDate
+    /// One of ``ReceivedGift/methods``.
+    package let method: String
+    package let money: Money
+    /// Refunds and chargebacks, in minor units.
+    package let returned: Int64
+    /// The tickets that the payer received, and their value in minor units.
+    package internal(set) var benefit: String?
+    package internal(set) var valueReceived: Int64 = 0
+    package var unknownFields = UnknownFields()
+
+    package var net: Int64 { max(0, money.amount - returned) }
+
+    /// The part that is a gift.
+    package var eligible: Int64 { max(0, net - valueReceived) }
+
+    func agrees(with other: ReceiptLine) -> Bool {
+        (gift, money, returned, valueReceived) == (other.gift, other.money, other.returned, other.valueReceived)
+    }
+}
+
+extension ReceiptLine {
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        gift = try reader.number(1)
+        event = try reader.id(2)
+        cause = try reader.text(3)
+        date = try reader.receiptDate(4)
+        method = try reader.text(5)
+        money = try reader.money(6)
+        returned = try reader.signed(ifPresent: 7) ?? 0
+        benefit = try reader.text(ifPresent: 8)
+        valueReceived = try reader.signed(ifPresent: 9) ?? 0
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.number(1, gift)
+        writer.id(2, event)
+        writer.text(3, cause)
+        writer.text(4, date.description)
+        writer.text(5, method)
+        writer.money(6, money)
+        writer.signed(7, returned == 0 ? nil : returned)
+        writer.text(8, benefit)
+        writer.signed(9, valueReceived == 0 ? nil : valueReceived)
+    }
+}
+
+extension [ReceiptLine] {
+    /// The amounts that were not returned, by currency.
+    package var totals: [Money] {
+        var sums: [Currency: Int128] = [:]
+        for line in self { sums[line.money.currency, default: 0] += Int128(line.net) }
+        return sums.sorted { $0.key < $1.key }.map { Money(Int64(clamping: $1), $0) }
+    }
+}
+
+/// A tax year, up to today if it is still running.
+package struct StatementPeriod: Record, Hashable {
+    package let year: Int
+    /// `2026` or `2026/27`.
+    package let label: String
+    package let first: CalendarDate
+    package let last: CalendarDate
+    let isOver: Bool
+    package var unknownFields = UnknownFields()
+
+    init(_ year: Int, of profile: OrganizationProfile?, now: Instant) {
+        let start = profile?.taxYearStart ?? .january
+        let (days, today) = (start.days(of: year), NamedTimeZone(storedOrUTC: profile?.timeZone).date(at: now))
+        self.year = year
+        label = start.label(of: year)
+        first = days.lowerBound
+        last = days.contains(today) ? today : days.upperBound
+        isOver = today > days.upperBound
+    }
+
+    /// The earliest time at which a gift of the year can be listed. Two days cover every zone, and the skew between
+    /// the order of ids and of times.
+    var earliest: Instant { Instant(milliseconds: UInt64(max(0, first.daysSince1970 - 2)) * 86_400_000) }
+
+    /// Selects the gifts that may belong to the year in some time zone.
+    var filter: ReceivedGiftFilter {
+        var filter = ReceivedGiftFilter()
+        filter.from = CalendarDate(daysSince1970: max(0, first.daysSince1970 - 1))
+        filter.to = CalendarDate(daysSince1970: last.daysSince1970 + 1)
+        return filter
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        year = Int(try reader.signed(1))
+        label = try reader.text(2)
+        first = try reader.receiptDate(3)
+        last = try reader.receiptDate(4)
+        isOver = try reader.flag(5)
+        guard YearlyStatement.years.contains(year) else { throw RecordError("field 1 is not a tax year") }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.signed(1, Int64(year))
+        writer.text(2, label)
+        writer.text(3, first.description)
+        writer.text(4, last.description)
+        writer.flag(5, isOver)
+    }
+}
+
+extension RecordReader {
+    fileprivate mutating func receiptDate(_ field: Int) throws(RecordError) -> CalendarDate {
+        guard let date = CalendarDate(try text(field)) else { throw RecordError("field \(field) is not a date") }
+        return date
+    }
+}

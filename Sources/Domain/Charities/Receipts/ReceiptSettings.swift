@@ -1,0 +1,61 @@
+package import DomainCore
+package import KVStore
+
+/// An organization's country profile, and its own texts for receipts. Each receipt stores a copy.
+package struct ReceiptSettings: Record, Hashable {
+    /// The raw values are field numbers.
+    package enum Field: Int, Hashable, Sendable, CaseIterable {
+        case signatory = 2
+        case placeOfIssue = 3
+        case purpose = 4
+        case category = 5
+        case taxOffice = 6
+        case exemptionNotice = 7
+        case legalText = 8
+
+        package var name: String { "\(self)" }
+
+        package var maxCharacters: Int { self == .legalText ? 1_000 : 200 }
+
+        package var label: String { texts.label }
+
+        package var hint: String { texts.hint }
+
+        private var texts: (label: String, hint: String) {
+            switch self {
+            case .signatory: ("Signatory", "The name and office of the person who signs.")
+            case .placeOfIssue: ("Place of issue", "A town or city.")
+            case .purpose: ("Purpose", "The organization's charitable object.")
+            case .category: ("Category", "The kind of organization under tax law.")
+            case .taxOffice: ("Tax office", "The office that granted the exemption.")
+            case .exemptionNotice: ("Exemption notice", "Its date and the period that it covers.")
+            case .legalText: ("Legal text", "Printed below the amounts.")
+            }
+        }
+    }
+
+    /// The ``CountryProfile/name``.
+    private var country: String?
+    package var values: [Field: String] = [:]
+    package var unknownFields = UnknownFields()
+
+    package init(profile: CountryProfile? = nil) { country = profile?.name }
+
+    package var profile: CountryProfile? { CountryProfile.allCases.first { $0.name == country } }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        country = try reader.text(ifPresent: 1)
+        for field in Field.allCases { values[field] = try reader.text(ifPresent: field.rawValue) }
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.text(1, country)
+        for field in Field.allCases { writer.text(field.rawValue, values[field]) }
+    }
+}
+
+extension RecordView {
+    package func receiptSettings(of organization: OrganizationID) async throws(TransactionError) -> ReceiptSettings? {
+        try await record(at: ReceiptKeys.settings(of: organization))?.record
+    }
+}

@@ -1,0 +1,184 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainDonations
+package import DomainDonors
+internal import DomainEvents
+internal import DomainNotifications
+internal import KVStore
+
+/// The register as an organization's managers use it. As with its donors, the admin role gives no access.
+extension Receipts {
+    /// Returns a page of the register: the series, highest number first, and then the old numbers.
+    package func list(of id: OrganizationID, _ page: PageRequest, for user: UserID) async throws -> Page<Receipt> {
+        try await snapshot(of: id, for: user).records(under: ReceiptKeys.register(of: id), page).map(\.record)
+    }
+
+    package func receipt(_ number: ReceiptNumber, of id: OrganizationID, for user: UserID) async throws -> Receipt {
+        guard let found = try await snapshot(of: id, for: user).receipt(number, of: id) else {
+            throw DomainError.notFound
+        }
+        return found
+    }
+
+    /// Returns the latest receipt of a gift, by the id of its transaction or offline gift.
+    ///
+    /// - Throws: `not-found`, also for an anonymous gift; `not-paid`, `upgrade-not-finished`.
+    package func receipt(ofGift gift: UInt64, of id: OrganizationID, for user: UserID) async throws -> Receipt {
+        let reader = try await GiftReader(of: id, in: snapshot(of: id, for: user), details: [])
+        guard hasRegister else { throw DomainError.upgradeNotFinished }
+        guard let gift = try await reader.gift(gift), !gift.isAnonymous else { throw DomainError.notFound }
+        let found: Receipt? =
+            if let donation = gift.donation, let payer = gift.payer {
+                try await receipts(ofDonation: donation, by: payer).first { $0.organization == id }
+            } else {
+                try await receipt(ofOfflineGift: OfflineGiftID(gift.id), of: id)
+            }
+        guard let found, found.issuedAt != nil else { throw DomainError.notFound }
+        return found
+    }
+
+    /// Returns the present record of a document's donor.
+    package func donor(of receipt: Receipt) async throws -> Donor? { try await database.snapshot().donor(of: receipt) }
+
+    package func deliveryAddress(of receipt: Receipt) async throws -> String? {
+        try await database.snapshot().delivery(of: receipt)?.address
+    }
+
+    /// Returns a reader of the receipts in one snapshot, without statements.
+    ///
+    /// - Parameter last: Selects the serial numbers above it.
+    package func export(
+        of id: OrganizationID,
+        after last: UInt64?,
+        for user: UserID
+    ) async throws -> @Sendable ([UInt8]?) async throws -> Page<Receipt> {
+        let snapshot = try await snapshot(of: id, for: user)
+        try await services.recordActivity(.receiptsExported, by: user, for: id)
+        return { cursor in
+            let page: Page<Stored<Receipt>> =
+                try await snapshot.records(under: ReceiptKeys.register(of: id), PageRequest(limit: 100, after: cursor))
+            let selected = page.items.map(\.record).prefix { receipt in
+                last.map { receipt.issuedNumber.parts.revision == 0 && receipt.issuedNumber.parts.value > $0 } ?? true
+            }
+            let kept = selected.indices.filter { selected[$0].kind != .statement }
+            let next = selected.count == page.items.count ? page.next : nil
+            return Page(items: kept.map { selected[$0] }, places: kept.map { page.places[$0] }, next: next)
+        }
+    }
+
+    // MARK: Corrections
+
+    /// Replaces a document by one with the given donor, and the present details of the organization and its causes. If
+    /// nothing differs, the document stays.
+    ///
+    /// - Throws: `not-found`, `forbidden`, `receipt-cancelled`.
+    package func replace(
+        _ number: ReceiptNumber,
+        of id: OrganizationID,
+        naming recipient: ReceiptRecipient,
+        by user: UserID,
+        once key: RequestKey?,
+        answer: (Receipt) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        let lines = try await receipt(number, of: id, for: user).lines
+        let snapshot = try await database.snapshot()
+        let issuer = try await ReceiptDrafter(of: id, snapshot).issuer
+        let events = try await snapshot.statementEvents(lines.map(\.event))
+        return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+            let old = try await validReceipt(number, of: id, for: user, txn)
+            var draft = old
+            (draft.issuer, draft.recipient) = (issuer, recipient)
+            if draft.kind == .statement { draft.issuer.settings = nil }
+            for (index, line) in lines.enumerated() {
+                draft.lines[index].cause = events[line.event]?.details.name ?? line.cause
+            }
+            draft.applyProfile()
+            if draft == old { return answer(old) }
+            try draft.checkSize()
+            var writer = try await RegisterWriter(of: id, by: user, in: txn)
+            try await services.recordActivity(.receiptReplaced, by: user, for: id, in: txn)
+            return answer(try await writer.issue(draft, replacing: [old]))
+        }
+    }
+
+    /// Mails a document to its donor's delivery address.
+    ///
+    /// - Throws: `not-found`, `forbidden`, `receipt-cancelled`, `no-delivery-address`, `no-mail-server`,
+    ///   `organization-hidden`, `daily-limit-reached`.
+    package func resend(
+        _ number: ReceiptNumber,
+        of id: OrganizationID,
+        by user: UserID,
+        once key: RequestKey?,
+        answer: (Receipt) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        let delivery = try await deliveryAddress(of: receipt(number, of: id, for: user))
+        return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+            let receipt = try await validReceipt(number, of: id, for: user, txn)
+            try await txn.requireNotHidden(id)
+            guard notifications.hasMail else {
+                throw DomainError(.conflict, "no-mail-server", "This site has no mail server.")
+            }
+            guard delivery != nil else {
+                throw DomainError(.conflict, "no-delivery-address", "The donor has no e-mail address.")
+            }
+            try await notifications.quotas.reserveMail(for: user, otherwise: "Download the PDF instead.", in: txn)
+            try await txn.schedule(ReceiptMail(.copy, of: receipt, by: user))
+            try await services.recordActivity(.receiptResent, by: user, for: id, in: txn)
+            return answer(receipt)
+        }
+    }
+
+    // MARK: Settings
+
+    package func settings(of id: OrganizationID, for user: UserID) async throws -> ReceiptSettings {
+        try await snapshot(of: id, for: user).receiptSettings(of: id) ?? ReceiptSettings()
+    }
+
+    /// Requires an owner. The settings apply to receipts that are issued from now on.
+    ///
+    /// - Throws: `invalid` if something that the country profile requires is missing.
+    package func save(_ settings: ReceiptSettings, of id: OrganizationID, by user: UserID) async throws {
+        let issuer = ReceiptIssuer(try await database.snapshot().identity(of: id), settings)
+        _ = try await database.transact { txn in
+            try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
+            guard hasRegister else { throw DomainError.upgradeNotFinished }
+            var errors = ValidationErrorCollector()
+            for name in settings.profile?.missingFields(of: issuer) ?? [] {
+                let ofProfile = "needs a postal address and a charity or tax number in the organization's profile"
+                errors.add("/" + name, "required", name == "country" ? ofProfile : "is required in this country")
+            }
+            try errors.finish()
+            txn.put(settings, at: ReceiptKeys.settings(of: id))
+            try await services.recordActivity(.receiptSettingsChanged, by: user, for: id, in: txn)
+        }
+    }
+
+    private func snapshot(of id: OrganizationID, for user: UserID) async throws -> Snapshot {
+        let snapshot = try await database.snapshot()
+        try await services.require(.manager, in: id, Actor(user: user, roles: []), snapshot)
+        return snapshot
+    }
+
+    private func validReceipt(
+        _ number: ReceiptNumber,
+        of id: OrganizationID,
+        for user: UserID,
+        _ txn: Transaction
+    ) async throws -> Receipt {
+        try await services.require(.manager, in: id, Actor(user: user, roles: []), txn)
+        try await txn.recordAction(of: user, for: id)
+        guard let receipt = try await txn.receipt(number, of: id), receipt.isValid else {
+            throw DomainError(.conflict, "receipt-cancelled", "Document \(number) is cancelled.")
+        }
+        return receipt
+    }
+}
+
+extension ActivityAction {
+    fileprivate static let receiptsExported = ActivityAction("receipts-exported", "exported the receipts")
+    fileprivate static let receiptReplaced = ActivityAction("receipt-replaced", "replaced a receipt")
+    fileprivate static let receiptResent = ActivityAction("receipt-resent", "mailed a receipt")
+    fileprivate static let receiptSettingsChanged =
+        ActivityAction("receipt-settings-changed", "changed the settings for receipts")
+}

@@ -1,0 +1,107 @@
+package import DomainCore
+package import DomainDonations
+package import DomainDonors
+internal import DomainEvents
+internal import DomainNotifications
+package import DomainTickets
+internal import KVStore
+
+/// Issues receipts and statements.
+///
+/// The methods in this file check no permission. They return the latest document, and issue or replace it first if its
+/// job has not run yet. Below feature level 4, and for a gift without a donor's name, they return a draft.
+package struct Receipts: Sendable {
+    let services: Services
+    let notifications: NotificationSettings
+
+    var database: Database { services.database }
+    var hasRegister: Bool { database.level >= .receiptRegister }
+
+    /// Returns one receipt for each organization that a settled donation went to.
+    package func receipts(ofDonation id: DonationID, by donor: UserID) async throws -> [Receipt] {
+        let snapshot = try await database.snapshot().remembering()
+        guard let stored = try await snapshot.donation(id, of: donor), stored.record.status == .succeeded else {
+            throw DomainError.notFound
+        }
+        var receipts: [Receipt] = []
+        for event in try await snapshot.requiredEvents(stored.record.legs.map(\.event))
+        where !receipts.contains(where: { $0.organization == event.organizationID }) {
+            let draft = try await ReceiptDrafter(of: event.organizationID, snapshot).drafts(of: [stored])[0]
+            if stored.record.isAnonymous, hasRegister {
+                let committed = try await database.transact { txn in
+                    try await PrivateReceipt.issue(draft, to: donor, readAt: snapshot.timestamp, in: txn)
+                }
+                receipts.append(committed.value)
+            } else {
+                receipts.append(try await register(RegisterTarget(draft), of: draft.organization, snapshot) ?? draft)
+            }
+        }
+        return receipts
+    }
+
+    /// Returns the cancelled copy for a void gift.
+    ///
+    /// - Throws: `not-found`; `not-paid` for a void gift that has no receipt in the register.
+    package func receipt(ofOfflineGift id: OfflineGiftID, of organization: OrganizationID) async throws -> Receipt {
+        let snapshot = try await database.snapshot()
+        guard let gift = try await snapshot.offlineGifts(withIDs: [id], of: organization)[0] else {
+            throw DomainError.notFound
+        }
+        let target = try await ReceiptDrafter(of: organization, snapshot).targets(of: [gift])[0]
+        if let issued = try await register(target, of: organization, snapshot) { return issued }
+        guard let draft = target.draft, !gift.isVoid else {
+            throw DomainError(.conflict, "not-paid", "A void gift has no receipt.")
+        }
+        return draft
+    }
+
+    /// - Throws: `not-found`; `not-paid` unless it was paid for, and one of its ticket types states a value.
+    package func receipt(ofReservation id: ReservationID, by holder: UserID) async throws -> Receipt {
+        let snapshot = try await database.snapshot()
+        guard let draft = try await snapshot.receiptDraft(of: id, by: holder) else {
+            throw DomainError(.conflict, "not-paid", "Only paid tickets with a stated value have a receipt.")
+        }
+        return try await register(RegisterTarget(draft), of: draft.organization, snapshot) ?? draft
+    }
+
+    /// Returns the statement of a donor record, with the gifts of the records that were merged into it.
+    ///
+    /// - Throws: `not-found`, `too-many-gifts`.
+    package func statement(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> Receipt {
+        let snapshot = try await database.snapshot()
+        guard let donor = try await snapshot.donor(id, of: organization) else { throw DomainError.notFound }
+        let draft = try await snapshot.statementDraft(of: donor, from: organization, year: year)
+        let issued = try await register(RegisterTarget(draft, of: donor, year: year), of: organization, snapshot)
+        return draft.lines.isEmpty ? draft : issued ?? draft
+    }
+
+    /// The causes of a person have no profile.
+    package func profile(of organization: OrganizationID?) async throws -> CountryProfile? {
+        guard let organization else { return nil }
+        return try await database.snapshot().receiptSettings(of: organization)?.profile
+    }
+
+    /// Notes that a receipt is attached to a mail.
+    package func markMailed(_ receipt: Receipt) async throws {
+        guard receipt.issuedAt != nil, !receipt.isMailed else { return }
+        _ = try await database.transact { txn in
+            var writer = try await RegisterWriter(of: receipt.organization, in: txn)
+            try await writer.markMailed(receipt.issuedNumber)
+        }
+    }
+
+    func register(_ target: RegisterTarget, of id: OrganizationID, _ snapshot: Snapshot) async throws -> Receipt? {
+        guard hasRegister else { return nil }
+        let update = try await RegisterUpdate([target], of: id, snapshot)
+        if let found = update.unchanged { return found[0] }
+        return try await database.transact { try await update.apply(in: $0) }.value[0]
+    }
+}
+
+extension Snapshot {
+    func receiptDraft(of id: ReservationID, by holder: UserID) async throws -> Receipt? {
+        guard let reservation = try await reservation(id, of: holder) else { throw DomainError.notFound }
+        let event = try await requiredEvent(reservation.event)
+        return try await ReceiptDrafter(of: event.organizationID, self).draft(of: reservation, event)
+    }
+}

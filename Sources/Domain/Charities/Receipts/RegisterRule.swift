@@ -1,0 +1,40 @@
+internal import DomainCore
+internal import KVStore
+
+/// Checks that a series has no gaps, and that replacements and their predecessors cite each other.
+struct RegisterRule: VerificationRule {
+    private static let name = "receipt-register"
+
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+        switch item.table {
+        case .receiptRegister: return expectations(of: try item.record())
+        case .receiptSeries:
+            let (id, last) = (OrganizationID(try item.number(at: 0)), try item.record(ReceiptSeries.self).lastNumber)
+            let next = ReceiptNumber.serial(last &+ 1)
+            return [Expectation(Self.name, nothingAt: ReceiptKeys.receipt(next, of: id), "receipt \(next) of \(id)")]
+                + (last == 0 ? [] : [expect(.serial(last), of: id)])
+        default: return []
+        }
+    }
+
+    private func expectations(of receipt: Receipt) -> [Expectation] {
+        let (id, number, isValid) = (receipt.organization, receipt.issuedNumber, receipt.isValid)
+        var expected = receipt.replaces.map { expect($0, of: id) { $0.replacedBy == number } }
+        if let next = receipt.replacedBy {
+            expected.append(expect(next, of: id) { !isValid && $0.replaces.contains(number) })
+        }
+        guard case .serial(let position) = number else { return expected }
+        if position > 1 { return expected + [expect(.serial(position - 1), of: id)] }
+        return expected + [
+            Expectation(Self.name, ReceiptKeys.series(of: id), "the series of \(id)") { (_: ReceiptSeries) in true }
+        ]
+    }
+
+    private func expect(
+        _ number: ReceiptNumber,
+        of id: OrganizationID,
+        _ holds: @escaping (Receipt) -> Bool = { _ in true }
+    ) -> Expectation {
+        Expectation(Self.name, ReceiptKeys.receipt(number, of: id), "receipt \(number) of \(id)", holds)
+    }
+}

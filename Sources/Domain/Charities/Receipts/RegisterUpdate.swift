@@ -1,0 +1,112 @@
+internal import DomainCore
+internal import KVStore
+
+/// What the register should say about one payment, or about one donor's year.
+struct RegisterTarget: Sendable {
+    /// The keys in ``Receipt/latest`` of the documents that it supersedes.
+    var keys: [DomainKey]
+    /// Nil if there is nothing to issue.
+    var draft: Receipt?
+    /// Whether no document may stay valid.
+    var isWithdrawn = false
+    /// Whether the draft is issued even if it has no predecessor.
+    var issuesFirst = false
+
+    init(_ draft: Receipt) {
+        keys = [draft.latestKeys[0]]
+        self.draft = draft
+        isWithdrawn = draft.lines.isEmpty
+        issuesFirst = draft.recipient.name != nil && !isWithdrawn
+    }
+
+    init(withdrawing key: DomainKey) { (keys, isWithdrawn) = ([key], true) }
+}
+
+/// Brings a register in line with the gifts of one snapshot.
+///
+/// Jobs and downloads both do this, in any order and any number of times. Whichever comes first issues the document,
+/// and the others find that it agrees with their draft.
+struct RegisterUpdate: Sendable {
+    private let organization: OrganizationID
+    private let targets: [RegisterTarget]
+    private let readAt: UInt64
+    private let series: ReceiptSeries
+    /// For each target, the documents at its keys in the snapshot.
+    private let latest: [[Receipt]]
+
+    private enum Action {
+        case keep
+        case cancel
+        case issue(Receipt)
+    }
+
+    /// Reads the register in two round trips. Of targets with the same keys, only the first counts.
+    init(_ all: [RegisterTarget], of organization: OrganizationID, _ snapshot: Snapshot) async throws {
+        var seen: Set<DomainKey> = []
+        let targets = all.filter { seen.insert($0.keys[0]).inserted }
+        let keys = [ReceiptKeys.series(of: organization)] + targets.flatMap(\.keys)
+        let entries = try await snapshot.entries(at: keys)
+        let numbers = try zip(keys, entries).dropFirst().map { key, entry in
+            try entry.map { try Stored<ReceiptReference>($0, at: key.bytes).record.number }
+        }
+        let stored: [Stored<Receipt>] =
+            try await snapshot.records(at: numbers.compactMap { $0.map { ReceiptKeys.receipt($0, of: organization) } })
+        var (unread, found) = (numbers[...], stored[...])
+        self.organization = organization
+        self.targets = targets
+        readAt = snapshot.timestamp.rawValue
+        series = try entries[0].map { try Stored($0, at: keys[0].bytes).record } ?? ReceiptSeries()
+        latest = targets.map { target in
+            target.keys.compactMap { _ in unread.removeFirst() == nil ? nil : found.removeFirst().record }
+        }
+    }
+
+    /// Each target's document, or nil if the register must change first.
+    var unchanged: [Receipt?]? {
+        for (target, found) in zip(targets, latest) {
+            guard case .keep = action(for: target, found) else { return nil }
+        }
+        return latest.map(\.first)
+    }
+
+    /// Returns each target's document.
+    @discardableResult func apply(in txn: Transaction) async throws -> [Receipt?] {
+        if let unchanged { return unchanged }
+        var writer = try await RegisterWriter(of: organization, in: txn)
+        let isCurrent = writer.series == series
+        var results: [Receipt?] = []
+        for (target, known) in zip(targets, latest) {
+            var found = isCurrent ? known : try await reread(target, txn)
+            switch action(for: target, found) {
+            case .keep: break
+            case .cancel:
+                for index in found.indices { found[index] = try await writer.cancel(found[index], readAt: readAt) }
+            case .issue(var draft):
+                draft.readAt = readAt
+                let issued = try await writer.issue(draft, replacing: found)
+                found = [target.isWithdrawn ? try await writer.cancel(issued, readAt: readAt) : issued]
+            }
+            results.append(found.first)
+        }
+        return results
+    }
+
+    private func reread(_ target: RegisterTarget, _ txn: Transaction) async throws -> [Receipt] {
+        var found: [Receipt] = []
+        for key in target.keys {
+            if let receipt = try await txn.latestReceipt(at: key, of: organization) { found.append(receipt) }
+        }
+        return found
+    }
+
+    private func action(for target: RegisterTarget, _ found: [Receipt]) -> Action {
+        guard let last = found.first else {
+            return target.issuesFirst ? target.draft.map(Action.issue) ?? .keep : .keep
+        }
+        if found.contains(where: { $0.readAt > readAt }) { return .keep }
+        guard let draft = target.draft, !target.isWithdrawn else {
+            return found.contains(where: \.isValid) ? .cancel : .keep
+        }
+        return found.count == 1 && last.isValid && last.agrees(with: draft) ? .keep : .issue(last.corrected(by: draft))
+    }
+}

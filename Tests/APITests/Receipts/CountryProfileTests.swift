@@ -1,0 +1,174 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct CountryProfileTests {
+    @Test(arguments: [
+        ("US", ["Acknowledgment of your contribution", "no goods or services", "Deductible part"]),
+        ("CA", ["Official receipt for income tax purposes", "Halifax", "Eligible amount", "Canada Revenue Agency"]),
+        ("FR", ["***", "Housing", "Public interest", "don manuel", "Numéraire", "article 200", "Délivré le"]),
+        ("GB", ["not a tax receipt"]), ("DE", ["not a tax receipt"]),
+    ])
+    func aReceiptHasWhatItsCountryRequires(country: String, texts: [String]) async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: country)
+            let berta = try await world.client.user("berta")
+            let gift = try await world.create(
+                "/v1/donations",
+                world.cardGift(25_000, CharityWorld.taxDetails),
+                as: berta
+            )
+            let text = try await world.get("/v1/donations/\(gift)/receipt", as: berta).pdfText
+            text.expect(
+                has: "Berta M Benz, 3 Ring, 89073 Ulm",
+                "R-000001",
+                "Charity 112233",
+                "Our own words.",
+                "Amelie Roy"
+            )
+            for expected in texts { text.expect(has: expected) }
+        }
+    }
+
+    @Test func withoutAnAddressAGiftIsCertifiedOnlyByAReplacement() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "FR")
+            try await world.give(500, as: world.client.user("berta"))
+            try await world.attachedTexts("donation-receipt", to: "berta").joined()
+                .expect(has: "not a tax receipt", lacks: "article 200", "Amelie Roy")
+            for (number, isCompany) in [(1, true), (2, false)] {
+                let donor = #"{"name": "Benz", "address": "3 Ring", "company": \#(isCompany)}"#
+                #expect(try await world.post(world.uri + "/receipts/R-\(number)/replace", donor).status == 200)
+                #expect(
+                    try await world.get(world.uri + "/receipts/R-\(number + 1)").json["taxReceipt"] == .bool(!isCompany)
+                )
+            }
+            try await world.attachedTexts("receipt-cancelled", to: "berta").joined().expect(has: "article 200")
+        }
+    }
+
+    @Test func anImportedGiftIsNotCertifiedAndUndoingCancelsItsReceipt() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            let id = try await world.create(
+                world.uri + "/imports?eventId=\(world.event)",
+                "name,amount,date\nA,1,2020-01-01\n"
+            )
+            try await world.runJobs()
+            try await world.create("/v1/imports/\(id)/confirm", "")
+            #expect(try await world.register() == [])
+            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            #expect(try await world.get(world.uri + "/gifts/\(gift)/receipt").json["taxReceipt"] == .bool(false))
+            try await world.create("/v1/imports/\(id)/undo", "")
+            #expect(try await world.register() == ["R-000001 cancelled 100"])
+        }
+    }
+
+    @Test func aProfileNamesTheFieldsThatAreMissing() async throws {
+        try await CharityWorld.run { world in
+            let errors = try await world.put("/receipt-settings", #"{"country": "CA"}"#).json["errors"].array
+            #expect(errors?.map { $0["pointer"].string } == ["/country", "/signatory", "/placeOfIssue"])
+            try await world.put("/profile", CharityWorld.profile)
+            let browser = try await world.browser(world.owner)
+            let form = try await browser.open("/organizations/\(world.organization)/receipt-settings").form()
+            let refused = try await browser.send(form, ["country": "CA", "signatory": "A"])
+            refused.text.expect(has: "It is required in this country")
+            try await browser.send(refused.form(), ["placeOfIssue": "Halifax"]).text.expect(has: "Saved")
+            #expect(try await world.get(world.uri + "/receipt-settings").json["country"].string == "CA")
+        }
+    }
+
+    @Test(arguments: ["US", "CA"]) func theGiftFormAsksForAnAddressOnlyIfTheProfileNeedsOne(
+        country: String
+    ) async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: country)
+            let berta = try await world.client.user("berta")
+            try await world.create(
+                "/v1/wallet/top-ups",
+                #"{"amount": 900, "currency": "USD", "source": "tok_ok"}"#,
+                as: berta
+            )
+            let browser = try await world.browser(berta)
+            let page = try await browser.open("/causes/\(world.event)")
+            #expect(page.html.contains("postalCode") == (country == "CA"))
+            guard country == "CA" else { return }
+
+            var fields = ["own": "9", "firstName": "B", "lastName": "Benz", "street": "3 Ring", "town": "Ulm"]
+            #expect(try await browser.send(page.form(), fields).status == 422)
+            fields["postalCode"] = "89073"
+            try await browser.send(page.form(), fields.merging(["anonymous": "on"]) { $1 }).text
+                .expect(has: "A tax receipt shows your name")
+            _ = try await browser.send(page.form(), fields)
+            #expect(try await world.register() == ["R-000001 valid 900"])
+            #expect(try await world.get(world.uri + "/receipts/R-1").json["taxReceipt"] == .bool(true))
+            let hidden = world.cardGift(500, CharityWorld.taxDetails + #", "anonymous": true"#)
+            let refused = try await world.post("/v1/donations", hidden, as: berta)
+            #expect(refused.json["errors"].array?.first?["pointer"].string == "/taxReceipt")
+        }
+    }
+
+    @Test func aTicketsReceiptStatesTheDeductiblePartAsSold() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "US")
+            let (berta, types) = (try await world.client.user("berta"), "/v1/events/\(world.event)/ticket-types")
+            let type = try await world.create(types, #"{"name": "Dinner", "price": 15000, "valueReceived": 6000}"#)
+            let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 2}]}"#
+            let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
+            #expect(try await world.get(uri + "/receipt", as: berta).code == "not-paid")
+            try await world.edit("\(types)/\(type)", #"{"valueReceived": 1}"#)
+            let paid = try await world.post(
+                uri + "/payment",
+                #"{"source": {"type": "card", "token": "tok_ok"}}"#,
+                as: berta
+            )
+            let text = try await world.get(uri + "/receipt", as: berta).pdfText
+            text.expect(has: "2 × Dinner", "300.00", "120.00", "180.00", "you may deduct only", lacks: "no goods")
+            #expect(try await world.attachedTexts("tickets", to: "berta").contains(text))
+
+            let ticket = try #require(paid.json["tickets"].array?.first?["id"].string)
+            try await world.create(uri + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
+            #expect(try await world.register() == ["R-000001 replaced 30000", "R-000002 valid 15000"])
+            #expect(
+                try await world.get(world.uri + "/receipts/R-2").json["gifts"].array?.first?["eligible"].int == 9_000
+            )
+        }
+    }
+
+    @Test func theExportOffersEachGiftOnceForAPrescribedForm() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.choose(country: "DE")
+            let donor = try await world.recordCheque(12_345).donor
+            try await world.runJobs()
+            try await world.get(world.uri + "/receipts.csv").text
+                .expect(
+                    has: "R-000001,valid,yes",
+                    "123.45",
+                    "2 Hill",
+                    "2025-03-01",
+                    "Ulm-Mitte",
+                    "3 May 2024",
+                    "Housing"
+                )
+            _ = try await world.get(world.uri + "/contacts/\(donor)/statement").pdfText
+            try await world.recordCheque(100, from: #"{"name": "No Address"}"#)
+            try await world.runJobs()
+            try await world.get(world.uri + "/receipts.csv?after=1").text
+                .expect(has: "R-000003,valid,no", lacks: "R-000001", "R-000002")
+        }
+    }
+
+    @Test(arguments: [
+        (5, "null Euro und fünf Cent"), (100, "ein Euro"), (3_000, "dreißig Euro"),
+        (121_716, "eintausendzweihundertsiebzehn Euro und sechzehn Cent"), (100_000_000, "eine Million Euro"),
+        (202_100_000, "zwei Millionen einundzwanzigtausend Euro"),
+    ])
+    func anAmountIsSpelledInGerman(cents: Int, words: String) throws {
+        #expect(GermanNumerals.words(Money(Int64(cents), try #require(Currency("EUR")))) == words)
+    }
+}

@@ -1,0 +1,132 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct DonorStatementTests {
+    private static func give(
+        _ amount: Int,
+        asGuest name: String,
+        _ more: String = "",
+        _ world: CharityWorld
+    ) async throws {
+        let visit = #"{"name": "\#(name)", "email": "shared@example.org"}"#
+        let token = try #require(
+            try await world.client.send(.post, "/v1/guests", body: visit).json["accessToken"].string
+        )
+        let headers: HTTPFields = [.authorization: "Bearer " + token, .idempotencyKey: "gift"]
+        let given = try await world.client.send(.post, "/v1/donations", headers, body: world.cardGift(amount, more))
+        try #require(given.status == 201, "\(given.text)")
+    }
+
+    @Test func guestsWhoShareAMailboxGetAStatementEach() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await Self.give(30_000, asGuest: "Ann Lee", "", world)
+            try await Self.give(10_000, asGuest: "Bob Lee", "", world)
+            #expect(try await world.mailStatements() == 2)
+            let texts = try await world.attachedTexts("yearly-statement", to: "shared")
+            try #require(texts.first { $0.contains("Ann Lee") }).expect(has: "300.00", lacks: "100.00", "400.00")
+            try #require(texts.first { $0.contains("Bob Lee") }).expect(has: "100.00", lacks: "300.00", "400.00")
+        }
+    }
+
+    @Test func aMergedDonorGetsOneStatementAndNoAccessToTheOthersGifts() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            try await world.give(9_000, as: berta)
+            let grace = try await world.recordCheque(50_000).donor
+            try await world.runJobs()
+            for donor in [berta.id, grace] {
+                _ = try await world.get(world.uri + "/contacts/\(donor)/statement").pdfText
+            }
+            let own = "/v1/users/me/statements/\(world.organization)"
+            try await world.get(own, as: berta).pdfText.expect(has: "R-000003")
+
+            #expect(
+                try await world.post(world.uri + "/donors/\(berta.id)/merge", #"{"donorId": "\#(grace)"}"#).status < 300
+            )
+            #expect(try await world.mailStatements() == 1)
+            let texts = try await world.attachedTexts("yearly-statement", to: "berta")
+            #expect(texts.count == 1)
+            texts.joined().expect(has: "590.00", "R-000005", "Replaces R-000003, R-000004", "does not certify")
+            try await world.get(own, as: berta).pdfText.expect(has: "90.00", lacks: "500.00", "2 Hill", "R-0")
+
+            #expect(
+                try await world.post(world.uri + "/donors/\(berta.id)/separate", #"{"donorId": "\#(grace)"}"#).status
+                    < 300
+            )
+            #expect(try await world.register("statement").last == "R-000005 cancelled 59000")
+        }
+    }
+
+    @Test func aStatementStaysAsIssuedUntilOneOfItsGiftsChanges() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(1_000, as: berta)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            let uri = "/v1/users/me/statements/\(world.organization)?year=2025"
+            let original = try await world.get(uri, as: berta).bytes
+            try await world.edit("/v1/events/\(world.event)", #"{"name": "Yachts"}"#)
+            #expect(try await world.get(world.uri + "/contacts/\(berta.id)/statement?year=2025").bytes == original)
+            try await world.refund(300, ofDonation: donation)
+            #expect(try await world.register("statement") == ["R-000002 cancelled 1000"])
+            try await world.get(uri, as: berta).pdfText.expect(has: "Replaces R-000002", "7.00")
+        }
+    }
+
+    @Test(arguments: [false, true]) func theCountsDoNotRevealAnAnonymousDonor(isGuessRight: Bool) async throws {
+        try await CharityWorld.runWithRegister { world in
+            if isGuessRight {
+                try await Self.give(7_700, asGuest: "Ann Lee", #", "anonymous": true"#, world)
+            } else {
+                try await world.give(7_700, as: world.client.user("carl"), anonymous: true)
+            }
+            try await Self.give(500, asGuest: "Ann Lee", "", world)
+            try await world.runJobs()
+            #expect(try await world.mailStatements() == 1)
+            #expect(try await world.get("/v1/users/me/quotas").json["usedMails"].int == 1)
+            #expect(try await world.register() == ["R-000001 valid 500", "R-000002 valid 500"])
+            let texts = try await world.attachedTexts("yearly-statement", to: isGuessRight ? "shared" : "carl")
+            try #require(texts.first { $0.contains("77.00") }).expect(lacks: "5.00", "R-0")
+        }
+    }
+
+    @Test func belowLevelFourTheCountOmitsAnonymousDonorsToo() async throws {
+        try await CharityWorld.run { world in
+            world.server.backend.level = .realMoney
+            #expect(try await world.client.send(.post, world.uri + "/approve").status < 300)
+            try await world.give(100, as: world.client.user("berta"))
+            try await world.give(200, as: world.client.user("carl"), anonymous: true)
+            try await world.recordCheque(300)
+            #expect(try await world.mailStatements() == 2)
+            for (name, total) in [("berta", "1.00"), ("carl", "2.00"), ("grace", "3.00")] {
+                try await world.attachedTexts("yearly-statement", to: name).joined().expect(has: total)
+            }
+            #expect(try await world.register() == [])
+        }
+    }
+
+    @Test func unsubscribingFromNewsStopsNoReceiptOrStatement() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.recordCheque(100, from: CharityWorld.grace.dropLast() + #", "allowContact": true}"#)
+            try await world.create(world.uri + "/messages", #"{"audience": "donors", "subject": "A", "text": "B"}"#)
+            try await world.runJobs(after: .seconds(2))
+            let header = try await world.mails("message-to-donors", to: "grace").first?.value("List-Unsubscribe")
+            let path = try #require(header?.firstMatch(of: #/://[^/]+([^>]+)/#)?.1)
+            let form: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]
+            #expect(
+                try await world.client.send(.post, String(path), form, body: "List-Unsubscribe=One-Click").status < 300
+            )
+
+            try await world.recordCheque(200, mailed: true)
+            #expect(try await world.mailStatements() == 1)
+            for notice in ["offline-gift-receipt", "yearly-statement"] {
+                #expect(try await world.mails(notice, to: "grace").map { $0.value("List-Unsubscribe") } == [nil])
+            }
+        }
+    }
+}

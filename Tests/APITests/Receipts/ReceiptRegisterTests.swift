@@ -1,0 +1,214 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+@testable import DomainCharities
+
+@Suite struct ReceiptRegisterTests {
+    @Test(arguments: [false, true]) func aChequesReceiptSurvivesRenamesAndDeletion(isJobLate: Bool) async throws {
+        try await CharityWorld.runWithRegister { world in
+            let (gift, donor) = try await world.recordCheque(50_000)
+            if !isJobLate { try await world.runJobs() }
+            let uri = world.uri + "/offline-gifts/\(gift)/receipt"
+            let original = try await world.get(uri)
+            try original.pdfText.expect(has: "R-000001", "Grace Hopper, 2 Hill, Bath", "Roofs", "Charity 112233")
+
+            try await world.edit(world.uri + "/contacts/\(donor)", #"{"name": "Somebody Else"}"#)
+            try await world.edit("/v1/events/\(world.event)", #"{"name": "Yachts"}"#)
+            try await world.put("/profile", #"{"legalName": "Marina", "address": "9 Pier", "registrationNumber": "1"}"#)
+            try await world.choose(country: "US")
+            #expect(try await world.get(uri).bytes == original.bytes)
+            #expect(
+                try await world.client.send(.delete, world.uri + "/contacts/\(donor)", as: world.owner).status == 204
+            )
+            #expect(try await world.register() == ["R-000001 valid 50000"])
+            #expect(try await world.get(uri).bytes == original.bytes)
+        }
+    }
+
+    @Test(arguments: [false, true]) func aVoidChequeKeepsACancelledCopyAndItsDonorIsTold(mailed: Bool) async throws {
+        try await CharityWorld.runWithRegister { world in
+            let uri = world.uri + "/offline-gifts/\(try await world.recordCheque(700, mailed: mailed).gift)"
+            try await world.runJobs()
+            try await world.create(uri + "/void", "")
+            #expect(try await world.register() == ["R-000001 cancelled 700"])
+            let copy = try await world.get(uri + "/receipt").pdfText
+            copy.expect(has: "Cancelled on", "R-000001", "7.00", lacks: "Replaced by")
+            #expect(try await world.attachedTexts("receipt-cancelled", to: "grace") == (mailed ? [copy] : []))
+            #expect(try await world.post(world.uri + "/receipts/R-000001/resend", "").code == "receipt-cancelled")
+        }
+    }
+
+    @Test func aRefundReplacesTheReceiptAndEachNumberFindsTheGift() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(1_000, as: berta)
+            #expect(try await world.register() == ["R-000001 valid 1000"])
+            try await world.edit("/v1/events/\(world.event)", #"{"name": "Yachts"}"#)
+            try await world.refund(300, ofDonation: donation)
+            #expect(try await world.register() == ["R-000001 replaced 1000", "R-000002 valid 700"])
+            try await world.get("/v1/donations/\(donation)/receipt", as: berta).pdfText
+                .expect(has: "Number R-000002", "Replaces R-000001", "7.00", "Roofs", lacks: "Cancelled")
+            try await world.get(world.uri + "/receipts/R-000001/paper").pdfText
+                .expect(has: "Replaced by R-000002", lacks: "7.00")
+            for number in ["R-000001", "R-000002"] {
+                let found = try await world.get(world.uri + "/gifts?q=\(number)").json["items"].array
+                #expect(found?.map { $0["receiptNumber"].string } == ["R-000002"])
+            }
+            try await world.get("/v1/users/me/export", as: berta).text.expect(has: "R-000001", "R-000002")
+        }
+    }
+
+    @Test func aDraftFromAnEarlierSnapshotUndoesNoRefund() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let donation = try await world.give(1_000, as: world.client.user("berta"))
+            let (database, id) = (
+                world.server.platform.services.database, try #require(OrganizationID(world.organization))
+            )
+            let (snapshot, donationID) = (try await database.snapshot(), try #require(DonationID(donation)))
+            let stored = try #require(try await snapshot.donation(donationID))
+            let drafts = try await ReceiptDrafter(of: id, snapshot).drafts(of: [stored])
+            let late = try await RegisterUpdate([RegisterTarget(drafts[0])], of: id, snapshot)
+            try await world.refund(300, ofDonation: donation)
+            try await world.runJobs()
+            _ = try await database.transact { try await late.apply(in: $0) }
+            #expect(try await world.register() == ["R-000001 valid 700"])
+        }
+    }
+
+    @Test func concurrentRequestsAndJobsNumberEachGiftOnce() async throws {
+        try await CharityWorld.runWithRegister { world in
+            var gifts: [String] = []
+            for _ in 0..<4 { gifts.append(try await world.recordCheque(100).gift) }
+            try await withThrowingDiscardingTaskGroup { group in
+                for gift in gifts + gifts {
+                    group.addTask {
+                        let answer = try await world.get(world.uri + "/gifts/\(gift)/receipt")
+                        #expect(answer.status == 200)
+                    }
+                }
+                try await world.runJobs()
+            }
+            #expect(try await world.register() == (1...4).map { "R-00000\($0) valid 100" })
+        }
+    }
+
+    @Test func aReceiptOfAnEarlierReleaseKeepsItsNumber() async throws {
+        try await CharityWorld.run(sandbox: SandboxWorld()) { world in
+            let level = world.server.backend.level
+            world.server.backend.level = .realMoney
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(1_000, as: berta)
+            let uri = "/v1/donations/\(donation)/receipt"
+            try await world.get(uri, as: berta).pdfText.expect(has: "Number \(donation)")
+            #expect(try await world.register() == [])
+            #expect(try await world.put("/receipt-settings", "{}").code == "upgrade-not-finished")
+            let taxed = world.cardGift(500, CharityWorld.taxDetails)
+            #expect(try await world.post("/v1/donations", taxed, as: berta).code == "upgrade-not-finished")
+
+            world.server.backend.level = level
+            try await world.beginSeries()
+            try await world.get(uri, as: berta).pdfText.expect(has: "Number \(donation)")
+            try await world.refund(100, ofDonation: donation)
+            #expect(try await world.register() == ["\(donation) replaced 1000", "R-000001 valid 900"])
+        }
+    }
+
+    @Test func anAnonymousGiftsReceiptIsFrozenOutsideTheRegister() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let carl = try await world.client.user("carl")
+            let donation = try await world.give(500, as: carl, anonymous: true)
+            let uri = "/v1/donations/\(donation)/receipt"
+            let original = try await world.get(uri, as: carl).bytes
+            try await world.put("/profile", #"{"legalName": "Marina"}"#)
+            #expect(try await world.get(uri, as: carl).bytes == original)
+
+            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            for path in ["/gifts/\(gift)/receipt", "/receipts/\(gift)", "/receipts/\(donation)"] {
+                #expect(try await world.get(world.uri + path).status == 404)
+            }
+            try await world.create("/v1/transactions/\(gift)/refunds", "{}")
+            try await world.get(uri, as: carl).pdfText.expect(has: "Number \(donation)-2", "Replaces \(donation)")
+            try await world.recordCheque(100)
+            #expect(try await world.register() == ["R-000001 valid 100"])
+            try await world.client.send(.get, "/v1/users/\(carl.id)/export").text.expect(lacks: "\(donation)-2")
+        }
+    }
+
+    @Test func aMovedChequeGetsAReceiptThatItsFormerDonorDoesNotSee() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let gift = try await world.recordCheque(700, mailed: true).gift
+            try await world.runJobs()
+            let other = try await world.create(world.uri + "/contacts", #"{"name": "Ida Noddack"}"#)
+            #expect(try await world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(other)"}"#).status < 300)
+            #expect(try await world.register() == ["R-000001 replaced 700", "R-000002 valid 700"])
+            #expect(try await world.get(world.uri + "/receipts/R-000002").json["name"].string == "Ida Noddack")
+            try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ida")
+            #expect(try await world.post(world.uri + "/receipts/R-000002/resend", "").code == "no-delivery-address")
+        }
+    }
+
+    /// Grant `receipt-mails` ends with: hiding.
+    @Test(arguments: [false, true]) func receiptsReachACorrectedAddressWithoutALink(isHidden: Bool) async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            try await world.give(500, as: berta)
+            try await world.runJobs()
+            try await world.edit(world.uri + "/donors/\(berta.id)", #"{"email": "right@example.org"}"#)
+            #expect(try await world.post(world.uri + "/receipts/R-000001/resend", "").status == 200)
+            try await world.give(600, as: berta)
+            if isHidden { #expect(try await world.client.send(.post, world.uri + "/hide").status < 300) }
+            let mails = try await world.mails("receipt-copy", to: "right")
+            #expect(mails.map { $0.attachedFiles.map(\.isPDF) } == (isHidden ? [] : [[true], [true]]))
+            for mail in mails { mail.firstText.expect(lacks: "http") }
+        }
+    }
+
+    @Test func aManagerFindsCorrectsAndResendsAReceiptOnThePages() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.recordCheque(700)
+            try await world.runJobs()
+            let (browser, path) = (
+                try await world.browser(world.owner), "/organizations/\(world.organization)/receipts"
+            )
+            try await browser.open(path).text.expect(has: "R-000001", "Grace Hopper", "$7.00")
+            try await browser.open(path + "?number=1").text.expect(has: "2 Hill, Bath")
+            try await browser.open(path + "?number=x").text.expect(has: "No document has this number")
+            _ = try await browser.send(browser.open(path + "/R-000001/replace").form(), [:])
+            #expect(try await world.register() == ["R-000001 valid 700"])
+            let page = try await browser.send(
+                browser.open(path + "/R-000001/replace").form(),
+                ["name": "Grace B Hopper"]
+            )
+            page.text.expect(has: "R-000002", "Grace B Hopper", "Replaces")
+            try await browser.send(page.form(), [:]).text.expect(has: "We are sending")
+            try await world.attachedTexts("receipt-copy", to: "grace").joined().expect(has: "Grace B Hopper")
+            let again = try await world.post(world.uri + "/receipts/R-000001/replace", #"{"name": "G"}"#)
+            #expect(again.code == "receipt-cancelled")
+        }
+    }
+
+    @Test func verificationFindsAGapInTheSeries() async throws {
+        try await CharityWorld.runWithRegister { world in
+            for amount in [100, 200] { try await world.recordCheque(amount) }
+            try await world.runJobs()
+            let (database, id) = (
+                world.server.platform.services.database, try #require(OrganizationID(world.organization))
+            )
+            for position: UInt64 in [1, 2] {
+                let receipt = try #require(try await database.snapshot().receipt(.serial(position), of: id))
+                _ = try await database.transact { try await $0.remove(receipt) }
+                #expect(try await Verification(database).run().breaches.map(\.rule) == ["receipt-register"])
+                _ = try await database.transact { try await $0.insert(receipt) }
+            }
+        }
+    }
+
+    @Test(arguments: ["", "R", "R-", "-1", "R-1-2", "0", "5-0", "x-1", "R-99999999999999999999"])
+    func otherTextIsNoNumber(text: String) { #expect(ReceiptNumber(text) == nil) }
+}

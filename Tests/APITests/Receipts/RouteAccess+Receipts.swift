@@ -1,0 +1,42 @@
+import HTTPTypes
+import Testing
+
+extension RouteAccess.Part {
+    private static let registerRoutes = [
+        "GET receipts", "GET receipts.csv", "GET receipts/:number", "GET receipts/:number/paper",
+        "POST receipts/:number/replace", "POST receipts/:number/resend", "GET gifts/:gift/receipt",
+        "GET receipt-settings", "PUT receipt-settings",
+    ].map { ($0.replacing(" ", with: " /v1/organizations/:id/"), RouteAccess.users(foreign: 403)) }
+
+    static let receipts = Self(
+        table: Dictionary(
+            uniqueKeysWithValues: registerRoutes + [("GET /v1/reservations/:reservation/receipt", .users(foreign: 404))]
+        ),
+        bodies: ["POST /v1/organizations/:id/receipts/:number/replace": #"{"name": "B"}"#],
+        loggedReads: ["GET /v1/organizations/:id/receipts.csv"]
+    ) { user, client, ids in
+        func make(_ uri: String, _ body: String) async throws -> String {
+            let answer = try await PersonalDataWorld.post(client, uri, body, as: user)
+            return try #require(answer.json["id"].string, "\(answer.text)")
+        }
+        let event = try await make("/v1/events", #"{"name": "A", "currency": "USD"}"#)
+        let type = try await make(
+            "/v1/events/\(event)/ticket-types",
+            #"{"name": "A", "price": 100, "valueReceived": 1}"#
+        )
+        _ = try await make("/v1/wallet/top-ups", #"{"amount": 100, "currency": "USD", "source": "tok_ok"}"#)
+        let places = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
+        let sale = try await make("/v1/reservations", places)
+        _ = try await make("/v1/reservations/\(sale)/payment", #"{"source": {"type": "wallet"}}"#)
+        ids["valued-sale"] = sale
+
+        // The first request for a receipt issues it. Later ones must write nothing.
+        let root = "/v1/organizations/\(ids["organizations"] ?? "")"
+        let gift = root + "/gifts/\(ids["offline-gifts"] ?? "")"
+        ids["receipts"] = try await client.send(.get, gift + "/receipt", as: user).json["number"].string
+        for uri in ["reservations/\(sale)", "donations/\(ids["donations"] ?? "")", "transactions/\(ids["gift"] ?? "")"]
+        {
+            #expect(try await client.send(.get, "/v1/\(uri)/receipt", as: user).status == 200, "\(uri)")
+        }
+    }
+}
