@@ -1,4 +1,4 @@
-"""Cheques and cash that the demo's organization has recorded."""
+"""Cheques and cash that the demo's organization has recorded, with a donor who is entered twice."""
 
 import datetime
 
@@ -13,6 +13,7 @@ GIFTS: list[JSON] = [
     },
     {"amount": 50_000, "method": "transfer", "donor": {"name": "Millbrook Bakery", "email": "bakery@example.org"}},
     {"amount": 8_640, "method": "cash", "note": "Collection at the summer fair"},
+    {"amount": 4_000, "method": "cheque", "donor": {"name": "M. Okafor", "address": "12 Orchard Lane\nMillbrook"}},
 ]
 
 
@@ -22,4 +23,5 @@ def create(demo: Demo) -> dict[str, str]:
         for days, gift in enumerate(GIFTS, 1):
             date = datetime.date.today() - datetime.timedelta(days=days)
             demo.organizer.post(f"/v1{root}/offline-gifts", gift | {"eventId": demo.causes[0], "date": str(date)})
-    return {"gifts": f"{root}/gifts", "donors": f"{root}/donors"}
+    pages = {name: f"{root}/{name}" for name in ("gifts", "donors", "receipts", "imports")}
+    return pages | {"duplicates": f"{root}/duplicate-donors"}
