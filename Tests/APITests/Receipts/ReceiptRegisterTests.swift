@@ -64,6 +64,40 @@ import Testing
         }
     }
 
+    @Test func eachOrganizationRegistersOnlyItsPartOfASplitGift() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let other = try await world.create("/v1/events", #"{"name": "Wells", "currency": "USD"}"#, as: carl)
+            let split = world.cardGift(500).replacing("}]", with: #"}, {"eventId": "\#(other)", "amount": 800}]"#)
+            let donation = try await world.create("/v1/donations", split, as: berta)
+            try await world.get("/v1/donations/\(donation)/receipt", as: berta).pdfText.expect(has: "Roofs", "Wells")
+            try await world.get(world.uri + "/receipts/R-1/paper").pdfText.expect(has: "5.00", lacks: "Wells", "13.00")
+        }
+    }
+
+    @Test func theReceiptsOfTicketsWithAGiftStateTheWholePayment() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let (berta, types) = (try await world.client.user("berta"), "/v1/events/\(world.event)/ticket-types")
+            let type = try await world.create(types, #"{"name": "Dinner", "price": 4000, "valueReceived": 0}"#)
+            let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
+            let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
+            _ = try await world.client.send(
+                .put,
+                uri + "/gift",
+                as: berta,
+                body: #"{"amount": 1500, "samePayment": true}"#
+            )
+            try await world.create(uri + "/payment", #"{"source": {"type": "card", "token": "tok_ok"}}"#, as: berta)
+            #expect(try await world.register().count == 2)
+            for number in 1...2 {
+                try await world.get(world.uri + "/receipts/R-\(number)/paper").pdfText.expect(
+                    has: "Part of a payment of",
+                    "55.00"
+                )
+            }
+        }
+    }
+
     @Test func aDraftFromAnEarlierSnapshotUndoesNoRefund() async throws {
         try await CharityWorld.runWithRegister { world in
             let donation = try await world.give(1_000, as: world.client.user("berta"))
