@@ -11,6 +11,8 @@ enum FuzzParsers {
         case "records": try FuzzRecords.main()
         case "multipart": try FuzzMultipart.main()
         case "csv": try FuzzCSV.main()
+        case "import-rows": try FuzzImportRows.main()
+        case "sheets": try FuzzSheets.main()
         case "icalendar": try FuzzICalendar.main()
         case "zones": try FuzzZones.main()
         default: throw Finding("set FUZZ_PARSER to one of the parsers in Fuzz/run.sh")

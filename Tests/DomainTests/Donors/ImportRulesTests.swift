@@ -28,6 +28,7 @@ import Testing
     @Test func columnsInAnUnknownLanguageAreFoundByTheirShape() async throws {
         #expect(try await read("Állapot", "A,1,Sikeres", "B,2,Sikeres", "C,3,Sikertelen") == ["values"])
         #expect(try await read("Visszatérítés", "A,5,0", "B,6,6", "C,7,2") == ["values"])
+        #expect(try await read("Fajta", "A,5,Donation", "A,2,Refund") == ["A 3"])
         #expect(try await read("Irány", "A,5,C", "B,6,D") == ["A 5"])
     }
 
@@ -49,6 +50,9 @@ import Testing
         )
         #expect(try await read("Refunded", "A,5,no", "B,6,yes") == ["A 5"])
         #expect(try await read("Refunded", "A,5,0", "B,6,1") == ["A 5"])
+        #expect(try await read("Refund ID", "A,5,", "B,6,re_1") == ["values"])
+        #expect(try await read("Attendee Status", "A,5,Attending", "B,6,Refunded") == ["values"])
+        #expect(try await read("Recurring Status", "A,5,Cancelled") == ["A 5"])
         #expect(try await read("Refund Date", "A,5,", "B,6,2025-04-01") == ["values"])
         #expect(try await read("Status", "A,5,Partially refunded") == ["line 2"])
         #expect(try await read("Disputed Amount,Dispute Status", "A,5,5,won", "B,6,6,lost", "C,7,,") == ["A 5", "C 7"])

@@ -1,6 +1,7 @@
 """Checks the import of gifts on a real three-node cluster.
 
 - gifts.csv books the same gifts in each ordinary way of saving it, or the import asks a question.
+- A later export updates the gifts of an earlier one, once its unknown status is answered.
 - A large file is booked exactly once although the node that books it is killed halfway, and not again when it is
   uploaded a second time. The trial prints the rates and the nodes' peak memory.
 """
@@ -105,6 +106,7 @@ VARIANTS = {
     "31.12.2025": saved(date="{d}.{m}.{y}"),
     "12/31/2025": saved(date="{m}/{d}/{y}"),
     "Excel's Unicode text": saved("\t", "utf-16", "\r\n"),
+    "a workbook that LibreOffice saved": (HERE / "gifts.xlsx").read_bytes(),
     "a German Excel": saved(";", "cp1252", "\r\n", "Spenden 2025;;;\r\n", True, german, "{d}.{m}.{y}"),
 }
 
@@ -122,6 +124,20 @@ def test_a_variant_books_the_same_gifts_or_asks(treasurer, name):
     gifts = treasurer.must("GET", f"{treasurer.root}/gifts?eventId={event}")["items"]
     found = sorted((g["donor"]["name"], g["donor"]["email"] or "", g["amount"], g["date"]) for g in gifts)
     assert found == sorted((donor, email, int(decimal.Decimal(value) * 100), day) for donor, email, value, day in ROWS)
+
+
+# Updates
+
+
+def test_a_later_export_updates_the_gifts(treasurer):
+    event = treasurer.cause()
+    header = b"Transaction ID,Name,Amount,Refund Amount,Date,Status\n"
+    treasurer.book(treasurer.upload(event, header + b"T1,Ada,100,,2025-03-04,Paid\nT2,Bo,30,,2025-03-05,Paid\n"))
+    preview = treasurer.upload(event, header + b"T1,Ada,100,60,2025-03-04,Paid\nT2,Bo,30,,2025-03-05,Recalled\n")
+    (unknown,) = (value for value in preview["values"] if value["needsAnswer"])
+    treasurer.must("PATCH", f"/v1/imports/{preview['id']}", {"values": [{"id": unknown["id"], "include": False}]})
+    progress = treasurer.book(preview)
+    assert (progress["booked"], progress["updated"], treasurer.offline(event)) == (0, 2, 4_000), progress
 
 
 # A large file

@@ -117,7 +117,7 @@ struct ColumnSurvey {
 
     private func kind(of column: Column) -> ImportFilter.Kind? {
         let values = column.values.sorted().map(\.searchWords)
-        if case .filter(let kind) = column.hint { return kind }
+        if case .filter(let kind) = column.hint { return kind == .text && column.warnings.isEmpty ? nil : kind }
         let layout = reader.layout
         let isFreeText = [ImportColumn.note, .method, .reference].contains { layout.columns[$0] == column.index }
         if !isFreeText, values.count <= Self.maxCategories {
@@ -146,7 +146,7 @@ struct ColumnSurvey {
         guard column.values.allSatisfy({ !$0.contains { $0.isNumber || $0 == "@" } }),
             values.allSatisfy({ $0.count <= 5 })
         else { return nil }
-        if isForeign { return .type }
+        if isForeign || values.contains(where: { ImportVocabulary.meaning(of: $0) == .refund }) { return .type }
         let isFlag = values.allSatisfy { ImportVocabulary.yes.union(ImportVocabulary.no).contains($0.joined()) }
         return !isFlag && (2..<max(2, column.filled)).contains(Set(values).count) ? .type : nil
     }

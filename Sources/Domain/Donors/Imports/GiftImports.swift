@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// Imports earlier gifts from CSV files, as offline gifts. No mail is sent.
+/// Imports earlier gifts from CSV text, as offline gifts. No mail is sent.
 package struct GiftImports: Sendable {
     let context: DonorContext
 

@@ -9,18 +9,22 @@ enum HeaderHint: Equatable {
     case irrelevant
     case unknown
 
+    /// These are cancelled, refunded or pending without any effect on the gift.
+    private static let otherPayments = ImportVocabulary.set(
+        "recurring recurrence subscription plan payout verse versement fee fees gebuhr frais"
+    )
     private static let otherSubjects = ImportVocabulary.set(
         """
-        contact donor supporter customer payer attendee card address email phone marital aid receipt recurring \
-        recurrence subscription plan tribute dedication honoree employer occupation account shipping billing cvc avs \
-        consent newsletter thanked acknowledgment acknowledged device iban bic country city town county gender \
-        salutation anrede civilite url id currency fee fees net balance saldo solde quantity payout gebuhr frais netto
+        contact donor supporter customer payer attendee card address email phone marital aid receipt tribute \
+        dedication honoree employer occupation account shipping billing cvc avs consent newsletter thanked \
+        acknowledgment acknowledged device iban bic country city town county gender salutation anrede civilite url id \
+        currency net balance saldo solde quantity netto
         """
     )
     private static let labels = ImportVocabulary.set(
         """
         campaign cause fund appeal event project designation purpose source channel team group page form title name \
-        description details item note notes comment comments message memo reference method frequency interval by \
+        description details item note notes comment comments message memo reference method frequency interval by to \
         language region branch table tags kampagne projekt zweck beschreibung campagne libelle concepto descripcion
         """
     )
@@ -34,10 +38,14 @@ enum HeaderHint: Equatable {
         "status state result outcome statut etat estado situacion stato esito situacao stan stav tila durum статус"
     )
     private static let types = ImportVocabulary.set(
-        "type kind category typ art kategorie umsatzart buchungsart buchungstext vorgang tipo categorie categoria soort тип"
+        """
+        type kind category typ art kategorie umsatzart buchungsart buchungstext vorgang tipo categorie categoria \
+        soort тип
+        """
     )
     private static let cancellations = [
-        "refund", "cancel", "void", "revers", "returned", "bounced", "failed", "erstatt", "storn", "rembours", "annul",
+        "refund", "cancel", "void", "revers", "returned", "returns", "bounced", "failed", "erstatt", "storn",
+        "rembours", "annul",
         "reembols", "rimbors", "terugbet",
     ]
     private static let disputes = ["disput", "chargeback", "chargedback", "litige", "ruckbuchung"]
@@ -49,14 +57,17 @@ enum HeaderHint: Equatable {
         let has = { (set: Set<String>) in words.contains(where: set.contains) }
         let mentions = { (stems: [String]) in stems.contains { joined.contains($0) } }
         let isStatus = has(Self.statuses) || joined.hasSuffix("status")
+        let isPaymentStatus = isStatus && has(["payment", "transaction"])
         if Self.directions.contains(joined) {
             self = .filter(.direction)
-        } else if has(Self.otherSubjects), !(isStatus && has(["payment", "transaction", "donation"])) {
+        } else if has(Self.otherPayments), !isPaymentStatus {
             self = .irrelevant
         } else if mentions(Self.disputes) {
             self = has(["date", "reason", "evidence"]) ? .irrelevant : .filter(.dispute)
         } else if mentions(Self.cancellations) || has(["test"]) {
             self = .filter(.cancellation)
+        } else if has(Self.otherSubjects), !isPaymentStatus {
+            self = isStatus ? .filter(.text) : .irrelevant
         } else if mentions(Self.benefits) {
             self = .filter(.amounts)
         } else if isStatus {

@@ -21,7 +21,7 @@ extension ImportColumn {
         case .date:
             """
             contributiondate orderdate chargedate datepaid paidat postingdate postdate bookingdate zahlungsdatum \
-            datedepaiement datedupaiement dateoperation fechaoperacion data dato
+            datedepaiement datedupaiement dateoperation fechaoperacion data dato completeddate datecompleted
             """
         case .currency: "valuta moeda waluta"
         case .method: "paymentmethods paymentinstrument zahlungsmethode zahlungsweise betaalmethode"
@@ -40,7 +40,7 @@ extension ImportColumn {
         case .transactionId:
             """
             giftid transactionid donationid donationref contributionid paymentid chargeid txnid transactionnumber \
-            transaktionscode transaktionsid numerodetransaction iddetransaccion receiptid id
+            transaktionscode transaktionsid numerodetransaction iddetransaccion referencepaiement receiptid id
             """
         case .relatedTransactionId:
             """
@@ -99,7 +99,12 @@ extension ImportColumn {
         }
         let rest = words.filter { !owners.contains($0) }
         let part = rest.first == "address" ? further[rest.dropFirst().joined()] : nil
-        guard let found = further[rest.joined()] ?? part ?? recognizing(rest.joined()), details.contains(found.column)
+        // Banks name both parties, as in `Beguenstigter/Zahlungspflichtiger`.
+        let party = title.split(separator: "/").compactMap { further[String($0).searchWords.joined()] }.first {
+            $0.column == .name
+        }
+        guard let found = further[rest.joined()] ?? part ?? party ?? recognizing(rest.joined()),
+            details.contains(found.column)
         else { return nil }
         return (found.column, found.rank + 100)
     }
@@ -115,7 +120,11 @@ extension ImportColumn {
                 found[index]?.column == column && !columns.contains { $0.value == index && $0.key.excludes(column) }
             }
             guard let best = free.compactMap({ found[$0]?.rank }).min() else { continue }
-            let candidates = free.filter { found[$0]?.rank == best }
+            var candidates = free.filter { found[$0]?.rank == best }
+            if column == .amount, candidates.count > 1 {
+                // `Amount (total)` beside `Amount (fee)`.
+                candidates = candidates.filter { ["total", "gross"].contains(headers[$0].searchWords.last) }
+            }
             if candidates.count == 1 || column != .amount && column != .date { columns[column] = candidates.first }
         }
         splitName(&columns) { index in

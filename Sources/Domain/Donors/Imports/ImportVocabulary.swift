@@ -28,8 +28,8 @@ enum ImportVocabulary {
         """
         paid completed complete succeeded success successful charged captured settled received cleared posted \
         deposited collected confirmed processed bezahlt abgeschlossen erfolgreich gebucht eingegangen erhalten pagado \
-        pagada completado completada cobrado recibido paye payee termine valide reussi encaisse recu pagato completato \
-        completata betaald voltooid geslaagd concluido betald
+        pagada completado completada cobrado recibido paye payee termine valide reussi encaisse recu pagato \
+        completato completata betaald voltooid geslaagd concluido betald
         """
     )
     static let incoming = set("credit cr crdt incoming income haben gutschrift eingang einnahme ingreso bij entrata")

@@ -96,7 +96,7 @@ struct RowClassifier {
             if let payment = reading.payment {
                 // The purchase is not in the amount, and the refund is known.
                 if payment.isGiftPart, filter.kind == .text || value.meaning == .other { continue }
-                if filter.kind == .cancellation, payment.refunded > 0 { continue }
+                if filter.kind == .cancellation, payment.refunded + payment.disputed > 0 { continue }
                 if filter.kind == .dispute, rules.choices[value.id] ?? (value.meaning != .returned) {
                     reading.payment?.disputed = 0
                 }
@@ -110,7 +110,9 @@ struct RowClassifier {
         guard let payment = reading.payment else { return }
         if let doubt = Self.doubt(about: payment, cells) { reading.values.append(doubt) }
         if reading.link.repetition > 0 { reading.values.append(.repeatedID) }
-        if let column = reader.layout.columns[.refundDate], payment.refundDate != nil, reading.deducted == 0 {
+        if let column = reader.layout.columns[.refundDate], reader.cell(.refundDate, cells).contains(where: \.isNumber),
+            reading.deducted == 0
+        {
             reading.values.append(.init("(not empty)", .unknown, in: column))
         }
     }

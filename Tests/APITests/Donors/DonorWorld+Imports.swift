@@ -1,0 +1,46 @@
+import Foundation
+import HTTPTypes
+import Testing
+
+extension DonorWorld {
+    /// Reads a file in `Exports`.
+    static func sampleExport(_ name: String) throws -> [UInt8] {
+        Array(
+            try Data(
+                contentsOf: URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent(
+                    "Exports/\(name)"
+                )
+            )
+        )
+    }
+
+    func correctImport(_ preview: APIResponse, _ body: String) async throws -> APIResponse {
+        try await client.send(.patch, "/v1/imports/\(preview.json["id"].string ?? "")", as: tess, body: body)
+    }
+
+    /// Ticks the open values that begin with one of the texts, and unticks the other open ones.
+    func answerImport(_ preview: APIResponse, ticking ticked: [String]) async throws -> APIResponse {
+        let open = (preview.json["values"].array ?? []).filter { $0["needsAnswer"] == .bool(true) }
+        let choices = open.map { value in
+            let isTicked = ticked.contains { value["value"].string?.hasPrefix($0) == true }
+            return #"{"id": "\#(value["id"].string ?? "")", "include": \#(isTicked)}"#
+        }
+        return try await correctImport(preview, #"{"values": [\#(choices.joined(separator: ", "))]}"#)
+    }
+
+    /// Imports lines that need no answer, and returns the numbers of booked, updated and skipped rows.
+    @discardableResult
+    func importLines(_ lines: String...) async throws -> [Int?] {
+        let done = try await finish(upload(lines.joined(separator: "\n").utf8))
+        #expect(done["status"].string == "done")
+        return ["booked", "updated", "skipped"].map { done["progress"][$0].int.map { Int($0) } }
+    }
+
+    /// Moves the organization to New York, and returns a new cause.
+    func causeInNewYork(currency: String) async throws -> String {
+        let moved = try await client.send(.put, root + "/profile", as: tess, body: #"{"timeZone": "America/New_York"}"#)
+        #expect(moved.status == 200, "\(moved.text)")
+        let body = #"{"name": "A roof", "currency": "\#(currency)", "organizationId": "\#(organization)"}"#
+        return try #require(try await post("/v1/events", body).json["id"].string)
+    }
+}

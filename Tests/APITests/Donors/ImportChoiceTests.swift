@@ -1,0 +1,75 @@
+import Testing
+
+@Suite struct ImportChoiceTests {
+    private static let file = """
+        Name,Amount,Date,Status,Phone
+        Ada,10,2024-01-01,Paid,1
+        Bo,20,2024-01-02,paid,2
+        Cy,40,2024-01-03,Failed,3
+        Di,80,2024-01-04,Maksettu,4
+
+        """
+
+    @Test func valuesAndRowsCanBeTickedAndUnticked() async throws {
+        try await DonorWorld.run { world in
+            let preview = try await world.upload(Self.file.utf8)
+            let path = "/v1/imports/\(preview.json["id"].string ?? "")"
+            let values = try #require(preview.json["values"].array)
+            let lines = values.map { "\($0["value"].string ?? "") \($0["count"].int ?? 0) \($0["sum"].int ?? 0)" }
+            #expect(lines == ["Paid 2 3000", "Failed 1 4000", "Maksettu 1 8000"])
+            #expect(values.map { $0["include"] } == [.bool(true), .bool(false), .null])
+            #expect(preview.json["unusedColumns"].array?.map(\.int) == [4])
+            #expect(try await world.post(path + "/confirm").code == "import-has-questions")
+            #expect(
+                try await world.correctImport(preview, #"{"values": [{"id": "x", "include": true}]}"#).status == 422
+            )
+
+            _ = try await world.answerImport(preview, ticking: ["Maksettu"])
+            _ = try await world.correctImport(preview, #"{"lines": [{"line": 3, "include": false}]}"#)
+            let rows = try await world.get(path + "/rows").json["items"].array
+            #expect(rows?.map { $0["outcome"].string } == ["gift", "left-out", "left-out", "gift"])
+            #expect(try await world.finish(preview)["values"].array == [])
+            #expect(try await world.offline() == 9_000)
+            #expect(try await world.get(path + "/rows").code == "illegal-transition")
+
+            try await world.finish(world.answerImport(world.upload(Self.file.utf8), ticking: ["Maksettu"]))
+            #expect(try await world.offline() == 11_000)
+        }
+    }
+
+    @Test func thePageAsksAndUnticksRows() async throws {
+        try await DonorWorld.run { world in
+            let more = (6...60).map { "D\($0),1,2024-02-01,Paid," }.joined(separator: "\n")
+            let preview = try await world.upload((Self.file + more).utf8).json
+            let browser = Browser(world.client.client)
+            _ = try await browser.send(
+                browser.open("/sign-in").form(),
+                ["username": world.tess.username, "password": world.tess.password]
+            )
+            func form(_ step: String, in page: Browser.Window) throws -> Browser.WebForm {
+                let forms = page.html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines())
+                    .map { Browser.WebForm(head: String($0.1), body: String($0.2), on: page.address) }
+                return try #require(forms.first { $0.fields["step"] == step }, "\(page.text)")
+            }
+            var page = try await browser.open(
+                "/organizations/\(world.organization)/imports/\(preview["id"].string ?? "")"
+            )
+            for text in ["Maksettu 1 row, €80 Please decide", "we do not use: Phone", "Status is “Failed”."] {
+                #expect(page.text.contains(text))
+            }
+            let unknown = try #require(preview["values"].array?.last?["id"].string)
+            page = try await browser.send(form("values", in: page), ["value-\(unknown)": "on"])
+            page = try await browser.send(form("columns", in: page))
+            #expect(page.text.contains("Import 58 gifts"))
+
+            let next = try #require(page.html.firstMatch(of: #/href="([^"]*)#rows"/#))
+            var rows = try form("lines", in: await browser.open(Browser.unescaped(String(next.1))))
+            #expect(rows.fields.removeValue(forKey: "line-60") == "on" && rows.fields["line-51"] == nil)
+            page = try await browser.send(rows)
+            #expect(page.text.contains("You have unticked this row."))
+            _ = try await browser.send(form("confirm", in: page))
+            try await world.runJobs()
+            #expect(try await world.offline() == 16_400)
+        }
+    }
+}

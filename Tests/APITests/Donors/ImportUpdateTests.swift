@@ -1,0 +1,163 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@Suite struct ImportUpdateTests {
+    private static let header = "Transaction ID,Name,Amount,Date,Status,Refund Amount"
+
+    @Test func aTransactionIdMakesASecondImportAnUpdate() async throws {
+        try await DonorWorld.run { world in
+            let rows = (1...5).map { "T\($0),Donor \($0),100,2024-03-0\($0),Paid," }
+            let first = try await world.upload(([Self.header] + rows).joined(separator: "\n").utf8)
+            try await world.finish(first)
+            let later = """
+                T1,Donor 1,100,2024-03-01,Paid,
+                T2,Donor 2,100,2024-03-02,Paid,60
+                T3,Cora Cedar,90,2024-03-03,Paid,
+                T4,Donor 4,100,2024-03-04,Refunded,
+                T5,Donor 5,100,2024-03-05,Failed,
+                T6,Donor 6,7,2024-03-06,Paid,
+                """
+            #expect(try await world.importLines(Self.header, later) == [1, 4, 1])
+            #expect(try await world.importLines(Self.header, later) == [0, 0, 4])
+            #expect(try await world.importLines(Self.header, rows[1], rows[3]) == [0, 0, 2])
+            #expect(try await world.offline() == 23_700)
+            #expect(try await world.items("/gifts?q=cedar").map { $0["amount"].int } == [9_000])
+
+            try await world.finish(first, "undo")
+            #expect(try await world.items("/gifts").map { $0["amount"].int } == [700])
+            #expect(try await world.importLines(Self.header, later) == [3, 0, 1])
+        }
+    }
+
+    @Test(arguments: ["Reference", "Cheque Number", "ID"])
+    func aReferenceDoesNot(header: String) async throws {
+        try await DonorWorld.run { world async throws in
+            for name in ["Ada", "Bo"] {
+                #expect(
+                    try await world.importLines("\(header),Name,Amount,Date", "101,\(name),5,2024-03-01") == [1, 0, 0]
+                )
+            }
+        }
+    }
+
+    @Test func otherRowsWithTheSameIdLeaveAGiftAlone() async throws {
+        try await DonorWorld.run { world in
+            let paid = "1,Ada,5,2024-03-01,Paid,"
+            try await world.importLines(Self.header, paid)
+            #expect(try await world.importLines(Self.header, paid, "1,Ada,5,2024-03-01,Pending,") == [0, 0, 1])
+            #expect(try await world.importLines(Self.header, "1,Bo,7,2023-01-01,Paid,") == [1, 0, 0])
+            #expect(try await world.offline() == 1_200)
+        }
+    }
+
+    @Test func aGiftThatStaffVoidedStaysVoid() async throws {
+        try await DonorWorld.run { world in
+            try await world.importLines(Self.header, "T1,Ada,5,2024-03-01,Paid,")
+            let id = try #require(try await world.items("/gifts").first?["id"].string)
+            try await world.post(world.root + "/offline-gifts/\(id)/void")
+            #expect(try await world.importLines(Self.header, "T1,Ada,6,2024-03-01,Paid,") == [0, 0, 1])
+            #expect(try await world.offline() == 0)
+        }
+    }
+
+    @Test func aRefundInALaterFileIsDeductedOnce() async throws {
+        try await DonorWorld.run { world in
+            let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
+            let (gift, refund) = ("T1,,Donation,Ada,100,2024-11-30", "T2,T1,Refund,Ada,-30,2024-12-02")
+            try await world.importLines(header, gift)
+            #expect(try await world.importLines(header, refund) == [0, 1, 0])
+            #expect(try await world.importLines(header, refund) == [0, 0, 0])
+            #expect(try await world.importLines(header, refund, gift) == [0, 0, 1])
+            #expect(try await world.importLines(header, "T3,T1,Refund,Ada,-30,2024-12-02") == [0, 1, 0])
+            #expect(try await world.offline() == 4_000)
+            #expect(try await world.get(world.root + "/gifts").text.contains("2024-12-02"))
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func theLatestDetailsAndConsentWin(isReversed: Bool) async throws {
+        try await DonorWorld.run { world in
+            let rows = ["2023-01-01,Old Road,Bath,yes", "2024-01-01,New Road,York,no", "2024-06-01,,,"].map {
+                "Ada,ada@example.org,5," + $0
+            }
+            let header = "Name,Email,Amount,Date,Street,Town,May contact"
+            try await world.importLines(header, (isReversed ? rows.reversed() : rows).joined(separator: "\n"))
+            let donors = try await world.items("/donors").map { $0["donor"] }
+            #expect(donors.map { $0["address"].string } == ["New Road\nYork"])
+            #expect(donors.first?["allowContact"] == .bool(false))
+        }
+    }
+
+    @Test func aLaterExportWithdrawsConsent() async throws {
+        try await DonorWorld.run { world in
+            for consent in [true, false] {
+                try await world.importLines(
+                    "Payment ID,Name,Email,Amount,Date,Consent",
+                    "T1,Ada,ada@example.org,5,2024-01-01,\(consent)"
+                )
+                #expect(try await world.items("/donors").map { $0["donor"]["allowContact"] } == [.bool(consent)])
+            }
+        }
+    }
+
+    @Test func thePlatformsOwnExportIsSkipped() async throws {
+        try await DonorWorld.run { world in
+            let donor = try await world.client.user("ada")
+            try await world.give(500, by: donor)
+            try await world.give(600, by: donor, #", "anonymous": true"#)
+            try await world.record(700, #", "donor": {"name": "Cy"}"#)
+            try await world.importLines(Self.header, "T1,Bo,100,2024-03-02,Paid,60")
+            let export = try await world.get(world.root + "/gifts.csv").text
+            #expect(try await world.importLines(export) == [0, 0, 4])
+            #expect(try await world.offline() == 4_700)
+        }
+    }
+
+    /// Below level 4, files are read and booked as the last release did.
+    @Test(arguments: [
+        ("paypal-activity.csv", 99_035, 79_035), ("stripe-payments.csv", 184_500, 109_000),
+        ("donorbox.csv", 135_000, 135_000), ("civicrm.csv", 199_500, 113_000), ("zeffy.csv", 32_000, 26_000),
+    ])
+    func rowsBookedWithoutRulesAreRecognized(file: String, before: Int64, after: Int64) async throws {
+        try await DonorWorld.run(level: .realMoney) { world in
+            let (cause, bytes) = (try await world.causeInNewYork(currency: "USD"), try DonorWorld.sampleExport(file))
+            let old = try await world.upload(bytes, to: cause)
+            #expect(try await world.correctImport(old, #"{"lines": [{"line": 2, "include": false}]}"#).status == 422)
+            if file.hasPrefix("stripe") {
+                let columns = #"{"date": 1, "amount": 2, "currency": 4, "status": 9, "email": 10, "name": 11}"#
+                _ = try await world.correctImport(old, #"{"columns": \#(columns)}"#)
+            }
+            try await world.finish(old)
+            #expect(try await world.offline(of: cause) == before)
+
+            world.server.backend.level = .newest
+            try await Backfills(Database(world.server.backend), capabilities: [DonorsCapability.self]).complete()
+            for _ in 0..<2 {
+                #expect(try await world.finish(world.upload(bytes, to: cause))["progress"]["booked"].int == 0)
+                // Refunds and failed payments are corrected. Rows of other types stay until the import is undone.
+                #expect(try await world.offline(of: cause) == after)
+            }
+            try await world.finish(old, "undo")
+            #expect(try await world.items("/gifts") == [])
+        }
+    }
+
+    @Test func rowsWithManyWordsFitIntoTheirCommits() async throws {
+        try await DonorWorld.run { world in
+            let header = "Payment ID,Name,Email,Address,Note,Amount,Date"
+            func rows(_ mark: String) -> String {
+                (1...60).map { row in
+                    let words = (1...14).map { "\(mark)\($0)x\(row)" }.joined(separator: " ")
+                    return "T\(row),\(words),d\(row)@example.org,\(words),\(words),1,2024-01-01"
+                }.joined(separator: "\n")
+            }
+            let first = try await world.upload("\(header)\n\(rows("a"))".utf8)
+            #expect(try await world.finish(first)["progress"]["booked"].int == 60)
+            #expect(try await world.importLines(header, rows("b")) == [0, 60, 0])
+            #expect(try await world.finish(first, "undo")["status"].string == "undone")
+            #expect(try await world.offline() == 0)
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import Testing
+
+@Suite struct ImportedExportTests {
+    struct Sample: Sendable, CustomTestStringConvertible {
+        let file: String
+        var currency = "USD"
+        /// The answer to the questions about columns and notation, if the file raises any.
+        var answer: String?
+        /// The unknown values that are gifts. Nil if the file must have no unknown value.
+        var ticks: [String]?
+        /// Donor and net amount, by date.
+        let gifts: [String]
+
+        var testDescription: String { file }
+    }
+
+    private static let samples = [
+        Sample(file: "paypal-activity.csv", gifts: ["Ada Alder 5000", "Ben Birch 1000", "Finn Fir 2500"]),
+        Sample(file: "stripe-payments.csv", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Ida Ivy 100000"]),
+        Sample(file: "donorbox.csv", gifts: ["Ada Alder 5000", "Ben Birch 30000", "Sample Tools Ltd 100000"]),
+        Sample(file: "civicrm.csv", gifts: ["Ada Alder 5000", "Sample Tools Ltd 100000"]),
+        Sample(file: "zeffy.csv", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Eva Elm 2000"]),
+        Sample(file: "zeffy.xlsx", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Eva Elm 2000"]),
+        Sample(file: "justgiving.csv", currency: "GBP", gifts: ["Ada Alder 5000", "- 1000", "- 2000"]),
+        Sample(file: "eventbrite.csv", currency: "GBP", gifts: ["Ada Alder 5000"]),
+        Sample(file: "bank-us-unsigned.csv", answer: #"{"columns": {"date": 1, "amount": 2}}"#, gifts: ["- 5000"]),
+        Sample(
+            file: "sparkasse.csv",
+            currency: "EUR",
+            answer: #"{"dateOrder": "day-month-year"}"#,
+            ticks: ["GUTSCHR.", "Money that went out"],
+            gifts: ["Ada Erle 5000", "Jürgen Birke 125000"]
+        ),
+        Sample(
+            file: "helloasso.csv",
+            currency: "EUR",
+            ticks: ["Hors Ligne"],
+            gifts: ["Ada Aulne 5000", "Ben Bouleau 500", "Gia Ajonc 2000"]
+        ),
+        Sample(
+            file: "ing-nl.csv",
+            currency: "EUR",
+            ticks: ["OV", "Overschrijving"],
+            gifts: ["A. Els 5000", "B. Berk 2500"]
+        ),
+        Sample(file: "venmo.csv", ticks: [], gifts: ["Ada Alder 5000", "Ben Birch 100000"]),
+        Sample(
+            file: "revolut.csv",
+            currency: "EUR",
+            answer: #"{"columns": {"date": 2, "note": 4, "amount": 5, "currency": 7}}"#,
+            ticks: ["TOPUP", "TRANSFER"],
+            gifts: ["- 5000", "- 2500"]
+        ),
+    ]
+
+    @Test(arguments: samples)
+    func anExportGivesItsGiftsOrAQuestion(sample: Sample) async throws {
+        try await DonorWorld.run { world in
+            let cause = try await world.causeInNewYork(currency: sample.currency)
+            // The second file has another digest, and must change nothing.
+            for end: [UInt8] in [[], [10]] {
+                var preview = try await world.upload(DonorWorld.sampleExport(sample.file) + end, to: cause)
+                if let answer = sample.answer {
+                    #expect(preview.json["questions"].array?.isEmpty == false)
+                    preview = try await world.correctImport(preview, answer)
+                }
+                if let ticks = sample.ticks {
+                    #expect(preview.json["questions"].array?.map { $0["member"].string } == ["values"])
+                    preview = try await world.answerImport(preview, ticking: ticks)
+                }
+                #expect(try await world.finish(preview)["progress"]["updated"].int == 0)
+                let gifts = try await world.items("/gifts").reversed().map {
+                    "\($0["donor"]["name"].string ?? "-") \(($0["amount"].int ?? 0) - ($0["refunded"].int ?? 0))"
+                }
+                #expect(gifts == sample.gifts)
+                #expect(try await world.offline(of: cause) == preview.json["sum"]["amount"].int.map { Int64($0) })
+            }
+        }
+    }
+
+    @Test(arguments: [
+        ("paypal-activity.csv", "USD", [#"1 Sample Street\nSampleton 01234"#, "PP0013"]),
+        ("stripe-payments.csv", "USD", ["ch_sample9", #""date":"2025-12-31""#, #"9 Sample Street\nSampleton 01234"#]),
+        ("donorbox.csv", "USD", ["ben@example.org", #"2 Sample Street\nSampleton MA 01234\nUS"#]),
+        ("civicrm.csv", "USD", [#""method":"cheque""#, #""reference":"108""#, #"9 Works Road\nSampleton 01234"#]),
+        ("justgiving.csv", "GBP", [#""reference":"88001""#, #""allowContact":true"#]),
+    ])
+    func detailsAreKept(file: String, currency: String, details: [String]) async throws {
+        try await DonorWorld.run { world in
+            let cause = try await world.causeInNewYork(currency: currency)
+            try await world.finish(world.upload(DonorWorld.sampleExport(file), to: cause))
+            let gifts = try await world.get(world.root + "/gifts").text
+            for detail in details { #expect(gifts.contains(detail)) }
+            for path in ["", "/donations"] {
+                #expect(try await !world.get("/v1/events/\(cause)\(path)").text.contains("Birch"))
+            }
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import Domain
+import Testing
+
+@testable import APIRoutes
+
+@Suite struct WorkbookImportTests {
+    private typealias Book = SampleWorkbook
+
+    private static let header = Book.row("Name", "Amount", "Date", "Zip")
+    private static let plain = Book(header, gift())
+    private static let notes = (attributes: #"name="Notes""#, rows: Book.row("Exported by", "Tess"))
+
+    private static func gift(
+        name: String = "Zoë &amp; Al",
+        amount: String = Book.number("1250.1"),
+        date: String = Book.number("45657", style: 1),
+        zip: String = "01234"
+    ) -> String { Book.row(name, amount, date, zip) }
+
+    private func rows(_ preview: APIResponse, _ world: DonorWorld) async throws -> [String]? {
+        try await world.get("/v1/imports/\(preview.json["id"].string ?? "")/rows").json["items"].array?.map { row in
+            (["name", "date", "address"].compactMap { row[$0].string } + ["\(row["amount"].int ?? 0)"]).joined(
+                separator: " "
+            )
+        }
+    }
+
+    @Test func ordinaryVariantsGiveTheSameGifts() async throws {
+        let (header, plain) = (Self.header, Self.plain)
+        let variants: [Book] = [
+            plain,
+            Book(header, Self.gift(name: #"<c t="s"><v>1</v></c>"#)).with {
+                $0.strings =
+                    "<si><t/></si><si><r><t>Zoë</t></r><r><t> </t></r><r><t>&amp; Al</t></r><rPh><t>x</t></rPh></si>"
+            },
+            Book(header, Self.gift(name: " Zoë_x000D_\n&amp; Al")),
+            Book(header, Self.gift(amount: "1.250,10 €", date: "31.12.2024")),
+            Book(header, Self.gift(amount: Book.number("1250.0999999999999", style: 3))),
+            Book(header, Self.gift(amount: "<c><f>1250+0.1</f><v>1.2501E3</v></c>")),
+            Book(header, Self.gift(date: Book.number("45657.99", style: 2), zip: Book.number("1234", style: 4))),
+            Book(header, Self.gift(date: #"<c t="d"><v>2024-12-31T10:00:00</v></c>"#)),
+            Book(header, Self.gift(date: Book.number("44195", style: 1))).with { $0.properties = #"date1904="1""# },
+            Book(Book.row("Gifts of 2024"), #"<row r="5"/>"#, header, "<row/>", Self.gift()),
+            Book((header + Self.gift()).replacing("<row>", with: #"<row><c r="B1"/>"#)),
+            plain.with { $0.sheets.insert(Self.notes, at: 0) },
+            plain.with { $0.sheets += [Self.notes, (#"name="Old" state="hidden""#, header + Self.gift(name: "Bo"))] },
+        ]
+        try await DonorWorld.run { world in
+            for (index, variant) in variants.enumerated() {
+                let preview = try await world.upload(variant.bytes)
+                #expect(preview.json["rows"].int == 1, "\(index): \(preview.text)")
+                #expect(try await rows(preview, world) == ["Zoë & Al 2024-12-31 01234 125010"], "\(index)")
+            }
+        }
+    }
+
+    @Test func aWorkbookThatLibreOfficeSavedGivesTheGiftsOfItsCSVFile() async throws {
+        try await DonorWorld.run { world in
+            let path = "../../../EndToEnd/Imports/gifts"
+            let expected = try await rows(world.upload(DonorWorld.sampleExport(path + ".csv")), world)
+            #expect(expected?.count == 5)
+            #expect(try await rows(world.upload(DonorWorld.sampleExport(path + ".xlsx")), world) == expected)
+        }
+    }
+
+    @Test func severalSheetsWithGiftsNeedAChoice() async throws {
+        try await DonorWorld.run { world in
+            let book = Self.plain.with { $0.sheets.append((#"name="More""#, Self.header + Self.gift(name: "Bo"))) }
+            let refused = try await world.upload(book.bytes)
+            #expect(refused.status == 422 && refused.text.contains("“Gifts”, “More”"))
+            let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
+            #expect(try await rows(chosen, world) == ["Bo 2024-12-31 01234 125010"])
+        }
+    }
+
+    @Test func aWorkbookThatUnpacksPastTheLimitIsRefusedEarly() async throws {
+        let large = Book(Self.header, String(repeating: " ", count: 16 << 20))
+        // The initializer unpacks nothing.
+        #expect(throws: DomainError.self) { try WorkbookArchive(large.bytes, limitBytes: 1 << 20) }
+
+        var understated = try WorkbookArchive(large.with { $0.declaredSize = 1 << 19 }.bytes, limitBytes: 1 << 20)
+        #expect(throws: DomainError.self) { try understated.parse("xl/sheet0.xml") { _ in } }
+        #expect(understated.unpackedBytes <= (1 << 20) + (16 << 10))
+
+        try await DonorWorld.run { world in
+            let refused = try await world.upload(Self.plain.with { $0.declaredSize = 201 << 20 }.bytes)
+            #expect(refused.status == 422 && refused.text.contains("must unpack to at most 200 MiB"))
+            #expect(world.storedParts == 0)
+        }
+    }
+
+    @Test func aSharedStringCannotMultiplyPastTheLimit() {
+        var sheet = SheetText(
+            Workbook.Tables(strings: Array(repeating: 65, count: 600), offsets: [0, 600]),
+            limitBytes: 1_000
+        )
+        let cell: [XMLEvents.Event] = [
+            .start("c", attributes: ["t": "s"]), .start("v", attributes: [:]), .text([48]), .end("c"),
+        ]
+        #expect(throws: Never.self) { for event in cell { try sheet.read(event) } }
+        #expect(throws: DomainError.self) { for event in cell { try sheet.read(event) } }
+    }
+
+    @Test func brokenWorkbooksAreRefused() async throws {
+        let broken = [
+            Book(Self.header, Self.gift(name: "&a;")).with { $0.prolog = #"<!DOCTYPE worksheet [<!ENTITY a "Ada">]>"# },
+            Book(Self.header, Self.gift(name: #"<c t="s"><v>7</v></c>"#)), Book(Self.header, "<row>"),
+            Book(Self.header, #"<row r="9999999999"/>"#),
+            Book(Self.header, "<row \((0..<9_000).map { "a\($0)='' " }.joined())/>"),
+        ]
+        try await DonorWorld.run { world async throws in
+            for bytes in broken.map(\.bytes) + [Array(Self.plain.bytes.dropLast(30))] {
+                #expect(try await world.upload(bytes).text.contains("an intact .xlsx workbook"))
+            }
+        }
+    }
+}
