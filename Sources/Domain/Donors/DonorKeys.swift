@@ -18,7 +18,7 @@ enum DonorKeys {
         rows(.offlineGiftIndexes, of: organization).appending(byte: 0).appending(event)
     }
 
-    static func gifts(from contact: DonorContactID, of organization: OrganizationID) -> DomainKey {
+    static func gifts(from contact: DonorID, of organization: OrganizationID) -> DomainKey {
         rows(.offlineGiftIndexes, of: organization).appending(byte: 1).appending(contact)
     }
 
@@ -50,7 +50,7 @@ enum DonorKeys {
 
     static func contacts(of organization: OrganizationID) -> DomainKey { rows(.contacts, of: organization) }
 
-    static func contact(_ id: DonorContactID, of organization: OrganizationID) -> DomainKey {
+    static func contact(_ id: DonorID, of organization: OrganizationID) -> DomainKey {
         contacts(of: organization).appendingNewestFirst(id)
     }
 

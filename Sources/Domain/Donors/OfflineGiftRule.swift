@@ -58,7 +58,7 @@ struct OfflineGiftRule: GlobalVerificationRule {
             }
         default:
             guard try key.byte() == 1 else { break }
-            let id = DonorContactID(try item.record(DonorReference.self).id)
+            let id = DonorID(try item.record(DonorReference.self).id)
             identityBalance &-= Self.hash(DonorKeys.contact(id, of: OrganizationID(owner)).bytes)
         }
         return []

@@ -47,7 +47,7 @@ struct ContactPages: PageGroup {
                     OfflineGiftSchemas.created($0, in: organization)
                 }
             }
-            return .redirect("/organizations/\(organization)/donors/\(try response.made(DonorContactID.self))")
+            return .redirect("/organizations/\(organization)/donors/\(try response.made(DonorID.self))")
         }
     }
 
@@ -66,7 +66,7 @@ struct ContactPages: PageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (DonorContactID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
         let details = try call.read { $0.contactDetails() }
         return try await call.confirming("We are saving the contact") {
             try await call.repeating {
@@ -94,7 +94,7 @@ struct ContactPages: PageGroup {
     }
 
     @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (DonorContactID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
         return try await call.confirming("We are deleting the contact") {
             try await call.repeating { try await contacts.delete(id, of: organization, by: call.user()) }
             return .redirect("/organizations/\(organization)/donors?deleted")

@@ -210,7 +210,7 @@ package enum OfflineGiftSchemas {
         entry.showsName = body.optional("showName", .flag, "Whether public pages may name the donor.") ?? false
         let contact = body.alternative(
             "contactId",
-            .id(DonorContactID.self),
+            .id(DonorID.self),
             "The id of any donor, in place of `donor`."
         )
         body.check(

@@ -1,40 +1,24 @@
-package import DomainCore
+internal import DomainCore
 internal import KVStore
 
 /// A contact as feature level 3 stores it. It is read as a ``DonorRecord``.
-package struct DonorContact: Record, Hashable {
-    package let id: DonorContactID
-    package internal(set) var details: ContactDetails
+struct DonorContact: Record, Hashable {
+    let id: DonorID
+    let details: ContactDetails
     /// The number of gifts that are not void.
-    package private(set) var giftCount = 0
+    let giftCount: Int
     /// Their sums.
-    package private(set) var given = DonorSums()
+    let given: DonorSums
     /// The import that created it, which also deletes it if it is undone.
     var importID: GiftImportID?
-    package var unknownFields = UnknownFields()
+    var unknownFields = UnknownFields()
 
     init(_ record: DonorRecord) {
         (id, details, importID) = (record.id, record.details, record.importID)
         (giftCount, given) = (record.giftCount, record.given)
     }
 
-    init(_ id: DonorContactID, _ details: ContactDetails, importID: GiftImportID? = nil) {
-        self.id = id
-        self.details = details
-        self.importID = importID
-    }
-
-    mutating func add(_ gift: OfflineGift) {
-        giftCount += 1
-        given.add(gift.money)
-    }
-
-    mutating func remove(_ gift: OfflineGift) {
-        giftCount = max(0, giftCount - 1)
-        given.add(Money(-gift.money.amount, gift.money.currency))
-    }
-
-    package init(from reader: inout RecordReader) throws(RecordError) {
+    init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.id(1)
         details = ContactDetails(
             name: try reader.text(2),
@@ -47,7 +31,7 @@ package struct DonorContact: Record, Hashable {
         importID = try reader.id(ifPresent: 8)
     }
 
-    package func write(to writer: inout RecordWriter) {
+    func write(to writer: inout RecordWriter) {
         writer.id(1, id)
         writer.text(2, details.name)
         writer.text(3, details.email)

@@ -33,7 +33,7 @@ package struct OfflineGift: Record, Hashable {
     package let date: CalendarDate
     package let method: Method
     /// Its donor record, which may have been merged or deleted since. Nil for an anonymous gift.
-    package internal(set) var contact: DonorContactID?
+    package internal(set) var contact: DonorID?
     /// A cheque's number, or the gift's id on another platform.
     package internal(set) var reference: String?
     package internal(set) var note: String?
@@ -56,7 +56,7 @@ package struct OfflineGift: Record, Hashable {
     init(
         _ id: OfflineGiftID,
         _ entry: OfflineGiftEntry,
-        from contact: DonorContactID?,
+        from contact: DonorID?,
         to event: EventID,
         of organization: OrganizationID,
         in currency: Currency,

@@ -12,11 +12,11 @@ package struct OfflineGifts: Sendable {
         package var event: EventID
         package var entry: OfflineGiftEntry
         /// An existing donor, in place of the entry's donor.
-        package var contact: DonorContactID?
+        package var contact: DonorID?
         /// Whether the donor gets the receipt by mail.
         package var sendsReceipt: Bool
 
-        package init(event: EventID, entry: OfflineGiftEntry, contact: DonorContactID?, sendsReceipt: Bool) {
+        package init(event: EventID, entry: OfflineGiftEntry, contact: DonorID?, sendsReceipt: Bool) {
             self.event = event
             self.entry = entry
             self.contact = contact
@@ -157,42 +157,6 @@ extension Snapshot {
             contact: try await donors(of: [.offline(gift)], in: organization)[0],
             event: event
         )
-    }
-
-    /// Returns a page of a contact's gifts that are not void, latest date first.
-    package func offlineGifts(
-        from contact: DonorContactID,
-        of organization: OrganizationID,
-        _ page: PageRequest
-    ) async throws -> Page<OfflineGift> {
-        try await self.page(OfflineGift.byContact, under: DonorKeys.gifts(from: contact, of: organization), page).map(
-            \.record
-        )
-    }
-
-    func offlineGifts(
-        _ listed: Page<EntryPage.Entry>,
-        of organization: OrganizationID
-    ) async throws -> Page<OfflineGift> {
-        let keys = try listed.items.map { DonorKeys.gift(try DonorKeys.listed($0.key).gift, of: organization) }
-        let gifts: [Stored<OfflineGift>] = try await records(at: keys)
-        return Page(items: gifts.map(\.record), places: listed.places, next: listed.next)
-    }
-
-    /// Returns the contact of each gift.
-    func contacts(of gifts: [OfflineGift]) async throws -> [DonorContact?] {
-        let keys = gifts.compactMap { gift in gift.contact.map { DonorKeys.contact($0, of: gift.organization) } }
-        var found = try await optionalRecords(DonorContact.self, at: keys)[...]
-        return gifts.map { $0.contact == nil ? nil : found.removeFirst() }
-    }
-}
-
-extension Transaction {
-
-    func addOffline(_ amount: Int64, count: Int, to event: EventID, ceiling: Int64? = nil) throws {
-        guard count != 0 else { return }
-        try add(amount, to: EventKeys.offlineAmount(event).bytes, ceiling: ceiling)
-        try add(Int64(count), to: EventKeys.offlineCount(event).bytes)
     }
 }
 

@@ -21,5 +21,3 @@ package struct DonorID: Identifier {
         return (guest.rawValue &- rawValue) >> 48 < Self.maxGuestNames ? guest : UserID(rawValue)
     }
 }
-
-package typealias DonorContactID = DonorID
