@@ -102,7 +102,8 @@ def reply_as_agent(postfix, agent, case, answer):
 
 
 def test_every_word_and_file_arrives_or_its_loss_is_shown(site):
-    case = ask_by_contact_form(*site)
-    answer = answer_with_a_file(*site, case)
-    bounce(*site, case)
-    reply_as_agent(*site, case, answer)
+    postfix, agent = site
+    case = ask_by_contact_form(postfix, agent)
+    answer = answer_with_a_file(postfix, agent, case)
+    bounce(postfix, agent, case)
+    reply_as_agent(postfix, agent, case, answer)
