@@ -26,8 +26,9 @@ def pages(sample):
     single = fay.post("/v1/meetings", {"name": "Briefing", "start": second, "timeZone": ZONE, "capacity": 20})["id"]
     people = [{"username": eve.username}, {"email": "looker@example.org", "name": HOSTILE}]
     fay.post(f"/v1/meetings/{series}/attendees", {"attendees": people})
+    attendee = fay.get(f"/v1/meetings/{series}/attendees")["items"][0]["id"]
     fay.post(f"/v1/meetings/{single}/attendees", {"attendees": people[:1]})
-    for body in ({"answer": "accepted"}, {"answer": "maybe", "occurrence": second}):
+    for body in ({"answer": "accepted", "note": HOSTILE}, {"answer": "maybe", "occurrence": second}):
         eve.must("PUT", f"/v1/meetings/{series}/rsvp", body)
     feedback = {"rating": 4, "comment": HOSTILE, "occurrence": first}
     eve.must("PUT", f"/v1/meetings/{series}/feedback", feedback)
@@ -47,6 +48,10 @@ def pages(sample):
         ("meeting-dates", eve, f"{base}/dates"),
         ("meeting-date", eve, f"{base}/dates/{second}"),
         ("meeting-date-edit", fay, f"{base}/dates/{second}/edit"),
+        ("meeting-following", fay, f"{base}/dates/{second}/following"),
+        ("meeting-entry", fay, f"{base}/attendees/{attendee}/answer"),
+        ("meeting-messages", fay, f"{base}/messages"),
+        ("meeting-moderation", sample.hana, f"/console/meetings?q={series}"),
         ("meeting-rate", eve, f"{base}/rate"),
         ("meeting-feedback", fay, f"{base}/feedback"),
         ("meeting-cancel", fay, f"{base}/cancel"),
