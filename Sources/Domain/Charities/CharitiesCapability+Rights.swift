@@ -6,7 +6,7 @@ extension CharitiesCapability: RightsProvider {
         Grant("team-invitations", endsWith: [.block, .removal, .hiding], jobs: [TeamInvitationJob.kind]),
         Grant("organization-pages", endsWith: [.block, .hiding]),
         Grant("income-digests", endsWith: [.block, .removal], jobs: [OrganizerDigest.kind]),
-        Grant("statement-mailings", endsWith: [.hiding], jobs: [StatementMailingStep.kind]),
+        Grant("statement-mailings", endsWith: [.block, .removal, .hiding], jobs: [StatementMailingStep.kind]),
     ]
 
     package static let unconditionalJobs: [JobKind] = []

@@ -20,7 +20,7 @@ package struct StatementMailing: Record, Hashable {
     var eventCursor: [UInt8]?
     /// The cursor in the list that the phase reads.
     var cursor: [UInt8]?
-    /// Nil below feature level 4.
+    /// The manager whose quota and right it uses. Nil for an admin, and below feature level 4.
     var author: UserID?
     package var unknownFields = UnknownFields()
 

@@ -133,8 +133,13 @@ struct StatementMailingStep: Job {
         mailing.cursor = page.next
         if page.next == nil { mailing.phase = .finished }
         var mails: [JobChanges] = []
-        let isSuspended = try await run.snapshot.isSuspended(mailing.organization)
-        for item in page.items where !isSuspended {
+        let maySend =
+            if let author = mailing.author {
+                try await run.snapshot.mayPublish(author, for: mailing.organization)
+            } else {
+                try await !run.snapshot.isSuspended(mailing.organization)
+            }
+        for item in page.items where maySend {
             let recipient = try Stored<StatementRecipient>(item.entry, at: item.key).record
             if let mail = try await mail(to: recipient, mailing, notifier, run) { mails.append(mail) }
         }

@@ -52,7 +52,7 @@ package struct YearlyStatements: Sendable {
             let profile = try await txn.profile(of: id)
             try check(year, profile, isApproved: await txn.isApproved(id))
             var mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
-            if txn.level >= .quotas { mailing.author = actor.user }
+            if txn.level >= .quotas, !actor.isAdmin { mailing.author = actor.user }
             if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record,
                 !last.isFinished || mailing.startedAt < last.startedAt.advanced(by: Self.pause)
             {

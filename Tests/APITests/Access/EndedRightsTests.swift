@@ -87,6 +87,32 @@ import Testing
         }
     }
 
+    /// Grant `statement-mailings` ends with: block, removal.
+    @Test(arguments: endings.dropLast()) func aStatementMailingEndsWithItsAuthorsRight(
+        ending: Grant.Ending?
+    ) async throws {
+        try await CharityWorld.run { world in
+            let carl = try await world.addOwner("carl")
+            try await world.moderate(world.uri + "/approve")
+            try await world.recordGift(sendsReceipt: false)
+            let begun = try await world.post(world.uri + "/statement-mailings", #"{"year": 2024}"#, as: carl)
+            #expect(begun.status == 202)
+            try await world.end(ending, for: carl)
+            for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
+            #expect(try await world.mails("yearly-statement", to: "grace").count == (ending == nil ? 1 : 0))
+        }
+    }
+
+    @Test func aHiddenOrganizationIsToldThatItCannotMailAReceipt() async throws {
+        try await DonorWorld.run { world in
+            #expect(try await world.client.send(.post, world.root + "/hide").status < 300)
+            let donor = #", "donor": {"name": "Grace", "email": "grace@example.org"}"#
+            #expect(try await world.record(1, donor + #", "sendReceipt": true"#).code == "organization-hidden")
+            #expect(try await world.record(2, donor).status == 201)
+            #expect(try await world.items("/offline-gifts").count == 1)
+        }
+    }
+
     /// Grant `organization-pages` ends with: block, hiding.
     @Test(arguments: [nil, Grant.Ending.block, .hiding]) func aSuspendedOrganizationHasNoPublicPage(
         ending: Grant.Ending?

@@ -35,6 +35,25 @@ import Testing
         }
     }
 
+    @Test func aHelperIsToldThatAcceptingShowsTheirPosition() async throws {
+        try await ConsentScene.run { scene in
+            try await scene.invite(.engagement)
+            let page = try await scene.browser(ConsentScene.username).open("/me/invitations")
+            #expect(page.text.contains("also shows where you are"))
+        }
+    }
+
+    @Test func aHiddenOrganizationAsksNobodyToAccept() async throws {
+        try await ConsentScene.run { scene in
+            for kind in [Invitation.Kind.membership, .ticket] { try await scene.invite(kind) }
+            for (step, kinds) in [("/hide", []), ("/show", ["membership", "ticket", "ticket"])] {
+                #expect(try await scene.api.client.send(.post, scene.api.organization + step).status < 300)
+                try await scene.api.pass()
+                #expect(try await scene.openKinds() == kinds)
+            }
+        }
+    }
+
     @Test(arguments: ["accept", "decline"])
     func thePageAnswersAnInvitation(step: String) async throws {
         try await ConsentScene.run { scene in

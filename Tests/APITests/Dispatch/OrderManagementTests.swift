@@ -86,6 +86,14 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true]) func theRequesterIsToldOfAManagersCancellation(isUpgraded: Bool) async throws {
+        try await DispatchAPI.run { api in
+            if !isUpgraded { api.server.backend.level = .realMoney }
+            try await api.post(api.order(api.service()).request + "/cancel", as: api.mia)
+            #expect(try await api.notices(of: api.rita).contains("order-withdrawn") == isUpgraded)
+        }
+    }
+
     @Test func anUnfinishedUpgradeStoresNoNewEvent() async throws {
         try await DispatchAPI.run { api in
             api.server.backend.level = .realMoney

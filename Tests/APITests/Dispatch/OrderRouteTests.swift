@@ -171,7 +171,7 @@ extension DispatchAPI {
             let preferences = NotificationKeys.preferences(of: try #require(UserID(api.rita.id)))
             try await api.pass()
             _ = try await database.transact { $0.put([0xFF], at: preferences.bytes) }
-            try await api.post(api.order(api.service()).request + "/cancel", as: api.mia)
+            try await api.post(api.order(api.service()).request + "/cancel", as: api.rita)
             try await api.pass()
             #expect(receiver.types == [])
 

@@ -132,6 +132,15 @@ extension DonorWorld {
         }
     }
 
+    /// The script would show a relative time in the future as "just now".
+    @Test func thePageShowsTheRenewalAsATimeOfDay() async throws {
+        try await ConsentScene.run { scene in
+            try await scene.invite(.membership)
+            let page = try await scene.browser("mia").open("/me/quotas")
+            #expect(page.text.contains("The count starts again") && page.html.contains(#"data-local="clock""#))
+        }
+    }
+
     @Test func aCharityInvitesAThousandGuestsAndMailsItsStatements() async throws {
         try await DonorWorld.run { world in
             try await world.confirm(world.tess, "tess")

@@ -2,10 +2,30 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import NIOConcurrencyHelpers
 import PaymentSandbox
 import Testing
 
 @testable import DomainCore
+
+/// Lets a test act between an operation's first read and its transaction, where it mints its ids.
+struct InterruptibleIDs: IdentifierSource {
+    private let base = CountingIDs()
+    private let pending = NIOLockedValueBox<(@Sendable () async throws -> Void)?>(nil)
+
+    func beforeNextHomedID(_ action: @escaping @Sendable () async throws -> Void) {
+        pending.withLockedValue { $0 = action }
+    }
+
+    func mint(_ count: Int) async throws -> [UInt64] { try await base.mint(count) }
+
+    func mint(at homes: [Home]) async throws -> [UInt64] {
+        if let action = pending.withLockedValue({ $0.take() }) { try await action() }
+        return try await base.mint(at: homes)
+    }
+
+    func mintNow(at homes: [Home]) -> [UInt64]? { base.mintNow(at: homes) }
+}
 
 /// All domain services with the sandbox as their gateway, one organization and its requester Rita.
 struct BillingWorld: Sendable {
@@ -13,6 +33,7 @@ struct BillingWorld: Sendable {
     let rita: UserID
     let sandbox = SandboxWorld()
     let behaviors = CardPlatform.BehaviorQueue()
+    let ids = InterruptibleIDs()
     private let workers: JobWorkers
 
     /// Runs a script, and then verifies the store and reconciles it with the gateway.
@@ -28,7 +49,7 @@ struct BillingWorld: Sendable {
 
     init(start: UInt64) async throws {
         let model = ModelBackend(startMilliseconds: start)
-        let services = Services(database: Database(model), ids: CountingIDs())
+        let services = Services(database: Database(model), ids: ids)
         let outside = SimulatedOutbound(seed: 1)
         let gateway = SandboxClient(
             sandbox,

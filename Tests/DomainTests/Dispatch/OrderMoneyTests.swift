@@ -38,6 +38,19 @@ import Testing
 
     // MARK: Paying
 
+    @Test func aCardIsNotChargedForABillThatWasJustLowered() async throws {
+        try await BillingWorld.run { world in
+            let (order, maker) = (try await world.unpaid(), world.maker)
+            world.ids.beforeNextHomedID {
+                try await maker.take(.correct(.init(price: 1_000, reason: "Slow")), on: order.id, by: maker.manager)
+            }
+            #expect(try await world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) } == "bill-changed")
+            #expect(try await world.books() == Self.empty)
+            try await maker.pay(order, BillingWorld.card(.ok))
+            #expect(try await world.books() == [850, 100, 150, 0])
+        }
+    }
+
     @Test func aDeclineLeavesTheOrderToBePaidAnew() async throws {
         try await BillingWorld.run { world in
             let (order, maker) = (try await world.unpaid(), world.maker)

@@ -125,5 +125,9 @@ def pages(sample):
         ("dispatch-orders", manager, f"{desk}/orders"),
         ("dispatch-invoices", manager, f"{desk}/invoices"),
         ("dispatch-codes", hana, "/console/dispatch"),
+        ("dispatch-all-services", hana, "/console/dispatch/services"),
+        ("dispatch-unpaid", hana, f"/console/dispatch/orders?user={eve.username}"),
+        ("dispatch-reassign", manager, started),
+        ("dispatch-invitation", agency.helper(), "/me/invitations"),
         ("dispatch-posts", hana, "/console/dispatch/posts"),
     ]

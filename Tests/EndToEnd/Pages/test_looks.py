@@ -60,6 +60,9 @@ def pages(sample):
         ("test-money", s.hana, "/console/test-money"), ("moderation", s.hana, "/console/moderation"),
         ("moderation-event-hostile", s.hana, f"/console/moderation/events/{s.hostile}"),
         ("moderation-user-hostile", s.hana, f"/console/moderation/users/{s.eve.id}"),
+        ("moderation-organizations", s.hana, "/console/moderation/organizations"),
+        ("moderation-organization", s.hana, f"/console/moderation/organizations/{s.eve.id}"),
+        ("quotas", s.ada, "/me/quotas"), ("private-profile", s.ada, "/me/private-profile"),
     ]
 
 

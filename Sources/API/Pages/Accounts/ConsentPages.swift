@@ -25,7 +25,7 @@ struct ConsentPages: PageGroup {
             about =
                 switch entry.kind {
                 case .membership: tr("You were added to this team.")
-                case .engagement: tr("You were added as a helper of this organization.")
+                case .engagement: tr("You were added as a helper. Accepting also shows where you are while online.")
                 case .meeting: tr("You are invited to this meeting.")
                 case .ticket: tr("You were given a ticket. It is valid unless you decline.")
                 }

@@ -38,7 +38,10 @@ struct OfflineGiftRoutes: RouteGroup {
                 key: .optional,
                 body: OfflineGiftSchemas.draft,
                 reply: .recorded(OfflineGiftSchemas.gift),
-                problems: [.eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .upgradeNotFinished]
+                problems: [
+                    .eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .organizationHidden,
+                    .upgradeNotFinished,
+                ]
             ) { call in
                 try await gifts.record(
                     call.body,

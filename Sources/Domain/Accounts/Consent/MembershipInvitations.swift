@@ -19,7 +19,8 @@ private struct MembershipInvitations: InvitationSource {
 
     func invitations(of user: UserID, _ page: PageRequest, in snapshot: Snapshot) async throws -> Page<Invitation> {
         try await snapshot.records(Membership.self, under: .memberships(user), page).invitations { found in
-            guard found.record.namedUser.consent == .invited else { return nil }
+            guard found.record.namedUser.consent == .invited, try await !snapshot.isSuspended(found.record.organization)
+            else { return nil }
             let organization = try await snapshot.organization(found.record.organization)
             return organization.map { Invitation(to: $0.id, of: $0.id, title: $0.name) }
         }

@@ -38,6 +38,13 @@ struct OrderFact: Job {
         JobHandler.commit(Self.self) { fact, run in
             var prepared: [JobChanges] = []
             for message in fact.messages { prepared.append(try await notifier.notify(message, run)) }
+            if fact.change.event == .requestCancelled, fact.change.actor != fact.order.requester {
+                let notify = try await notifier.notify(
+                    fact.message(OrderNotices.withdrawn, to: fact.order.requester),
+                    run
+                )
+                prepared.append { txn in if txn.level >= .managedOrders { try await notify(txn) } }
+            }
             if fact.change.event.changesStatus, let bodies = encoder.bodies {
                 let (order, type) = (fact.order, fact.order.status.webhookEvent)
                 let publication = try await run.publish(type, about: fact.subject, to: order.organization, ids: ids) {
@@ -73,21 +80,23 @@ struct OrderFact: Job {
             case .cancelled: []
             case .paymentBegan, .paymentDeclined, .refunded, .disputeChanged, .released, .archived: []
             }
+        return notices.map { message($0, to: $1) }
+    }
+
+    private func message(_ notice: Notice, to user: UserID) -> Notifier.Message {
         let arguments = [
             NoticeArgument("service", .text(order.terms.serviceName)),
             NoticeArgument("amount", .money(Money(order.bill.total, order.bill.currency))),
             NoticeArgument("time", .instant(change.event == .accepted ? order.arriveBy : change.at)),
             NoticeArgument("event", .text(change.event.name)),
         ]
-        return notices.map { notice, user in
-            Notifier.Message(
-                user: user,
-                notice: notice,
-                subject: NoticeSubject("order", subject),
-                facts: arguments,
-                cause: .recipient
-            )
-        }
+        return Notifier.Message(
+            user: user,
+            notice: notice,
+            subject: NoticeSubject("order", subject),
+            facts: arguments,
+            cause: .recipient
+        )
     }
 }
 

@@ -3,7 +3,7 @@ internal import DomainNotifications
 
 /// The notifications about an order. They name no person and no place, so an erasure need not find them.
 enum OrderNotices {
-    static let all = [accepted, arrived, started, cancelled, cash, cashDisputed, bill, closed]
+    static let all = [accepted, arrived, started, cancelled, withdrawn, cash, cashDisputed, bill, closed]
 
     /// After this time, a notice that asks for action on the spot is no longer sent to a phone.
     private static let urgency = Duration.seconds(30 * 60)
@@ -108,6 +108,24 @@ enum OrderNotices {
             .french: words(
                 "Votre commande est annulée : {service}",
                 "Votre présence n'est plus nécessaire, et vous êtes libre pour la prochaine offre."
+            ),
+        ]
+    ).urgent(for: urgency)
+
+    static let withdrawn = Notice(
+        199,
+        "order-withdrawn",
+        .orders,
+        [
+            .english: words("Your request was cancelled: {service}", "No other helper is sent, and you pay nothing."),
+            .german: words(
+                "Ihre Anfrage wurde storniert: {service}",
+                "Es kommt keine andere Hilfe, und Sie zahlen nichts."
+            ),
+            .spanish: words("Se ha cancelado su solicitud: {service}", "No se enviará otro ayudante y no pagará nada."),
+            .french: words(
+                "Votre demande a été annulée : {service}",
+                "Aucun autre intervenant ne viendra, et vous ne payez rien."
             ),
         ]
     ).urgent(for: urgency)

@@ -156,6 +156,7 @@ package struct OfflineGifts: Sendable {
             throw DomainError.invalid("/sendReceipt", "no-address", "needs a donor with an e-mail address")
         }
         try context.requireMail()
+        try await txn.requireNotHidden(gift.organization)
         try await context.notifications.quotas.reserveMail(
             for: user,
             otherwise: "Record the gift without a mail.",

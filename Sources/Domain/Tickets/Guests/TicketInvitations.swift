@@ -35,7 +35,9 @@ private struct TicketInvitations: InvitationSource {
         return try await held.invitations { ticket in
             guard ticket.isOpenInvitation(soldBy: sales.first { $0.id == ticket.reservation }) else { return nil }
             let event = try await snapshot.requiredEvent(ticket.event)
-            guard event.status != .cancelled, snapshot.timestamp.instant < event.details.overAt ?? .latest else {
+            guard event.status != .cancelled, !event.isHiddenByAdmin,
+                snapshot.timestamp.instant < event.details.overAt ?? .latest
+            else {
                 return nil
             }
             return Invitation(to: ticket.id, of: event.organizationID, title: event.details.name)
