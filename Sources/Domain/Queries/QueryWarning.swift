@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// A reason why a valid query probably does not select what its author means. It accompanies the result in every format.
+/// A reason why a valid query probably does not select what its author means. It accompanies the result.
 package struct QueryWarning: Hashable, Sendable {
     package enum Code: String, Hashable, Sendable, CaseIterable {
         case impossibleValue = "impossible-value"

@@ -23,9 +23,7 @@ extension SupportCapability: PersonalDataProvider {
             context.replace(stored, with: found)
         },
         .delete(under: SupportKeys.cases(ratedBy:)),
-        .each("support-cases", under: SupportKeys.cases(raisedBy:)) { (entry: Stored<SupportCaseEntry>, context) in
-            try await context.registry[SupportCases.self].eraseRecord(entry.record.id)
-        },
+        .each("support-cases", under: SupportKeys.cases(raisedBy:), eraseCase),
         .each("support-messages", under: SupportKeys.messages(concerning:), eraseMessage),
         .delete(under: SupportKeys.messages(concerning:)),
         .delete(under: SupportKeys.erasedAddress(of:)),
@@ -127,9 +125,8 @@ extension SupportCapability: PersonalDataProvider {
     }
 
     @Sendable private static func exportHeldMails(_ context: ExportContext) async throws -> ([ExportValue], [UInt8]?) {
-        guard let address = try await SupportPerson(context.user, context.snapshot).address else { return ([], nil) }
-        let list = SupportKeys.heldMails(from: .mail(address))
-        let page = try await context.snapshot.page(HeldMail.ofSender, under: list, context.page)
+        let lists = try await SupportPerson(context.user, context.snapshot).heldMailLists
+        let page = try await context.snapshot.page(HeldMail.ofSender, under: lists, context.page)
         let rows = page.items.map(\.record).map { held -> ExportValue in
             ["subject": .text(held.subject), "excerpt": .text(held.excerpt), "createdAt": .init(held.createdAt)]
         }
@@ -140,29 +137,29 @@ extension SupportCapability: PersonalDataProvider {
 
     @Sendable private static func rememberAddress(of user: UserID, _: Snapshot) async throws -> JobChanges {
         { txn in
-            guard txn.level >= .supportMail, let address = try await txn.user(user)?.confirmedSupportAddress else {
-                return
-            }
-            txn.put(SupportErasedAddress(address), at: SupportKeys.erasedAddress(of: user))
+            let addresses = try await txn.supportAddresses(of: user)
+            guard txn.level >= .supportMail, !addresses.isEmpty else { return }
+            txn.put(SupportErasedAddress(addresses), at: SupportKeys.erasedAddress(of: user))
         }
     }
 
     @Sendable private static func eraseHeldMails(_ context: inout ErasureContext) async throws -> [UInt8]? {
-        guard let address = try await SupportPerson(context.user, context.snapshot).address else { return nil }
-        return try await context.visit(under: SupportKeys.heldMails(from: .mail(address)), after: context.cursor) {
-            item,
-            context in
-            let id = try Stored<SupportCaseEntry>(item.entry, at: item.key).record.id
+        let lists = try await SupportPerson(context.user, context.snapshot).heldMailLists
+        let request = PageRequest(limit: SupportIndexer.pageSize, after: context.cursor)
+        let page = try await context.snapshot.page(HeldMail.ofSender, under: lists, request)
+        for id in page.items.map(\.record.id) {
             _ = try await context.registry.services.database.transact { try await $0.removeHeldMail(id) }
         }
+        return page.next
     }
 
     @Sendable private static func eraseUnlistedMessages(_ context: inout ErasureContext) async throws -> [UInt8]? {
         let (person, cases) = (
             try await SupportPerson(context.user, context.snapshot), context.registry[SupportCases.self]
         )
-        return try await person.visitUnlistedMessages(after: context.cursor, context.snapshot) { message, found in
-            if person.matches(found.requester) || message.kind == .request && person.matches(message.author) {
+        let snapshot = context.snapshot
+        return try await person.visitUnlistedMessages(after: context.cursor, snapshot) { message, found in
+            if try await person.owns(found, snapshot) || message.kind == .request && person.matches(message.author) {
                 try await cases.eraseMessage(message.locator)
             }
         }
@@ -173,13 +170,30 @@ extension SupportCapability: PersonalDataProvider {
         let (person, cases) = (
             try await SupportPerson(context.user, context.snapshot), context.registry[SupportCases.self]
         )
-        guard let address = person.address else { return nil }
+        if person.addresses.isEmpty { return nil }
         let page = try await person.cases(PageRequest(limit: 100, after: context.cursor), context.snapshot)
         for found in page.items {
-            if found.requester == .mail(address) { try await cases.adopt(found.id, for: person) }
-            if found.correspondents.contains(address) { try await cases.removeCorrespondent(address, from: found.id) }
+            if found.requester.user == nil, person.matches(found.requester) {
+                try await cases.adopt(found.id, for: person)
+            }
+            for address in person.addresses where found.correspondents.contains(address) {
+                try await cases.removeCorrespondent(address, from: found.id)
+            }
         }
         return page.next
+    }
+
+    @Sendable private static func eraseCase(
+        _ entry: Stored<SupportCaseEntry>,
+        _ context: inout ErasureContext
+    ) async throws {
+        let (cases, snapshot) = (context.registry[SupportCases.self], context.snapshot)
+        guard let found = try await snapshot.supportCase(entry.record.id)?.record else { return }
+        if try await SupportPerson(context.user, snapshot).owns(found, snapshot) {
+            try await cases.eraseRecord(found.id)
+        } else {
+            try await cases.eraseSubject(of: found.id)
+        }
     }
 
     @Sendable private static func eraseMessage(
@@ -189,9 +203,9 @@ extension SupportCapability: PersonalDataProvider {
         guard let found = try await context.snapshot.supportCase(locator.record.caseID)?.record,
             let message = try await context.snapshot.record(SupportMessage.self, at: locator.record.key)?.record
         else { return }
+        let person = try await SupportPerson(context.user, context.snapshot)
         // The case may have passed to somebody else since the message was listed.
-        if found.requester != .user(context.user),
-            try await !SupportPerson(context.user, context.snapshot).wrote(message),
+        if try await !person.owns(found, context.snapshot), !person.wrote(message),
             message.text != SupportMessage.erasedText
         {
             return

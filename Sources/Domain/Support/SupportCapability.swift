@@ -33,7 +33,7 @@ package enum SupportCapability: NotificationProvider, SettingsProvider {
     package static let settings: [any AnySetting] = [
         Setting.supportTargets, Setting.supportHours, Setting.supportPendingDays, Setting.supportArchiveDays,
         Setting.supportInbound, Setting.supportMailsPerSender, Setting.supportAcknowledgements,
-        Setting.supportVisitorCases,
+        Setting.supportVisitorCases, Setting.supportInboundMiB,
     ]
 
     package static let templates = SupportNotices.all

@@ -20,7 +20,7 @@ package struct SupportEnvelope: Record, Hashable {
     }
 
     package let channel: Channel
-    /// The mail, byte for byte. It has no uploader, and is deleted with its message.
+    /// The mail, without agents' reply tokens. It has no uploader, and is deleted with its message.
     package internal(set) var original: AttachmentID?
     /// The address in `From`, if the author is the one in `Reply-To`.
     package internal(set) var sentBy: String?

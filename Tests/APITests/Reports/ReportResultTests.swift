@@ -8,7 +8,7 @@ import Testing
 
 /// The zone, the period and the warnings of a result, wherever it is shown.
 @Suite struct ReportResultTests {
-    @Test func aWarningAccompaniesTheResultEverywhere() async throws {
+    @Test func aWarningAccompaniesTheResultButKeepsTheCSVColumns() async throws {
         try await CharityWorld.run { world in
             try await world.give(1_250, as: world.owner)
             let text = "select amount from gifts where source != 'cash'"
@@ -21,7 +21,7 @@ import Testing
             let json = try await world.report(query, "json")
             #expect(try await world.get("/v1/reports/\(json)").json["warnings"] == direct["warnings"])
             #expect(try await world.file(json).json["warnings"] == direct["warnings"])
-            let csv = "\u{FEFF}amount,\"Warning: “source” is never 'cash'. \(advice)\"\r\n12.50,\r\n"
+            let csv = "\u{FEFF}amount\r\n12.50\r\n"
             #expect(try await world.file(world.report(query, "csv")).bytes == Array(csv.utf8))
             #expect(try await world.printedText(world.report(query, "pdf")).contains(advice))
             #expect(try await world.mails("report-ready", to: "amelie").first?.firstText.contains(advice) == true)
@@ -108,6 +108,28 @@ import Testing
             let bytes = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
             #expect(try await Data(world.file(id).bytes) == bytes)
             #expect(file.value("Content-Disposition")?.contains("donations-\(id).csv") == true)
+        }
+    }
+
+    @Test func aLargeFileIsOnlyLinked() async throws {
+        try await CharityWorld.run { world in
+            let owner = try #require(UserID(world.owner.id))
+            try await Accounts(world.server.platform.services, secrets: SimulatedOutbound(seed: 2))
+                .confirm(FoldedAddress("amelie@example.org"), of: owner)
+            try await world.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
+            let message = String(repeating: "𝄞", count: 500)
+            let gift = """
+                {"allocations": [{"eventId": "\(world.event)", "amount": 100}], "currency": "USD", \
+                "source": {"type": "wallet"}, "message": "\(message)"}
+                """
+            let items = (1...100).map { "message as m\($0)" }
+            for _ in 0...ReportLimits.mailedBytes / (items.count * message.utf8.count) {
+                try await world.create("/v1/donations", gift)
+            }
+            let id = try await world.report(#""query": "select \#(items.joined(separator: ", ")) from gifts""#, "csv")
+            let mail = try #require(try await world.mails("report-ready", to: "amelie").last)
+            #expect(mail.attachedFiles.isEmpty && mail.firstText.contains("too large to attach"))
+            #expect(mail.firstText.contains("/reports/\(id)"))
         }
     }
 }

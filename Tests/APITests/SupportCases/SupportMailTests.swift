@@ -175,6 +175,21 @@ import Testing
         }
     }
 
+    @Test func largeMailsShareADailyLimit() async throws {
+        try await SupportScene.withInbound { scene in
+            scene.settings.set(.supportInboundMiB, to: 1)
+            let file = String(repeating: String(repeating: "A", count: 72) + "\n", count: 8_000)
+            func scan(from name: String) async throws -> Int {
+                try await scene.receive("From: \(name)@example.com\nContent-Type: application/pdf\n\n\(file)").status
+            }
+            for name in ["ann", "ann", "ben"] { #expect(try await scan(from: name) == 200) }
+            #expect(try await scan(from: "cleo") == 429)
+            try await scene.mail("A plain question")
+            try await scene.pass(hours: 25)
+            #expect(try await scan(from: "cleo") == 200)
+        }
+    }
+
     // MARK: Agents' replies
 
     @Test func anAgentAnswersByMail() async throws {
@@ -187,12 +202,32 @@ import Testing
             try await scene.mail("Indeed", from: "hana@example.org", "To: \(noteAddress)")
             try await scene.mail("Done \(address)\n\nFrom: Gala\nSent: Monday\n\nCareful", from: gil, "To: \(address)")
             #expect(try await scene.list("text", path + "/messages", as: scene.gil).count == 4)
-            #expect(try await scene.list("text", path + "/messages", as: scene.jo) == ["About Help", "Done …"])
+            let masked = address.replacing(/[a-z2-7]{42}/, with: String(repeating: "x", count: 42))
+            #expect(try await scene.list("text", path + "/messages", as: scene.jo) == ["About Help", "Done \(masked)"])
             let answer = try await scene.lastMail(to: "joe@example.org")
             #expect(answer.text.contains("Done") && answer.files.isEmpty)
             #expect(try await !scene.get(path + "/messages", as: scene.jo).text.contains("Careful"))
             let original = try #require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
             #expect(try await scene.get("/v1/attachments/\(original)", as: scene.jo).status == 404)
+        }
+    }
+
+    @Test func agentsDoNotSeeEachOthersReplyAddress() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.pass()
+            let (path, gil) = (try await scene.raise(), "gil@example.org")
+            let address = try #require(try await scene.lastMail(to: gil).replyTo?.address)
+            let header = "To: \(address)\nDelivered-To: \(address.uppercased())"
+            let text = "Done\n\nOn Monday, Gala wrote:\n> Reply-To: \(address)"
+            #expect(try await scene.mail(text, from: gil, header) == path)
+            try await scene.receive("From: gil@example.net\n\(header)\n\n\(text)")
+
+            let held = try #require(try await scene.list("originalId", SupportScene.held, as: scene.hana).first)
+            let added = try #require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
+            for uri in [path + "/messages", SupportScene.held, "/v1/attachments/\(held)", "/v1/attachments/\(added)"] {
+                let shown = try await scene.get(uri, as: scene.hana).text
+                #expect(shown.contains("Done") && !shown.lowercased().contains(address), "\(uri)")
+            }
         }
     }
 

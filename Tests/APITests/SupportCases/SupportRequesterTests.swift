@@ -130,6 +130,42 @@ import Testing
         }
     }
 
+    @Test func mailFromAReplacedAddressIsExportedAndErased() async throws {
+        try await SupportScene.withInbound { scene in
+            try await scene.confirmAddress(of: scene.jo)
+            try await scene.mail("zebra", from: joe, "Subject: zebra")
+            try await scene.receive("From: \(joe)\nPrecedence: bulk\nReferences: <1@example.net>\n\nzebra held")
+            #expect(try await scene.patch("/v1/users/me", as: scene.jo, #"{"email": "jo@example.net"}"#).status == 200)
+            try await scene.pass()
+            let export = try await scene.get("/v1/users/me/export", as: scene.jo).json
+            #expect(export["supportCases"].array?.count == 1 && export["supportHeldMails"].array?.count == 1)
+
+            #expect(try await scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status < 300)
+            for _ in 0..<2 { try await scene.pass(hours: 1) }
+            #expect(tables(with: "zebra", scene) == [])
+        }
+    }
+
+    @Test func anErasedManagerTakesOnlyTheirOwnWordsFromASharedCase() async throws {
+        try await SupportScene.run { scene in
+            let (jo, cleo) = (scene.jo, try await scene.client.user("cleo"))
+            let id = try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string ?? ""
+            let member = "/v1/organizations/\(id)/members/\(cleo.id)"
+            _ = try await scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#)
+            let path = try await scene.raise("zebra", by: cleo, #", "organizationId": "\#(id)""#)
+            #expect(try await scene.client.send(.delete, member, as: jo).status == 204)
+            try await scene.say("Ours", in: path, as: jo)
+            try await scene.say("Soon", in: path, as: scene.gil)
+            try await scene.pass()
+
+            #expect(try await scene.client.send(.delete, "/v1/users/\(cleo.id)").status < 300)
+            for _ in 0..<2 { try await scene.pass(hours: 1) }
+            #expect(try await scene.list("text", path + "/messages", as: scene.gil) == ["(deleted)", "Ours", "Soon"])
+            #expect(try await scene.status(path) == "open")
+            #expect(try await !scene.get(path, as: scene.gil).text.contains("zebra"))
+        }
+    }
+
     /// Grant `support-organization-cases` ends with: removal.
     @Test func aRemovedManagerLearnsNothingNew() async throws {
         try await SupportScene.run { scene in

@@ -148,7 +148,7 @@ package enum SupportSchemas {
             .choice("channel", SupportEnvelope.Channel.allCases.map(\.name), "Requesters get nothing else.") {
                 $0.channel.name
             },
-            .id("originalId", .orAbsent, "The attachment that holds the mail, byte for byte.") { $0.original },
+            .id("originalId", .orAbsent, "The attachment that holds the whole mail.") { $0.original },
             .text("sentBy", .orAbsent, "`From`, if the author is the address in `Reply-To`.") { $0.sentBy },
             .member("copies", ResponseSchema<[String]>.list(of: .text)) { $0.copies },
             .text("omittedText", .orAbsent, "Quoted history, and alternative parts that differ.") { $0.omittedText },
@@ -164,7 +164,7 @@ package enum SupportSchemas {
             .text("from") { $0.sender.address ?? "" },
             .text("subject") { $0.subject },
             .text("excerpt") { $0.excerpt },
-            .id("originalId", "The attachment that holds the mail, byte for byte.") { $0.original },
+            .id("originalId", "The attachment that holds the whole mail.") { $0.original },
             .time("createdAt") { $0.createdAt },
         ]
     )

@@ -5,8 +5,7 @@ package import KVStore
 /// continue a file.
 package struct QueryEncoder: Sendable {
     package enum Format: Hashable, Sendable {
-        /// Money with decimals, and local times. Each warning heads an empty column after the last, so it is visible
-        /// without any row, and is never mistaken for one.
+        /// Money with decimals, and local times. It has no warnings, which an importer would take for data.
         case csv
         /// `{"at", "columns": [{"name", "type"}], "warnings": [{"code", "detail"}], "rows": [[…]]}`, with money in
         /// minor units and times in UTC. `warnings` is omitted if there are none.
@@ -37,7 +36,7 @@ package struct QueryEncoder: Sendable {
         ByteWriter.array { bytes in
             guard format == .json else {
                 bytes.append(CSVWriter.byteOrderMark)
-                return csv.write((columns.map(\.name) + warnings.map(\.text)).map { .text($0) }, to: &bytes)
+                return csv.write(columns.map { .text($0.name) }, to: &bytes)
             }
             bytes.append(text: #"{"at":"\#(timestamp.rawValue)","columns":["#)
             for (index, column) in columns.enumerated() {
@@ -60,7 +59,7 @@ package struct QueryEncoder: Sendable {
         ByteWriter.array { bytes in
             for (index, row) in rows.enumerated() {
                 switch format {
-                case .csv: csv.write(warnings.isEmpty ? row : row + warnings.map { _ in .null }, to: &bytes)
+                case .csv: csv.write(row, to: &bytes)
                 case .json:
                     if rowsBefore + index > 0 { bytes.append(UInt8(ascii: ",")) }
                     bytes.append(json: row)

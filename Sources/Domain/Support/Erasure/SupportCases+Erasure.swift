@@ -32,6 +32,19 @@ extension SupportCases {
         }
     }
 
+    /// Removes a requester's words from the record of a case that their organization goes on using.
+    func eraseSubject(of id: SupportCaseID) async throws {
+        _ = try await services.database.transact { txn in
+            guard let found = try await txn.supportCase(id)?.record else { return }
+            try await txn.indexRequester(of: found)
+            var editor = try await SupportCaseEditor(found, settings, in: txn)
+            (editor.current.subject, editor.current.category) = (SupportMessage.erasedText, nil)
+            editor.current.rating?.comment = nil
+            editor.forgetMailID()
+            try await editor.save()
+        }
+    }
+
     /// Makes the case of a user's address their own, which the erasure of their account then includes.
     func adopt(_ id: SupportCaseID, for person: SupportPerson) async throws {
         _ = try await services.database.transact { txn in

@@ -2,10 +2,10 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-/// A user together with their confirmed address, for export and erasure.
+/// A user together with their confirmed addresses, for export and erasure.
 struct SupportPerson {
     let user: UserID
-    let address: String?
+    let addresses: [String]
 
     /// One case's position in any list of cases, which is its number.
     private static let caseCursorBytes = 8
@@ -13,10 +13,22 @@ struct SupportPerson {
     init(_ user: UserID, _ snapshot: Snapshot) async throws {
         self.user = user
         let erased = try await snapshot.record(SupportErasedAddress.self, at: SupportKeys.erasedAddress(of: user))
-        address = try await snapshot.user(user)?.confirmedSupportAddress ?? erased?.record.address
+        addresses = try await snapshot.supportAddresses(of: user) + (erased?.record.addresses ?? [])
     }
 
-    func matches(_ party: SupportParty) -> Bool { party == .user(user) || party == address.map(SupportParty.mail) }
+    var heldMailLists: [DomainKey] { addresses.map { SupportKeys.heldMails(from: .mail($0)) } }
+
+    func matches(_ party: SupportParty) -> Bool { party == .user(user) || addresses.contains { party == .mail($0) } }
+
+    /// Whether their erasure takes all messages of a case. It does not once another organizer has written in it.
+    func owns(_ found: SupportCase, _ snapshot: Snapshot) async throws -> Bool {
+        guard matches(found.requester) else { return false }
+        guard found.organization != nil, let last = try await snapshot.supportCase(following: found.id) else {
+            return true
+        }
+        let thread = try await snapshot.record(SupportThread.self, at: SupportKeys.thread(of: last.id))?.record
+        return thread?.followers.allSatisfy { $0 == user } ?? true
+    }
 
     /// Whether it is their own message as a requester. An agent may have logged a call for the wrong person.
     func wrote(_ message: SupportMessage) -> Bool {
@@ -26,17 +38,17 @@ struct SupportPerson {
     /// Returns a page of the cases of which they are the requester or a correspondent, newest first.
     func cases(_ request: PageRequest, _ snapshot: Snapshot) async throws -> Page<SupportCase> {
         var lists = [SupportKeys.cases(raisedBy: user)]
-        if let address {
+        if !addresses.isEmpty {
             let isIndexed = try await snapshot.isReadable(SupportCase.ofAddress)
             lists =
                 isIndexed
-                ? lists + [SupportKeys.cases(from: address), SupportKeys.cases(copiedTo: address)]
+                ? lists + addresses.flatMap { [SupportKeys.cases(from: $0), SupportKeys.cases(copiedTo: $0)] }
                 : [SupportKeys.numbers]
         }
         let page = try await snapshot.page(SupportCase.byNumber, under: lists, request)
         var (items, places) = ([SupportCase](), [[UInt8]]())
         for (found, place) in zip(page.items.map(\.record), page.places) where place != places.last {
-            guard matches(found.requester) || found.correspondents.contains(where: { $0 == address }) else { continue }
+            guard matches(found.requester) || found.correspondents.contains(where: addresses.contains) else { continue }
             items.append(found)
             places.append(place)
         }
@@ -67,16 +79,23 @@ struct SupportPerson {
     }
 }
 
-/// The confirmed address of a user who is being erased. It outlives their account until their cases are erased.
+/// The confirmed addresses of a user who is being erased. They outlive the account until its cases are erased.
 struct SupportErasedAddress: Record {
-    let address: String
+    let addresses: [String]
     var unknownFields = UnknownFields()
 
-    init(_ address: String) { self.address = address }
+    init(_ addresses: [String]) { self.addresses = addresses }
 
-    init(from reader: inout RecordReader) throws(RecordError) { address = try reader.text(1) }
+    init(from reader: inout RecordReader) throws(RecordError) { addresses = try reader.texts(1) }
 
-    func write(to writer: inout RecordWriter) { writer.text(1, address) }
+    func write(to writer: inout RecordWriter) { writer.texts(1, addresses) }
+}
+
+extension RecordView {
+    /// A guest user has none, because the cases of an address may be those of an account.
+    func supportAddresses(of user: UserID) async throws -> [String] {
+        user.isGuest ? [] : try await confirmedAddresses(of: user).map(\.text)
+    }
 }
 
 extension Snapshot {

@@ -18,13 +18,10 @@ struct InboundContent {
     ///   - match: The case that the message joins, which already has the history that it quotes.
     ///   - hasEnvelope: Whether ``omittedText`` will be stored.
     init(_ message: InboundMessage, joining match: InboundMatcher.Match?, hasEnvelope: Bool, fileBytesLimit: Int) {
-        var wanted = InboundText.lines(match == nil ? message.text : message.replyText ?? message.text)
+        let wanted = InboundText.lines(match == nil ? message.text : message.replyText ?? message.text)
         let whole = ([message.text] + message.otherTexts).joined(separator: "\n\n")
         let omitted = Self.lines(of: InboundText.lines(whole), without: wanted)
         omittedText = omitted.isEmpty ? nil : InboundText.cut(omitted, limit: Self.omittedTextLimit)
-        if let secret = match?.secret {
-            wanted = wanted.replacing(secret, with: "…").replacing(secret.lowercased(), with: "…")
-        }
         let shown = InboundText.cut(wanted, limit: Self.textLimit)
         // The files of an answer go to the requester, who must not get the agent's quoted history.
         let isAnswer = match?.kind == .answer

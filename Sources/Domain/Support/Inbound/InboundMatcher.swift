@@ -22,8 +22,6 @@ struct InboundMatcher: Sendable {
         let caseID: SupportCaseID
         let author: SupportParty
         var kind = SupportMessage.Kind.request
-        /// The agent's reply address, which the text must not disclose.
-        var secret: String?
     }
 
     /// Returns the cases whose tokens are in the recipients or the references.
@@ -100,8 +98,7 @@ struct InboundMatcher: Sendable {
                 return Match(
                     caseID: SupportCaseID(numbers[0]),
                     author: .user(UserID(numbers[1])),
-                    kind: isNote ? .note : .answer,
-                    secret: address
+                    kind: isNote ? .note : .answer
                 )
             }
         }

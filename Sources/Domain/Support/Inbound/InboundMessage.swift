@@ -20,7 +20,7 @@ package struct InboundMessage: Sendable {
     /// See ``setReplyAddress(_:name:)``.
     private(set) var replyTo: SupportParty?
     package let subject: String
-    package let text: String
+    package internal(set) var text: String
     /// The text without quoted history, which is used if the message joins a case.
     package var replyText: String?
     /// Whether the history that ``replyText`` omits may contain words of the sender.

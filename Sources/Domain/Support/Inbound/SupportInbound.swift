@@ -30,6 +30,8 @@ package struct SupportInbound: Sendable {
 
     /// Ends a loop with a program that answers each notification without referring to it.
     private static let automaticCasesPerDay = 10
+    /// Smaller mails do not count against `support.inboundMiB`, so that a flood of files delays no plain question.
+    private static let largeMailBytes = 100 << 10
 
     init(_ registry: ServiceRegistry) {
         services = registry.services
@@ -51,6 +53,7 @@ package struct SupportInbound: Sendable {
         try cases.requireLevel()
         var message = message
         message.avoid(mailbox: ownMailbox)
+        message.maskAgentTokens(matcher.tokens)
         let snapshot = try await services.database.snapshot()
         if let earlier = try await earlierOutcome(of: message, snapshot) { return earlier }
         if let reason = doubt(aboutSenderOf: message) { return try await hold(message, reason) }
@@ -179,12 +182,20 @@ package struct SupportInbound: Sendable {
         }
     }
 
-    /// Throws if the sender is over their limit, so that the retries of their mail do not stage its files again.
+    /// Throws if a limit is reached, so that the retries of a mail do not stage its files again.
+    ///
+    /// It counts a large mail's bytes at once, because they are stored even if its commit fails. Anybody can forge a
+    /// sender, so all senders share that limit.
     func requireAllowance(for message: InboundMessage) async throws {
         guard let allowance = allowance(for: message) else { return }
         _ = try await services.database.transact { txn in
             let now = try await txn.now()
             if try await allowance.isUsedUp(at: now, txn) { try await allowance.require(at: now, txn) }
+            guard let size = message.original?.count, size > Self.largeMailBytes else { return }
+            let bytes = Allowance.messages(to: "large mails", perDay: settings[.supportInboundMiB] << 20)
+            // The mail that reaches the limit is accepted, so that none is too large for every day.
+            try await bytes.require(at: now, txn)
+            _ = try await bytes.take(min(size - 1, bytes.remaining(at: now, txn).amount), at: now, txn)
         }
     }
 
@@ -205,6 +216,13 @@ extension Setting where Value == Int {
         default: 500,
         in: 1...1_000_000,
         summary: "Inbound mails that one address can send a day. The mail server keeps further ones and retries."
+    )
+
+    package static let supportInboundMiB = Setting(
+        "support.inboundMiB",
+        default: 1_024,
+        in: 1...1_000_000,
+        summary: "MiB of inbound mails over 100 KiB a day, from all senders. The mail server keeps further ones."
     )
 
     package static let supportVisitorCases = Setting(
