@@ -104,7 +104,7 @@ import Testing
     }
 
     @Test func aHiddenOrganizationIsToldThatItCannotMailAReceipt() async throws {
-        try await DonorWorld.run { world in
+        try await DonorWorld.run { world async throws in
             #expect(try await world.client.send(.post, world.root + "/hide").status < 300)
             let donor = #", "donor": {"name": "Grace", "email": "grace@example.org"}"#
             #expect(try await world.record(1, donor + #", "sendReceipt": true"#).code == "organization-hidden")

@@ -64,7 +64,7 @@ private struct IndexBuilder {
     private func commit(_ batch: Batch, in database: Database) async throws {
         do {
             _ = try await database.transact { txn in
-                for (record, entries) in batch {
+                for (record, entries) in try await incomplete(batch, in: database) {
                     txn.check(record.key, .hasVersion(record.entry.version))
                     for entry in entries { txn.put(entry.value, at: entry.key.bytes) }
                 }
@@ -72,6 +72,16 @@ private struct IndexBuilder {
         } catch TransactionError.refused(.checkFailed, _) {
             // A writer adds only the entries that differ, so a changed record still needs its others.
             try await retry(batch.map(\.record.key), in: database)
+        }
+    }
+
+    /// Returns the records that lack an entry. A node that loses a race for a batch thus waits for the winner and then
+    /// writes nothing, where a blind retry would take the locks that the winner needs.
+    private func incomplete(_ batch: Batch, in database: Database) async throws -> Batch {
+        var stored = try await database.snapshot().get(batch.flatMap { $0.entries.map(\.key.bytes) })[...]
+        return batch.filter { _, entries in
+            defer { stored.removeFirst(entries.count) }
+            return zip(entries, stored).contains { $1?.content != .bytes($0.value) }
         }
     }
 
