@@ -6,6 +6,9 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import DomainDispatch
+@testable import DomainMeetings
+@testable import DomainSupport
 @testable import DomainTickets
 @testable import galactl
 
@@ -37,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func everyRowIsDeclaredAndBackfillsChangeNone() async throws {
+    @Test func everyRowIsDeclaredAndBackfillsOnlyAddConsent() async throws {
         let database = Database(model)
         let before = model.contents
         #expect(before.count > 3_000)
@@ -49,17 +52,36 @@ import Testing
         let undeclared = try after.keys.filter { try catalog.position(of: KeyReader($0)) == nil }
         #expect(undeclared.map(Verification.text) == [])
         let changed = before.filter { after[$0.key] != $0.entry.content }
-        #expect(changed.map { Verification.text($0.key) } == [])
+        // The one helper who has taken an order has thereby accepted their engagement.
+        try #require(changed.count == 1, "\(changed.map { Verification.text($0.key) })")
+        var engagement: Engagement = try ScannedEntry(changed[0]).record()
+        engagement.isAccepted = true
+        #expect(after[changed[0].key] == .bytes(engagement.encoded))
     }
 
     @Test func verificationNamesAMissingAndADanglingEntryOfEveryIndex() async throws {
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
-        // Pending listings exist only until their job has run, so the backup has none.
-        let row = try #require(try model.contents.map { try ScannedEntry($0) }.first { $0.table == .tickets })
-        _ = try await Database(model).transact { try await $0.scheduleListing(ofChanged: row.record(), at: $0.now()) }
+        try await addRecordsThatTheBackupLacks()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")
         }
+    }
+
+    private func addRecordsThatTheBackupLacks() async throws {
+        let (ticket, attendee) = (try firstRow(of: .tickets), try firstRow(of: .meetingAttendees))
+        let mail = InboundMessage(.mail, id: "1", from: "a@example.org", subject: "Away", text: "Back soon.")
+        _ = try await Database(model).transact { txn in
+            let now = try await txn.now()
+            try await txn.scheduleListing(ofChanged: ticket.record(), at: now)
+            try await txn.insert(AttendeeMessage(1, "Late.", from: attendee.record(), at: now))
+            try await txn.insert(
+                HeldMail(SupportCaseID(1), mail, .automaticReply, original: AttachmentID(1), digest: "1", at: now)
+            )
+        }
+    }
+
+    private func firstRow(of table: DomainCore.Table) throws -> ScannedEntry {
+        try #require(try model.contents.map { try ScannedEntry($0) }.first { $0.table == table })
     }
 }

@@ -27,7 +27,10 @@ import Testing
             let user = try await client.user("amelie")
             let event = try await client.event(as: user)
             let before = server.backend.contents
-            for operation in server.service.chapters.flatMap(\.operations) {
+            // This route's hourly limit refills so slowly that the tokens expire, so it goes last.
+            let hourly = "/v1/support/questions"
+            let operations = server.service.chapters.flatMap(\.operations)
+            for operation in operations.filter({ $0.path != hourly }) + operations.filter({ $0.path == hourly }) {
                 guard let body = operation.body, body.mediaType == "application/json",
                     operation.path.hasPrefix("/v1/kv") == false
                 else { continue }
@@ -36,7 +39,7 @@ import Testing
                 for violation in Self.violations(ReadJSON(Array(schema.json.text.readableBytesView)), example, contract)
                 {
                     // Refills the limits per address.
-                    if operation.access == .nobody { server.advance(seconds: 2) }
+                    if operation.access == .nobody { server.advance(seconds: operation.path == hourly ? 180 : 2) }
                     let uri = operation.uri(event: event, user: user.id)
                     let token = operation.access == .admins ? client.token : user.accessToken
                     var headers: HTTPFields = [.authorization: "Bearer \(token)", .idempotencyKey: "k"]
