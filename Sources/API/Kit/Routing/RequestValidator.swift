@@ -98,10 +98,14 @@ struct RequestValidator: Sendable {
     func key(_ request: Request, _ context: APIContext, _ json: JSONInput?) throws(Problem) -> RequestKey? {
         let body = mayBeEmpty && json == .object([]) ? nil : json
         let guest = context.caller?.guest?.mark
+        var key: RequestKey?
         switch keyRule {
         case .none, .custom: return nil
-        case .optional: return try IdempotencyKey.optional(request, context.user(), body)?.scoped(to: guest)
-        case .required: return try IdempotencyKey.required(request, context.user(), body).scoped(to: guest)
+        case .optional: key = try IdempotencyKey.optional(request, context.user(), body)?.scoped(to: guest)
+        case .required: key = try IdempotencyKey.required(request, context.user(), body).scoped(to: guest)
         }
+        // Up to `a32339c`, an optional body was never part of it.
+        if mayBeEmpty { key?.legacyFingerprint = BodyDigest.of(nil) }
+        return key
     }
 }

@@ -143,7 +143,7 @@ package struct IdempotentRequest {
         let snapshot = try await database.snapshot()
         guard let stored = try await snapshot.record(RequestRecord.self, at: key.place) else { return nil }
         let record = stored.record
-        guard record.fingerprint == key.fingerprint else { throw DomainError.keyReused }
+        guard key.matches(record) else { throw DomainError.keyReused }
         let isOwn = subject.map { !$0.kind.isPreexisting && $0 == record.subject } ?? false
         return RunResult(subject: record.subject, progress: record.progress, isReplay: !isOwn, at: stored.version)
     }

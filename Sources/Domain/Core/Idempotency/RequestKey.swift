@@ -10,6 +10,8 @@ public struct RequestKey: Hashable, Sendable {
     public let key: String
     /// A digest of the normalized body.
     public let fingerprint: [UInt8]
+    /// The fingerprint that earlier releases stored for the same request, if they computed it differently.
+    package var legacyFingerprint: [UInt8]?
 
     /// The maximum key length in bytes. The minimum is 1.
     public static let keyBytesLimit = 255
@@ -27,6 +29,10 @@ public struct RequestKey: Hashable, Sendable {
     package func scoped(to guest: GuestMark?) -> RequestKey {
         guard let guest else { return self }
         return RequestKey(caller: caller, route: route + guest.keyScope, key: key, fingerprint: fingerprint)
+    }
+
+    func matches(_ record: RequestRecord) -> Bool {
+        record.fingerprint == fingerprint || record.fingerprint == legacyFingerprint
     }
 
     /// The key of the request's record. It is in the caller's bucket, with the caller's wallet.

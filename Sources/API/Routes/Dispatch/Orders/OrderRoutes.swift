@@ -149,7 +149,6 @@ struct OrderRoutes: RouteGroup {
             details: details,
             for: .users(foreign: 404),
             key: .optional,
-            // The code is then no part of the key's fingerprint. It cannot differ between two successful requests.
             isBodyOptional: kind == .arrive || kind == .reassign,
             body: body,
             reply: .recorded(OrderSchemas.order, statuses: [200]),
