@@ -150,8 +150,13 @@ struct StatementMailingStep: Job {
         if page.next == nil { mailing.phase = .finished }
         var mails: [JobChanges] = []
         let mailer = StatementMailer(mailing: mailing, notifier: notifier, receipts: receipts, run: run)
-        let isSuspended = try await run.snapshot.isSuspended(mailing.organization)
-        for item in page.items where !isSuspended {
+        let maySend =
+            if let author = mailing.author {
+                try await run.snapshot.mayPublish(author, for: mailing.organization)
+            } else {
+                try await !run.snapshot.isSuspended(mailing.organization)
+            }
+        for item in page.items where maySend {
             let recipient = try Stored<StatementRecipient>(item.entry, at: item.key).record
             mailing.isPastNamedDonors = mailing.isByDonorRecord && !recipient.isContact
             guard let mail = try await mailer.mail(to: recipient) else { continue }
