@@ -104,16 +104,7 @@ extension OfflineGift {
         "offline-gift-words",
         key: "organization │ term │ gift",
         backfill: .giftSearch,
-        entries: { gift in
-            guard gift.contact != nil else { return [] }
-            let short = gift.reference.flatMap { $0.utf8.count <= shortReferenceBytes ? $0 : nil }
-            return SearchTerms(names: [short], texts: [gift.reference, gift.note])
-                .entries(
-                    in: DonorKeys.rows(.offlineGiftWords, of: gift.organization),
-                    position: gift.id.rawValue,
-                    limit: 96
-                )
-        },
+        entries: { $0.contact == nil ? [] : wordEntries(of: $0) },
         record: key(endingIn:)
     )
 
@@ -129,6 +120,13 @@ extension OfflineGift {
         },
         record: key(endingIn:)
     )
+
+    static func wordEntries(of gift: OfflineGift) -> [IndexEntry] {
+        let short = gift.reference.flatMap { $0.utf8.count <= shortReferenceBytes ? $0 : nil }
+        let scope = DonorKeys.rows(.offlineGiftWords, of: gift.organization)
+        return SearchTerms(names: [short], texts: [gift.reference, gift.note])
+            .entries(in: scope, position: gift.id.rawValue, limit: 96)
+    }
 
     @Sendable private static func key(endingIn entry: ScannedEntry) throws -> DomainKey {
         DonorKeys.gift(OfflineGiftID(entry.trailingNumber(0)), of: OrganizationID(try entry.number(at: 0)))

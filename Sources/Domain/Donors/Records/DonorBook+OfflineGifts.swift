@@ -4,7 +4,7 @@ internal import KVStore
 extension DonorBook {
     /// Estimates the operations for adding a gift from a new donor. A change of a known donor can take more.
     static func operations(for gift: OfflineGift, from donor: ContactDetails?) -> Int {
-        let ownWords = min(12, [gift.reference, gift.note].reduce(0) { $0 + ($1?.searchWords.count ?? 0) })
+        let ownWords = OfflineGift.wordEntries(of: gift).count
         // The gift, its lists, and the observers' rows.
         let base = 6 + ownWords
         guard let donor else { return base }
