@@ -67,6 +67,7 @@ import Testing
         let gifts = try model.contents.filter { try KeyReader($0.key).table == .donations }
         let share = try #require(DonorShare.all(of: gifts.map { try Stored($0.entry, at: $0.key) }).first)
         _ = try await Database(model).transact { try await $0.insert(MovedGift(share, to: DonorID(1), of: .init(1))) }
+        try await model.addMonthEndRecords()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")

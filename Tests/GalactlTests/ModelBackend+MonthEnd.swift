@@ -1,0 +1,25 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCharities
+@testable import DomainDonors
+@testable import DomainPayments
+
+extension ModelBackend {
+    /// Adds a deposit with its booking, and a payout of the gateway.
+    func addMonthEndRecords() async throws {
+        let gifts: [OfflineGift] = try contents.map { try ScannedEntry($0) }.filter { $0.table == .offlineGifts }.map {
+            try $0.record()
+        }
+        let gift = try #require(gifts.first { !$0.isVoid })
+        let deposit = Deposit(DepositID(1), .init(date: gift.date, reference: nil, gifts: [gift.id]), of: [gift])
+        var payout = GatewayPayout("po_sample", gift.money, created: gift.recordedAt)
+        payout.transfers = [1]
+        _ = try await Database(self).transact { txn in
+            try await Bookkeeper(of: gift.organization, in: txn).save(deposit, replacing: nil)
+            try await txn.insert(payout)
+        }
+    }
+}
