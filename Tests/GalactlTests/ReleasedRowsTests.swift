@@ -67,6 +67,7 @@ import Testing
         let gifts = try model.contents.filter { try KeyReader($0.key).table == .donations }
         let share = try #require(DonorShare.all(of: gifts.map { try Stored($0.entry, at: $0.key) }).first)
         _ = try await Database(model).transact { try await $0.insert(MovedGift(share, to: DonorID(1), of: .init(1))) }
+        try await addALateAndAVoidGift()
         try await model.addMonthEndRecords()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
@@ -84,6 +85,29 @@ import Testing
             try await txn.insert(
                 HeldMail(SupportCaseID(1), mail, .automaticReply, original: AttachmentID(1), digest: "1", at: now)
             )
+        }
+    }
+
+    private func addALateAndAVoidGift() async throws {
+        let online: IndexedDonation = try firstRow(of: .indexedDonations).record()
+        let offline: OfflineGift = try firstRow(of: .offlineGifts).record()
+        _ = try await Database(model).transact { txn in
+            let now = try await txn.now()
+            var late = online
+            (late.texts, late.delay) = (["Thanks"], (now, now))
+            try await txn.save(late, replacing: online)
+            let entry = OfflineGiftEntry(amount: 1, date: offline.date, method: .cheque, donor: nil, note: "Bounced")
+            var void = OfflineGift(
+                OfflineGiftID(77),
+                entry,
+                from: DonorID(1),
+                to: offline.event,
+                of: offline.organization,
+                in: offline.money.currency,
+                at: now
+            )
+            void.voidedAt = now
+            try await txn.insert(void)
         }
     }
 
