@@ -29,7 +29,9 @@ package enum CharitiesCapability: NotificationProvider {
         )
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [CharityRule(), RegisterRule(), BookRule()] }
+    package static func verificationRules() -> [any VerificationRule] {
+        [CharityRule(), RegisterRule(), BookRule(), GiftAidRule()]
+    }
 
     package static let requestSubjects = [
         RequestSubjectRule(deletable: .organizationChange) { (id: OrganizationID) in DomainKey.organization(id) }

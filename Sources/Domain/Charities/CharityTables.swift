@@ -12,7 +12,7 @@ extension Table {
 extension CharitiesCapability {
     package static let tables: [any DeclaredTables] = [
         TeamInvitation.table, Receipt.table, ReceiptSeries.table, ReceiptSettings.table, PrivateReceipt.table,
-        BookTables(),
+        BookTables(), GiftAidDeclaration.table, GiftAidSchedule.table, GiftAidExclusion.table,
         profilePart(1, "organization-profiles", OrganizationProfile.self),
         profilePart(2, "organization-texts", OrganizationTexts.self),
         profilePart(3, "organization-bank-accounts", SavedBankAccount.self),

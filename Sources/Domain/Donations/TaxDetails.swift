@@ -19,6 +19,7 @@ package struct TaxDetails: Record, Hashable {
     package var postalCode: String
     package var region: String?
     package var country: String?
+    package var giftAid: GiftAidChoice?
     package var unknownFields = UnknownFields()
 
     package init(
@@ -59,6 +60,7 @@ package struct TaxDetails: Record, Hashable {
     func validate(isAnonymous: Bool, _ errors: inout ValidationErrorCollector) {
         if isAnonymous { errors.add("/taxReceipt", "either-or", "must be absent for an anonymous donation") }
         for (name, value) in parts { errors.check("/taxReceipt/" + name, value, characters: 1...Self.partLimit) }
+        if giftAid != nil { validateForGiftAid(under: "/taxReceipt", &errors) }
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -69,6 +71,7 @@ package struct TaxDetails: Record, Hashable {
         postalCode = try reader.text(5)
         region = try reader.text(ifPresent: 6)
         country = try reader.text(ifPresent: 7)
+        giftAid = try reader.record(ifPresent: 8)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -79,5 +82,6 @@ package struct TaxDetails: Record, Hashable {
         writer.text(5, postalCode)
         writer.text(6, region)
         writer.text(7, country)
+        writer.record(8, giftAid)
     }
 }

@@ -38,7 +38,7 @@ enum RouteAccess: Sendable {
         .books,
         .consent,
         .configuration, .attachments, .meetings, .support, .analytics, .queries, .reports, .positions, .matching,
-        .orders, .billing, .webPush, .receipts,
+        .orders, .billing, .webPush, .receipts, .giftAid,
     ]
     static let table = parts.reduce(commonTable) { $0.merging($1.table) { $1 } }
     /// Bodies for routes that would reject `{}` before they check ownership.

@@ -35,6 +35,8 @@ def pages(sample):
         ("organization-activity", fay, f"{root}/activity"),
         ("organization-receipts", fay, f"{root}/receipts"),
         ("organization-receipt-settings", heir, f"/organizations/{other}/receipt-settings"),
+        ("gift-aid-next", fay, f"{root}/gift-aid/next-claim"),
+        ("gift-aid-exclusions", fay, f"{root}/gift-aid/exclusions"),
         ("organization-statements", fay, f"{root}/statements"),
         ("organization-notifications", fay, f"{root}/notifications"),
         ("organization-profile", heir, f"/organizations/{other}/profile"),

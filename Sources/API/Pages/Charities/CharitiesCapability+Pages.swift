@@ -6,6 +6,7 @@ extension CharitiesCapability: PageProvider {
         ActivityPages.self, StatementPages.self, ReceiptPages.self, ReceiptSettingsPages.self,
         PublicOrganizationPages.self,
         BookPages.self, BookPayoutPages.self, DepositPages.self,
+        GiftAidClaimPages.self, GiftAidExclusionPages.self, DeclarationPages.self, OwnDeclarationPages.self,
     ]
     static let accountLinks = [AccountLink.statements]
 }

@@ -10,6 +10,7 @@ struct OrganizationVisit: Sendable {
     let role: OrganizationRole
     /// Nil for the caller's personal organization.
     let identity: OrganizationIdentity?
+    private let offersGiftAid: Bool
 
     /// - Throws: 404 if the organization does not exist, 403 if the caller's role is lower than `least`.
     init(_ call: PageCall, as least: OrganizationRole, _ platform: Platform) async throws {
@@ -18,6 +19,7 @@ struct OrganizationVisit: Sendable {
         let snapshot = try await platform.services.database.snapshot()
         role = try await platform.services.require(least, in: id, actor, snapshot)
         identity = try await snapshot.identity(of: id)
+        offersGiftAid = try await snapshot.offersGiftAid(id)
     }
 
     var name: String { identity?.name ?? "Your personal events" }
@@ -30,12 +32,14 @@ struct OrganizationVisit: Sendable {
         case team = "/team"
         case receipts = "/receipts"
         case books = "/books"
+        case giftAid = "/gift-aid"
         case statements = "/statements"
         case activity = "/activity"
         case notifications = "/notifications"
 
         fileprivate var text: String {
-            rawValue.isEmpty ? "Overview" : rawValue.dropFirst().prefix(1).uppercased() + rawValue.dropFirst(2)
+            if self == .giftAid { return "Gift Aid" }
+            return rawValue.isEmpty ? "Overview" : rawValue.dropFirst().prefix(1).uppercased() + rawValue.dropFirst(2)
         }
     }
 
@@ -52,6 +56,7 @@ struct OrganizationVisit: Sendable {
             case .overview: true
             case .profile: role == .owner && identity != nil
             case .team: identity != nil
+            case .giftAid: role >= .manager && (offersGiftAid || current == .giftAid)
             case .receipts, .books, .statements, .activity, .notifications: role >= .manager
             }
         }

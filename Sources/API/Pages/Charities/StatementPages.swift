@@ -29,6 +29,7 @@ struct StatementPages: OrganizerPageGroup {
     private struct Own: Sendable {
         let nav: AccountNav
         let rows: [OwnRow]
+        let hasDeclarations: Bool
     }
 
     @Sendable private func showOwn(_ call: PageCall) async throws -> PageReply {
@@ -41,7 +42,10 @@ struct StatementPages: OrganizerPageGroup {
                 total: statement.lines.totals.map { MoneyText.exact($0) }.joined(separator: " + ")
             )
         }
-        return .page("my-statements", Own(nav: AccountNav(current: .statements), rows: rows), title: tr("Statements"))
+        let own = OwnDeclarations(of: try call.user(), platform.services)
+        let declared = try await ListCursor(pageSize: 1) { try await own.page($0) }.collect(limit: 1)
+        let view = Own(nav: AccountNav(current: .statements), rows: rows, hasDeclarations: !declared.items.isEmpty)
+        return .page("my-statements", view, title: tr("Statements"))
     }
 
     // MARK: Organizers

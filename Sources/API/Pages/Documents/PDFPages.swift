@@ -11,9 +11,10 @@ struct PDFPages: PageGroup {
 
     init?(_ services: PageServices) {
         guard let papers = PDFRoutes(services.api), let statements = StatementRoutes(services.api),
-            let receipts = ReceiptRoutes(services.api)
+            let receipts = ReceiptRoutes(services.api), let claims = GiftAidClaimRoutes(services.api)
         else { return nil }
-        let found = (papers.routes + statements.routes + receipts.routes).filter { $0.operation.method == .get }
+        let found = (papers.routes + statements.routes + receipts.routes + claims.routes)
+            .filter { $0.operation.method == .get }
         pdfRoutes = Dictionary(uniqueKeysWithValues: found.map { ($0.operation.path, $0) })
         dependencies = RouteDependencies(bodies: services.bodies, timestamps: nil)
     }
@@ -26,6 +27,7 @@ struct PDFPages: PageGroup {
             pdfRoute("/organizations/{organization}/statements/{contact}/statement.pdf", .contactStatement),
             pdfRoute("/organizations/{organization}/receipts/{number}/receipt.pdf", .printedReceipt),
             pdfRoute("/organizations/{organization}/receipts.csv", .exportReceipts),
+            pdfRoute(GiftAidVisit.path + "/claims/{claim}/schedule.csv", .exportGiftAid),
             pdfRoute("/reservations/{reservation}/receipt.pdf", .reservationReceipt, guests: .object(.reservation)),
             pdfRoute("/tickets/{ticket}/ticket.pdf", .printedTicket, guests: .object(.ticket)),
         ]

@@ -19,6 +19,7 @@ struct CausePages: PageGroup {
         let others: [Event]
         let organizer: OrganizerByline?
         let country: CountryProfile?
+        let giftAidCharity: String?
     }
 
     private let platform: Platform
@@ -52,7 +53,8 @@ struct CausePages: PageGroup {
                 totals: try await found,
                 others: Array(more.filter { $0.id != id }.prefix(Self.othersShown)),
                 organizer: try await OrganizerByline(stored.record, platform),
-                country: try await country
+                country: try await country,
+                giftAidCharity: try await GiftAidFields.charity(of: stored.record, platform)
             )
         } isCacheable: { cause in
             !cause.event.isHidden
@@ -120,6 +122,7 @@ struct CausePages: PageGroup {
                 others: cause.value.others,
                 wallet: wallet,
                 country: cause.value.country,
+                giftAidCharity: cause.value.giftAidCharity,
                 form: &form,
                 platform
             ) : nil

@@ -9,7 +9,7 @@ struct GiftForm: Sendable {
         [
             "amount", "own", "to-*", "interval", "source", "anonymous", "message", "fee", "public", "contact",
             "tribute",
-            "pledge", "attempt",
+            "pledge", "attempt", GiftAidFields.name,
         ] + TaxDetails.fieldNames
 
     /// The API route that scopes the idempotency key. Recurring gifts use it too, so a donor who reuses a submitted
@@ -57,18 +57,18 @@ struct GiftForm: Sendable {
                 .text(1...Gift.messageLimit, lines: true, bytes: 1...4 * Gift.messageLimit)
             ),
             currency: currency,
-            options: readOptions(&form),
+            options: readOptions(&form, for: event),
             fee: isFromCard && form.isTicked("fee") ? fee : nil
         )
     }
 
-    private static func readOptions(_ form: inout Form) -> GiftOptions {
+    private static func readOptions(_ form: inout Form, for event: Event) -> GiftOptions {
         var options = GiftOptions()
         options.tribute = form.optional("tribute", tr("In honour of"), .text(1...GiftOptions.nameLimit))
         options.showsName = form.isTicked("public")
         options.allowsContact = form.isTicked("contact")
         options.fulfillsPledge = form.isTicked("pledge")
-        options.taxDetails = TaxDetails.read(from: &form)
+        options.taxDetails = GiftAidFields.read(from: &form, for: event) ?? TaxDetails.read(from: &form)
         if form.isTicked("anonymous"), options.showsName || options.allowsContact {
             let detail = tr("With a hidden name, nobody can show it or write to you. Please untick one or the other.")
             form.refuse("anonymous", tr("Hide my name"), detail)
@@ -143,6 +143,10 @@ struct GiftForm: Sendable {
         if let tribute = options.tribute { members.append(.init(name: "inHonorOf", value: .string(tribute))) }
         if let parts = options.taxDetails?.parts {
             members.append(.init(name: "taxReceipt", value: .object(parts.map { .init(name: $0, value: .string($1)) })))
+        }
+        if let choice = options.taxDetails?.giftAid {
+            let parts = [("eventId", choice.event.description), ("covers", choice.scope.name)]
+            members.append(.init(name: "giftAid", value: .object(parts.map { .init(name: $0, value: .string($1)) })))
         }
         let flags = [
             ("showName", options.showsName), ("allowContact", options.allowsContact),

@@ -30,7 +30,8 @@ struct GiftFormView: Sendable {
     /// The button's text for the form as it is rendered. Only the script shows it, because it follows the fields.
     let label: String
     let asksTaxDetails: Bool
-    let wantsTaxReceipt: Bool
+    let giftAid: GiftAidFields?
+    let isTaxSectionOpen: Bool
 
     /// Creates the view, and preselects the amount and the source in `form`.
     init(
@@ -38,6 +39,7 @@ struct GiftFormView: Sendable {
         others: [Event],
         wallet: Money?,
         country: CountryProfile?,
+        giftAidCharity: String?,
         form: inout Form,
         _ platform: Platform
     ) {
@@ -71,8 +73,10 @@ struct GiftFormView: Sendable {
         self.wallet = wallet.map { MoneyText.exact($0) }
         let cardFee = platform.cardFee
         fee = hasCards && cardFee.isOffered ? Self.feeHint(of: form, for: event, fee: cardFee) : nil
-        wantsTaxReceipt = TaxDetails.isWanted(in: form)
-        asksTaxDetails = wantsTaxReceipt || country?.needsDonorAddress == true
+        giftAid = giftAidCharity.map { GiftAidFields(charity: $0, filled) }
+        isTaxSectionOpen = TaxDetails.isWanted(in: form) || giftAid?.isDeclared == true
+        let needsAddress = country.map { $0.needsDonorAddress && !$0.hasGiftAid } ?? false
+        asksTaxDetails = giftAid == nil && (isTaxSectionOpen || needsAddress)
         totalAddress = "/causes/\(event.id)/total"
         label = GiftForm.label(of: form, for: event, fee: cardFee)
     }

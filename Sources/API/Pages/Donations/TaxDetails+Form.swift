@@ -2,7 +2,7 @@ internal import APIKit
 internal import Domain
 
 extension TaxDetails {
-    /// The fields of the partial `tax-fields`.
+    /// The fields of the partial `home-address-fields`.
     static let fieldNames = ["firstName", "lastName", "street", "town", "postalCode", "region", "country"]
 
     /// A donor asks for a tax receipt by filling in any field.
@@ -16,6 +16,10 @@ extension TaxDetails {
             )
             form.refuse("anonymous", tr("Hide my name"), detail)
         }
+        return readFields(of: &form)
+    }
+
+    static func readFields(of form: inout Form) -> TaxDetails {
         let part = TextRule.text(1...partLimit)
         return TaxDetails(
             firstName: form.required("firstName", tr("First name"), part),

@@ -3,6 +3,7 @@ internal import APIRoutes
 internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
+internal import KVStore
 
 /// An organization's lists of gifts and donors, their exports, and the page of one donor.
 struct DonorListPages: PageGroup {
@@ -163,6 +164,7 @@ struct DonorListPages: PageGroup {
         let head: DonorsHead
         let donor: DonorRow
         let record: DonorProfileView
+        let offersGiftAid: Bool
         let gifts: [ReceivedGiftRow]
         let more: String?
     }
@@ -187,6 +189,7 @@ struct DonorListPages: PageGroup {
             head: visit.head(.donors),
             donor: donor,
             record: record,
+            offersGiftAid: try await platform.services.database.snapshot().offersGiftAid(visit.organization),
             gifts: gifts,
             more: call.next(page)
         )

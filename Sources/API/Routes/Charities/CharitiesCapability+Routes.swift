@@ -4,7 +4,8 @@ package import Domain
 extension CharitiesCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         OrganizationProfileRoutes.self, TeamRoutes.self, StatementRoutes.self, ReceiptRoutes.self,
-        BookRoutes.self, DepositRoutes.self, GatewayPayoutRoutes.self,
+        BookRoutes.self, DepositRoutes.self, GatewayPayoutRoutes.self, GiftAidDeclarationRoutes.self,
+        GiftAidClaimRoutes.self,
     ]
 }
 

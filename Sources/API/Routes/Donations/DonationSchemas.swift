@@ -53,6 +53,7 @@ package enum DonationSchemas {
             .integer("coveredFee", "The part of the amount that covers the card fee.") { $0.coveredFee },
             .flag("fulfillsPledge") { $0.fulfillsPledge },
             .member("taxReceipt", TaxDetails.schema, .orAbsent) { $0.taxDetails },
+            .member("giftAid", GiftAidChoice.schema, .orAbsent) { $0.taxDetails?.giftAid },
         ]
     )
 
@@ -97,6 +98,7 @@ package enum DonationSchemas {
 
         fileprivate var reservation: ReservationID? {
             switch (transfer.debit, transfer.credit) {
+            case _ where transfer.kind == .gatewayFee: nil
             case (.eventSales, _), (_, .eventSales): ReservationID(transfer.reference)
             default: nil
             }
@@ -221,6 +223,7 @@ package struct GiftRequest: Sendable {
             .object(TaxDetails.read),
             "The donor's name and home address, for a tax receipt. The donation cannot be anonymous."
         )
+        GiftAidChoice.read(&body, into: &request.options.taxDetails, allocations, currency)
         request.coversFee = body.optional("coverFee", .rareFlag, or: false, "True to add the card fee to the shares.")
         body.check(
             !request.coversFee || source != .wallet,

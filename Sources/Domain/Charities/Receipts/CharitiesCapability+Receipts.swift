@@ -29,7 +29,9 @@ extension CharitiesCapability: ReceivedGiftObserver {
         let settled = notifier.settings.hasMail ? gifts(settled: true) : []
         let donors = try await snapshot.donors(of: settled, in: organization)
         let redirected = Set(zip(settled, donors).filter { $1?.isEmailCorrected == true }.map(\.0.id))
+        let declare = try await GiftAidDeclaration.store(from: changes, to: organization, group.database)
         return { txn in
+            try await declare(txn)
             for case let receipt? in try await update.apply(in: txn)
             where receipt.kind == .donation && redirected.contains(receipt.lines[0].gift) {
                 try await txn.schedule(ReceiptMail(.copy, of: receipt, by: nil))

@@ -17,6 +17,18 @@ extension Snapshot {
         try await DonorReader(of: organization, in: self).donors(of: gifts)
     }
 
+    /// - Parameter gifts: From a ``GiftReader``.
+    package func donors(ofReceived gifts: [ReceivedGift], in organization: OrganizationID) async throws -> [Donor?] {
+        var found = try await donors(of: gifts.compactMap(\.record), in: organization)[...]
+        return gifts.map { $0.record == nil ? nil : found.removeFirst() }
+    }
+
+    /// Returns the record of an online gift's payer, regardless of merges and moves. Nil if it is anonymous.
+    package func payerRecord(of gift: DonorGift, in organization: OrganizationID) async throws -> DonorID? {
+        guard let share = gift.share else { return nil }
+        return try await DonorReader(of: organization, in: self).payers(of: [share])[0]
+    }
+
     /// An online gift shows a consent only if it came with one.
     package func listedDonors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [ListedDonor?] {
         zip(gifts, try await donors(of: gifts, in: organization)).map { gift, donor in

@@ -1,0 +1,105 @@
+internal import DomainAccounts
+internal import DomainCalendar
+package import DomainCore
+internal import KVStore
+
+extension GiftAid {
+    /// The gifts that a claim may add. It adjusts earlier claims regardless of this.
+    package struct Selection: Sendable {
+        let from: CalendarDate?
+        let to: CalendarDate?
+        /// The platform that they come from may have claimed them.
+        let includesImported: Bool
+
+        package init(from: CalendarDate?, to: CalendarDate?, includesImported: Bool) {
+            self.from = from
+            self.to = to
+            self.includesImported = includesImported
+        }
+
+        /// A gift of the fifth year may still be in time. That depends on the financial year, so it must be asked for.
+        func days(today: CalendarDate) throws -> ClosedRange<CalendarDate> {
+            let first = from ?? today.adding(-GiftAid.claimYears, .year)
+            guard first > today.adding(-GiftAid.claimYears - 1, .year), first <= today else {
+                throw DomainError.invalid("/from", "out-of-range", "must be a day of the past five years")
+            }
+            guard first <= to ?? today else {
+                throw DomainError.invalid("/to", "out-of-range", "must not be before the first day")
+            }
+            return first...min(to ?? today, today)
+        }
+    }
+
+    /// Returns a page of the claims, newest first.
+    package func claims(_ page: PageRequest) async throws -> Page<GiftAidClaim> {
+        let list = Table.giftAidClaims.rows(ownedBy: organization)
+        return try await snapshot().records(GiftAidClaim.self, under: list, page).map(\.record)
+    }
+
+    package func schedule(_ id: GiftAidClaimID) async throws -> GiftAidSchedule {
+        try await snapshot().giftAidSchedule(id, of: organization)
+    }
+
+    /// Like ``schedule(_:)``, and records the export in the activity log.
+    ///
+    /// - Throws: `claim-withdrawn`, because its gifts may be in a later claim.
+    package func export(_ id: GiftAidClaimID) async throws -> GiftAidSchedule {
+        let found = try await schedule(id)
+        if found.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
+        try await services.recordActivity(.claimExported, by: user, for: organization, subject: id.rawValue)
+        return found
+    }
+
+    package func preview(_ selection: Selection) async throws -> GiftAidSchedule {
+        try await GiftAidPlanner(of: organization, in: snapshot()).schedule(for: selection)
+    }
+
+    /// Stores the next claim. If a gift changes in the meantime, the claim after it has the difference.
+    ///
+    /// - Throws: `nothing-to-claim`, also if there are only adjustments, which HMRC does not accept; `later-claim`.
+    package func claim(
+        _ selection: Selection,
+        once key: RequestKey?,
+        answer: (GiftAidClaim) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        let planner = try await GiftAidPlanner(of: organization, in: snapshot())
+        return try await store(planner.schedule(for: selection), after: planner.claims, once: key, answer: answer)
+    }
+
+    func store(
+        _ schedule: GiftAidSchedule,
+        after earlier: [GiftAidClaim],
+        once key: RequestKey?,
+        answer: (GiftAidClaim) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        try await Requests(services).run(key, .init(.organizationChange, organization)) { txn in
+            try await authorizeChange(in: txn)
+            guard try await txn.giftAidClaims(of: organization) == earlier else {
+                throw DomainError(.conflict, "later-claim", "Another claim has just been made or withdrawn.")
+            }
+            if schedule.gifts.isEmpty { throw DomainError(.conflict, "nothing-to-claim", "No gift can be claimed.") }
+            try await txn.save(schedule, replacing: nil)
+            try await log(.claimMade, schedule.claim.id.rawValue, in: txn)
+            return answer(schedule.claim)
+        }
+    }
+
+    /// Takes back a claim that HMRC has not accepted, so that the next one has its lines again. Idempotent.
+    ///
+    /// - Throws: `later-claim`, because a claim builds on all earlier ones.
+    package func withdraw(_ id: GiftAidClaimID) async throws -> GiftAidClaim {
+        try await services.database.transact { txn in
+            try await authorizeChange(in: txn)
+            let old = try await txn.giftAidSchedule(id, of: organization)
+            if old.claim.isWithdrawn { return old.claim }
+            guard try await txn.giftAidClaims(of: organization).first(where: { !$0.isWithdrawn })?.id == id else {
+                throw DomainError(.conflict, "later-claim", "Only the latest claim can be withdrawn.")
+            }
+            var new = old
+            new.claim.isWithdrawn = true
+            try await txn.save(new, replacing: old)
+            try await log(.claimWithdrawn, id.rawValue, in: txn)
+            return new.claim
+        }.value
+    }
+}

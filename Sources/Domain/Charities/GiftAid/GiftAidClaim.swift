@@ -1,0 +1,159 @@
+package import DomainCore
+internal import DomainDonations
+
+/// Counts an organization's claims from 1.
+package struct GiftAidClaimID: Identifier {
+    package let rawValue: UInt64
+
+    package init(_ rawValue: UInt64) { self.rawValue = rawValue }
+}
+
+/// The totals of a claim, in pence.
+package struct GiftAidClaim: Hashable, Sendable {
+    /// At a basic rate of 20%, the tax is a quarter of the gift.
+    private static let giftPerTax: Int64 = 4
+
+    package let id: GiftAidClaimID
+    package let organization: OrganizationID
+    package let createdAt: Instant
+    /// Box 1 of HMRC's schedule. Nil only in a preview without gifts.
+    package let earliestDate: CalendarDate?
+    package let amount: Int64
+    /// The sum of the gifts of earlier claims that no longer qualify.
+    package let adjusted: Int64
+    /// Whether gifts or adjustments were left for the next claim.
+    package let hasMore: Bool
+    package internal(set) var isWithdrawn = false
+    package var unknownFields = UnknownFields()
+
+    /// Rounded down.
+    package var tax: Int64 { amount / Self.giftPerTax }
+
+    /// Box 2 of HMRC's schedule. Rounded up.
+    package var overclaimedTax: Int64 { (adjusted + Self.giftPerTax - 1) / Self.giftPerTax }
+}
+
+extension GiftAidClaim: Record {
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        id = try reader.id(1)
+        organization = try reader.id(2)
+        createdAt = try reader.instant(3)
+        earliestDate = try reader.text(ifPresent: 4).flatMap { CalendarDate($0) }
+        amount = try reader.signed(5)
+        adjusted = try reader.signed(6)
+        hasMore = try reader.flag(7)
+        isWithdrawn = try reader.flag(8)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, id)
+        writer.id(2, organization)
+        writer.instant(3, createdAt)
+        writer.text(4, earliestDate?.description)
+        writer.signed(5, amount)
+        writer.signed(6, adjusted)
+        writer.flag(7, hasMore)
+        writer.flag(8, isWithdrawn)
+    }
+}
+
+/// A claim with its lines, which never change. It is one record, because a row for each gift would not fit a commit.
+package struct GiftAidSchedule: Hashable, Sendable {
+    /// The rows of HMRC's spreadsheet. It also limits the adjustments.
+    package static let maxLines = 1_000
+
+    package internal(set) var claim: GiftAidClaim
+    /// Oldest first.
+    package let gifts: [GiftAidLine]
+    package let adjustments: [GiftAidLine]
+    package var unknownFields = UnknownFields()
+
+    /// The lines that count, in the order in which they apply.
+    var effectiveLines: [GiftAidLine] { claim.isWithdrawn ? [] : adjustments + gifts }
+}
+
+extension GiftAidSchedule: Record {
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        claim = try reader.record(1)
+        gifts = try reader.records(2)
+        adjustments = try reader.records(3)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.record(1, claim)
+        writer.records(2, gifts)
+        writer.records(3, adjustments)
+    }
+}
+
+/// A change in what is claimed of one gift.
+package struct GiftAidLine: Record, Hashable {
+    package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
+        /// Refunded or charged back.
+        case returned = 1
+        /// Voided, or its import was undone.
+        case voided = 2
+        case excluded = 3
+        /// Its declaration no longer covers it.
+        case undeclared = 4
+
+        package var name: String { "\(self)" }
+    }
+
+    /// The id of the transaction or the offline gift.
+    package let gift: UInt64
+    package let date: CalendarDate
+    package let declaration: GiftAidDeclarationID
+    package let firstName: String
+    package let lastName: String
+    package let house: String
+    package let postcode: String
+    /// In pence, and positive also for an adjustment.
+    package private(set) var amount: Int64
+    /// What is claimed of the gift after this line.
+    private(set) var balance: Int64
+    /// Set for an adjustment.
+    package private(set) var reason: Reason?
+    package var unknownFields = UnknownFields()
+
+    init(_ gift: UInt64, on date: CalendarDate, under source: GiftAidDeclaration, from old: Int64, to new: Int64) {
+        precondition(old < new, "a line claims a positive amount")
+        let donor = source.details
+        (self.gift, self.date, declaration) = (gift, date, source.id)
+        (firstName, lastName) = (donor.scheduleFirstName, donor.scheduleLastName)
+        (house, postcode) = (donor.scheduleHouse, donor.schedulePostcode)
+        (amount, balance) = (new - old, new)
+    }
+
+    func reduced(to new: Int64, _ reason: Reason) -> Self {
+        var line = self
+        (line.amount, line.balance, line.reason) = (balance - new, new, reason)
+        return line
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        gift = try reader.number(1)
+        date = try reader.calendarDate(2)
+        declaration = try reader.id(3)
+        firstName = try reader.text(4)
+        lastName = try reader.text(5)
+        house = try reader.text(6)
+        postcode = try reader.text(7)
+        amount = try reader.signed(8)
+        balance = try reader.signed(9)
+        reason = try reader.choice(ifPresent: 10)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.number(1, gift)
+        writer.text(2, date.description)
+        writer.id(3, declaration)
+        writer.text(4, firstName)
+        writer.text(5, lastName)
+        writer.text(6, house)
+        writer.text(7, postcode)
+        writer.signed(8, amount)
+        writer.signed(9, balance)
+        writer.choice(10, reason)
+    }
+}

@@ -1,0 +1,65 @@
+internal import DomainCore
+internal import DomainDonations
+internal import DomainDonors
+internal import KVStore
+
+/// Decides which declarations cover a gift, from its donor's present records. A merge and its undoing therefore
+/// rewrite nothing.
+struct GiftAidCoverage {
+    private var byID: [GiftAidDeclarationID: GiftAidDeclaration] = [:]
+    private var byRecord: [DonorID: [GiftAidDeclarationID]] = [:]
+
+    init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
+        let list = Table.giftAidDeclarations.rows(ownedBy: organization)
+        for try await stored in snapshot.all(GiftAidDeclaration.self, under: list) where stored.record.status != .void {
+            byID[stored.record.id] = stored.record
+            byRecord[stored.record.donor, default: []].append(stored.record.id)
+        }
+    }
+
+    /// Nil for a void one.
+    subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
+
+    /// Returns the best first: the gift's own, then those of its own record, and among equals the latest.
+    func declarations(covering gift: ReceivedGift, on day: CalendarDate, from donor: Donor?) -> [GiftAidDeclaration] {
+        if gift.isFromCompany(donor) { return [] }
+        let all = candidates(for: gift, from: donor).compactMap { byID[$0] }.filter {
+            $0.isVerified || $0.user == gift.payer
+        }
+        let cancellations = all.flatMap(\.history).filter { $0.from.map { $0 <= day } ?? false }
+        func rank(_ found: GiftAidDeclaration) -> (Int, CalendarDate, GiftAidDeclarationID) {
+            let isOwn = gift.payer.map { $0 == found.user } ?? (gift.offline?.contact == found.donor)
+            return (found.id == gift.declarationID ? 2 : isOwn ? 1 : 0, found.madeOn, found.id)
+        }
+        return all.filter { found in
+            let isInPeriod = found.from.map { $0 <= day && day <= found.to ?? day } ?? false
+            // A merge must not bring back a declaration that is older than the donor's cancellation.
+            return (isInPeriod || found.id == gift.declarationID) && !found.isRevoked(on: day)
+                && !cancellations.contains { found.recordedAt < $0.at || found.madeOn < $0.from ?? day }
+        }
+        .sorted { rank($0) > rank($1) }
+    }
+
+    private func candidates(for gift: ReceivedGift, from donor: Donor?) -> [GiftAidDeclarationID] {
+        // An erasure removes the names by which the guests of one mailbox differ.
+        if donor?.name == nil, gift.payer?.isGuest == true { return [gift.declarationID].compactMap(\.self) }
+        let records = donor?.records.map(\.id) ?? [gift.offline?.contact].compactMap(\.self)
+        return records.flatMap { byRecord[$0] ?? [] }
+    }
+}
+
+extension ReceivedGift {
+    /// The id that a declaration has if it was made with this gift.
+    fileprivate var declarationID: GiftAidDeclarationID? {
+        (recurringGift?.rawValue ?? donation?.rawValue).map { GiftAidDeclarationID($0) }
+    }
+
+    /// A company's gift stays one when the company is merged into a person.
+    func isFromCompany(_ donor: Donor?) -> Bool {
+        guard let donor else { return false }
+        return donor.records.contains { record in
+            record.details.isCompany
+                && (record.id == donor.id || record.id == offline?.contact || payer != nil && record.user == payer)
+        }
+    }
+}

@@ -1,0 +1,115 @@
+internal import DomainCalendar
+internal import DomainCore
+internal import DomainDonations
+internal import DomainDonors
+internal import KVStore
+
+/// Computes the next claim from one snapshot: for each gift, what qualifies now less what has been claimed.
+///
+/// A positive difference is a row of the schedule, and a negative one an adjustment. Refunds, disputes, merges and
+/// cancellations need no observer, so none can be missed or counted twice.
+struct GiftAidPlanner {
+    /// The earlier claims, newest first. The result holds only while these are unchanged.
+    let claims: [GiftAidClaim]
+
+    private let organization: OrganizationID
+    private let snapshot: Snapshot
+    private let coverage: GiftAidCoverage
+    private let excluded: Set<UInt64>
+    /// The latest line of each claimed gift that has not been visited yet.
+    private var claimed: [UInt64: GiftAidLine] = [:]
+    private var gifts: [GiftAidLine] = []
+    private var adjustments: [GiftAidLine] = []
+    private var hasMore = false
+
+    init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
+        self.organization = organization
+        self.snapshot = snapshot
+        claims = try await snapshot.giftAidClaims(of: organization)
+        coverage = try await GiftAidCoverage(of: organization, in: snapshot)
+        let exclusions = snapshot.all(GiftAidExclusion.self, under: Table.giftAidExclusions.rows(ownedBy: organization))
+        excluded = Set(try await exclusions.collect().map(\.record.gift))
+        for claim in claims.reversed() where !claim.isWithdrawn {
+            for line in try await snapshot.giftAidSchedule(claim.id, of: organization).effectiveLines {
+                claimed[line.gift] = line.balance > 0 ? line : nil
+            }
+        }
+    }
+
+    consuming func schedule(for selection: GiftAid.Selection) async throws -> GiftAidSchedule {
+        let days = try selection.days(today: await snapshot.today(at: organization))
+        func isSelected(_ gift: ReceivedGift) -> Bool {
+            days.contains(gift.date) && (selection.includesImported || gift.offline?.importID == nil)
+        }
+        var filter = ReceivedGiftFilter()
+        // A new time zone can move a claimed gift by up to two days.
+        filter.from = claimed.values.reduce(days.lowerBound) { min($0, $1.date.adding(days: -2)) }
+        var pages = try await GiftReader(of: organization, in: snapshot, details: .returns).all(filter)
+        while let page = try await pages.nextPage() {
+            let named = page.items.filter {
+                !$0.isAnonymous && !$0.isVoid && $0.money.currency == GiftAidChoice.currency
+            }
+            for (gift, donor) in zip(named, try await snapshot.donors(ofReceived: named, in: organization)) {
+                if let line = try await review(gift, from: donor), isSelected(gift) { gifts.append(line) }
+            }
+            keepOldestGifts()
+        }
+        for line in claimed.values.sorted(by: Self.isOlder) { _ = adjust(line, to: 0, .voided) }
+        let claim = GiftAidClaim(
+            id: GiftAidClaimID(UInt64(claims.count + 1)),
+            organization: organization,
+            createdAt: snapshot.timestamp.instant,
+            earliestDate: gifts.first?.date,
+            amount: gifts.total,
+            adjusted: adjustments.total,
+            hasMore: hasMore
+        )
+        return GiftAidSchedule(claim: claim, gifts: gifts, adjustments: adjustments.sorted(by: Self.isOlder))
+    }
+
+    /// Adjusts a gift if too much of it is claimed, and returns a line if more can be.
+    private mutating func review(_ gift: ReceivedGift, from donor: Donor?) async throws -> GiftAidLine? {
+        let last = claimed.removeValue(forKey: gift.id)
+        let (day, isExcluded) = (last?.date ?? gift.date, excluded.contains(gift.id))
+        let amount = isExcluded ? 0 : gift.money.amount - gift.returnedToDonor
+        let covering = coverage.declarations(covering: gift, on: day, from: donor)
+        if let last {
+            var source = covering.first { $0.id == last.declaration }
+            if source == nil, !gift.isFromCompany(donor) { source = try await declarationCutOff(from: donor, of: last) }
+            if let source {
+                if amount < last.balance { _ = adjust(last, to: amount, isExcluded ? .excluded : .returned) }
+                guard amount > last.balance else { return nil }
+                return GiftAidLine(gift.id, on: day, under: source, from: last.balance, to: amount)
+            }
+            guard adjust(last, to: 0, .undeclared) else { return nil }
+        }
+        guard amount > 0, let source = covering.first else { return nil }
+        return GiftAidLine(gift.id, on: day, under: source, from: 0, to: amount)
+    }
+
+    /// Returns a line's declaration if only an erasure has parted it from the gift, which makes no claim wrong.
+    private func declarationCutOff(from donor: Donor?, of line: GiftAidLine) async throws -> GiftAidDeclaration? {
+        guard let source = coverage[line.declaration], !source.isRevoked(on: line.date) else { return nil }
+        if donor?.name == nil { return source }
+        return try await snapshot.donor(source.donor, of: organization)?.name == nil ? source : nil
+    }
+
+    /// Returns false if the adjustment has to wait for the next claim.
+    private mutating func adjust(_ line: GiftAidLine, to balance: Int64, _ reason: GiftAidLine.Reason) -> Bool {
+        let fits = adjustments.count < GiftAidSchedule.maxLines
+        if fits { adjustments.append(line.reduced(to: balance, reason)) } else { hasMore = true }
+        return fits
+    }
+
+    /// Their deadline is the nearest.
+    private mutating func keepOldestGifts() {
+        hasMore = hasMore || gifts.count > GiftAidSchedule.maxLines
+        gifts = Array(gifts.sorted(by: Self.isOlder).prefix(GiftAidSchedule.maxLines))
+    }
+
+    private static func isOlder(_ a: GiftAidLine, _ b: GiftAidLine) -> Bool { (a.date, a.gift) < (b.date, b.gift) }
+}
+
+extension [GiftAidLine] {
+    var total: Int64 { reduce(0) { $0 + $1.amount } }
+}

@@ -1,0 +1,60 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainDonations
+internal import KVStore
+
+/// The Gift Aid declarations of a user and their guest users. A merge of donors adds none.
+package struct OwnDeclarations: Sendable {
+    private let database: Database
+    private let user: UserID
+
+    package init(of user: UserID, _ services: Services) {
+        database = services.database
+        self.user = user
+    }
+
+    /// Newest first.
+    package func page(_ request: PageRequest) async throws -> Page<GiftAidDeclaration> {
+        let snapshot = try await database.snapshot()
+        let lists = try await ([user] + snapshot.guestUsers(of: user)).map(Table.userDeclarations.rows(of:))
+        return try await snapshot.page(GiftAidDeclaration.byUser, under: lists, request).map(\.record)
+    }
+
+    /// Ends Gift Aid for the declaration's charity from today. Idempotent.
+    package func cancel(_ id: GiftAidDeclarationID) async throws -> GiftAidDeclaration {
+        try await database.transact { txn in
+            let snapshot = try await database.snapshot()
+            let keys = try await ([user] + snapshot.guestUsers(of: user)).map {
+                GiftAidKeys.declaration(id, ofUser: $0)
+            }
+            let found: [GiftAidReference?] = try await snapshot.optionalRecords(at: keys)
+            guard let charity = found.compactMap(\.self).first?.organization else { throw DomainError.notFound }
+            return try await txn.cancel(txn.declaration(id, of: charity), from: nil, by: .donor, snapshot)
+        }.value
+    }
+}
+
+extension PersonalDataPart {
+    /// The charity keeps them after an erasure.
+    static let giftAidDeclarations = export("giftAidDeclarations") { context in
+        let list = Table.userDeclarations.rows(of: context.user)
+        let page = try await context.snapshot.page(GiftAidDeclaration.byUser, under: list, context.page)
+        return (page.items.map(\.record.exported), page.next)
+    }
+}
+
+extension GiftAidDeclaration {
+    fileprivate var exported: ExportValue {
+        let entries = history.map { entry -> ExportValue in
+            [
+                "kind": .text(entry.kind.name), "at": .init(entry.at), "from": .init(entry.from?.description),
+                "name": .init(entry.details?.name), "address": .init(entry.details?.address),
+            ]
+        }
+        return [
+            "id": .init(id), "organizationId": .init(organization), "method": .text(method.name),
+            "madeOn": .text(madeOn.description), "wording": .text(wording), "name": .text(declaredDetails.name),
+            "address": .text(declaredDetails.address), "reference": .init(reference), "history": .list(entries),
+        ]
+    }
+}

@@ -1,0 +1,47 @@
+internal import DomainCore
+internal import KVStore
+
+extension GiftAidAmendment {
+    enum Author {
+        case donor, staff
+    }
+
+    fileprivate static let maxCorrections = 50
+    /// Fits a commit. ``GiftAidCoverage`` applies a cancellation to further declarations without an entry of theirs.
+    fileprivate static let maxCancelledTogether = 200
+}
+
+extension Transaction {
+    @discardableResult
+    func amend(_ old: GiftAidDeclaration, _ amendment: GiftAidAmendment) async throws -> GiftAidDeclaration {
+        guard amendment.kind != .corrected || old.history.count < GiftAidAmendment.maxCorrections else {
+            throw DomainError(.conflict, "correction-limit", "It was corrected too often. Record a new declaration.")
+        }
+        var new = old
+        new.history.append(amendment)
+        try await save(new, replacing: old)
+        return new
+    }
+
+    /// Cancels a declaration and its donor's others. Each gets an entry, because an erasure may separate them later.
+    func cancel(
+        _ old: GiftAidDeclaration,
+        from first: CalendarDate?,
+        by author: GiftAidAmendment.Author,
+        _ snapshot: Snapshot
+    ) async throws -> GiftAidDeclaration {
+        let organization = old.organization
+        let today = try await snapshot.today(at: organization)
+        let day = first ?? today
+        if old.isRevoked(on: day) { return old }
+        let entry = GiftAidAmendment(kind: .cancelled, at: try await now(), isByDonor: author == .donor, from: day)
+        // A guest gets here only by a link from their mailbox.
+        let speaksForDonor = author == .staff || old.isVerified || old.user?.isGuest == true
+        let others = try await ListCursor { try await snapshot.declarations(ofDonor: old.donor, of: organization, $0) }
+            .collect(limit: GiftAidAmendment.maxCancelledTogether) {
+                $0.id != old.id && $0.isOpen(on: day) && (speaksForDonor || $0.user == old.user)
+            }
+        for other in others.items { try await amend(declaration(other.id, of: organization), entry) }
+        return try await amend(old, entry)
+    }
+}

@@ -1,0 +1,35 @@
+package import DomainCore
+
+/// A UK Gift Aid declaration that a donor makes with a gift. The charity gets its own copy once the gift is paid.
+package struct GiftAidChoice: Record, Hashable {
+    package static let currency = Currency("GBP")!
+
+    package enum Scope: UInt64, Hashable, Sendable, CaseIterable {
+        /// With its repeats, if it is recurring.
+        case gift = 1
+        /// Also the gifts of the past four years, and future ones.
+        case all = 2
+
+        package var name: String { "\(self)" }
+    }
+
+    /// A declaration names one charity: this event's organization.
+    package let event: EventID
+    package let scope: Scope
+    package var unknownFields = UnknownFields()
+
+    package init(event: EventID, scope: Scope) {
+        self.event = event
+        self.scope = scope
+    }
+
+    package init(from reader: inout RecordReader) throws(RecordError) {
+        event = try reader.id(1)
+        scope = try reader.choice(2)
+    }
+
+    package func write(to writer: inout RecordWriter) {
+        writer.id(1, event)
+        writer.choice(2, scope)
+    }
+}

@@ -1,0 +1,214 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import PaymentSandbox
+import Testing
+
+@testable import API
+@testable import APIRoutes
+@testable import DomainCharities
+
+@Suite struct GiftAidClaimTests {
+    @Test func eachEligibleGiftIsExportedOnce() async throws {
+        try await GiftAidScene.run { scene, world in
+            let berta = try await scene.confirmedUser()
+            try await scene.give(1_001, as: berta, scene.declaring("all"))
+            try await scene.give(900, as: berta, #", "anonymous": true"#)
+            try await world.give(800, as: berta)
+            try await scene.cheque(600, from: #"{"name": "Undeclared"}"#)
+            try await scene.declare(scene.cheque(20_000).donor)
+            #expect(try await scene.claim() == ["Grace 20000", "Berta 1001"])
+            let file = try await world.get(scene.uri + "/claims/1/schedule.csv").text
+            #expect(
+                file.split(separator: "\r\n").dropFirst() == [
+                    ",Grace,Lee Roy,2 Hill,BA1 1AA,,,01/03/26,200.00", ",Berta,Lee Roy,2 Hill,BA1 1AA,,,10/06/26,10.01",
+                ]
+            )
+            let totals = try await world.get(scene.uri + "/claims/1").json["claim"]
+            #expect(totals["tax"].int == 5_250 && totals["earliestDate"].string == "2026-03-01")
+            #expect(try await world.post(scene.uri + "/claims", "{}").code == "nothing-to-claim")
+            try await scene.cheque(300, on: "2025-01-01")
+            #expect(try await scene.claim() == ["Grace 300"])
+            try await world.get(world.uri + "/activity").text.expect(has: "gift-aid-claimed", "gift-aid-exported")
+        }
+    }
+
+    @Test func laterRefundsAndVoidsAreReportedOnce() async throws {
+        try await GiftAidScene.run { scene, world in
+            let donation = try await scene.give(10_000, as: scene.confirmedUser(), scene.declaring("gift"))
+            let cheque = try await scene.cheque(700)
+            try await scene.declare(cheque.donor)
+            try await scene.refund(1_000, of: donation)
+            #expect(try await scene.claim() == ["Grace 700", "Berta 9000"])
+            let file = try await world.get(scene.uri + "/claims/1/schedule.csv").bytes
+
+            try await scene.refund(2_001, of: donation)
+            try await scene.post("/offline-gifts/\(cheque.gift)/void")
+            #expect(try await world.post(scene.uri + "/claims", "{}").code == "nothing-to-claim")
+            try await scene.cheque(100, on: "2026-05-01")
+            let may = #"{"from": "2026-05-01", "to": "2026-05-31"}"#
+            #expect(try await scene.claim(may) == ["Grace 100", "Grace 700 voided", "Berta 2001 returned"])
+            #expect(try await world.get(scene.uri + "/claims/2").json["claim"]["overclaimedTax"].int == 676)
+            #expect(try await scene.pending() == [])
+            #expect(try await world.get(scene.uri + "/claims/1/schedule.csv").bytes == file)
+        }
+    }
+
+    @Test func aChargebackIsRepaidAndClaimedAgainIfTheDisputeIsWon() async throws {
+        try await GiftAidScene.run { scene, world in
+            let (berta, disputes) = (try await scene.confirmedUser(), world.server.platform.disputes)
+            try await scene.give(4_000, as: berta, scene.declaring("all"))
+            try await scene.claim()
+            let now = Int64(world.server.backend.estimatedNow.milliseconds)
+            let charge = try #require(scene.sandbox.charges(at: now).first).id
+            let dispute = try #require(scene.sandbox.dispute(charge, amount: 1_500, at: now))
+            try await disputes.heard(ofDispute: dispute)
+            try await scene.give(500, as: berta)
+            #expect(try await scene.claim() == ["Berta 500", "Berta 1500 returned"])
+            scene.sandbox.win(dispute: dispute, at: now)
+            try await disputes.heard(ofDispute: dispute)
+            #expect(try await scene.claim() == ["Berta 1500"])
+        }
+    }
+
+    @Test func oldAndFutureGiftsAreLeftOut() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(100, on: "2022-06-09").donor)
+            try await scene.cheque(200, on: "2022-06-10")
+            try await scene.cheque(300, on: "2026-06-11")
+            #expect(try await scene.pending("?to=2027-01-01") == ["Grace 200"])
+            #expect(try await world.post(scene.uri + "/claims", #"{"from": "2021-06-10"}"#).status == 422)
+            #expect(try await world.post(scene.uri + "/claims", #"{"to": "2020-01-01"}"#).status == 422)
+            #expect(try await scene.claim(#"{"from": "2022-04-06"}"#) == ["Grace 100", "Grace 200"])
+            #expect(try await scene.pending() == [])
+        }
+    }
+
+    @Test func anExcludedGiftIsRepaid() async throws {
+        try await GiftAidScene.run { scene, world in
+            let cheque = try await scene.cheque(700)
+            try await scene.declare(cheque.donor)
+            try await scene.claim()
+            let path = "/gift-aid/exclusions/\(cheque.gift)"
+            #expect(try await world.put(path, "").status == 204)
+            #expect(try await scene.pending() == ["Grace 700 excluded"])
+            try await world.get(scene.uri + "/exclusions").text.expect(has: cheque.gift)
+            #expect(try await world.client.send(.delete, world.uri + path, as: world.owner).status == 204)
+            #expect(try await scene.pending() == [])
+            #expect(try await world.put("/gift-aid/exclusions/5", "").status == 404)
+        }
+    }
+
+    @Test func onlyTheLatestClaimCanBeWithdrawn() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(700).donor)
+            try await scene.claim()
+            try await scene.cheque(800)
+            try await scene.claim()
+            #expect(try await world.post(scene.uri + "/claims/1/withdraw", "").code == "later-claim")
+            for _ in 0..<2 { try await scene.post("/gift-aid/claims/2/withdraw") }
+            #expect(try await world.get(scene.uri + "/claims/2/schedule.csv").code == "claim-withdrawn")
+            #expect(try await scene.claim() == ["Grace 800"])
+        }
+    }
+
+    @Test func aRepeatedOrOvertakenRequestClaimsNothingTwice() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(700).donor)
+            let service = try GiftAid(
+                of: #require(OrganizationID(world.organization)),
+                for: #require(UserID(world.owner.id)),
+                scene.services
+            )
+            let overtaken = try await service.preview(.init(from: nil, to: nil, includesImported: false))
+            let headers: HTTPFields = [.authorization: world.owner.authorization, .idempotencyKey: "claim"]
+            for _ in 0..<2 {
+                let made = try await world.client.send(.post, scene.uri + "/claims", headers, body: "{}")
+                #expect(made.json["id"].string == "1", "\(made.text)")
+            }
+            let error = await #expect(throws: DomainError.self) {
+                try await service.store(overtaken, after: [], once: nil, answer: GiftAidSchemas.claimed)
+            }
+            #expect(error?.code == "later-claim")
+        }
+    }
+
+    @Test func importedGiftsAreClaimedOnRequestAndAThousandAtATime() async throws {
+        try await GiftAidScene.run { scene, world in
+            let rows = (1...1_001).map { "Grace Hopper,\($0),2026-0\($0 == 1 ? 2 : 1)-15\n" }
+            let upload = try await world.create(
+                world.uri + "/imports?eventId=\(scene.event)",
+                "name,amount,date\n" + rows.joined()
+            )
+            #expect(try await world.post("/v1/imports/\(upload)/confirm", "{}").status == 202)
+            try await world.runJobs()
+            let contacts = try await world.get(world.uri + "/contacts").json["items"]
+            try await scene.declare(#require(contacts.array?.first?["id"].string))
+            #expect(try await scene.pending() == [])
+            #expect(try await scene.claim(#"{"includeImported": true}"#).count == 1_000)
+            #expect(try await world.get(scene.uri + "/claims").json["items"].array?.first?["more"] == .bool(true))
+            #expect(try await scene.claim(#"{"includeImported": true}"#) == ["Grace 100"])
+        }
+    }
+
+    @Test func verificationFindsAGiftThatIsClaimedTwiceOrWithoutADeclaration() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(700).donor)
+            try await scene.claim()
+            try await scene.post("/gift-aid/claims/1/withdraw")
+            try await scene.claim()
+            let (database, id) = (scene.services.database, try #require(OrganizationID(world.organization)))
+            let first = try await database.snapshot().giftAidSchedule(GiftAidClaimID(1), of: id)
+            var revived = first
+            revived.claim.isWithdrawn = false
+            _ = try await database.transact { try await $0.save(revived, replacing: first) }
+            #expect(try await Verification(database).run().breaches.map(\.rule) == ["gift-aid"])
+            _ = try await database.transact { try await $0.remove(revived) }
+            #expect(try await Verification(database).run().breaches.map(\.detail) == ["claim 2 of \(id) follows a gap"])
+            _ = try await database.transact { try await $0.insert(first) }
+
+            let declaration = try await database.snapshot().declaration(first.gifts[0].declaration, of: id)
+            _ = try await database.transact { try await $0.remove(declaration) }
+            #expect(try await Verification(database).run().breaches.map(\.rule) == ["gift-aid", "gift-aid"])
+            _ = try await database.transact { try await $0.insert(declaration) }
+        }
+    }
+
+    @Test(
+        arguments: [
+            (" sw1a1aa", nil, "SW1A 1AA"), ("M1 1AE", "England", "M1 1AE"), ("JE2 3AB", nil, "X"),
+            ("75001", "France", "X"),
+            ("75001", nil, nil), ("SW1A", "U.K.", nil), ("SZ1 1AA", nil, nil), ("É1 1AA", nil, nil),
+        ] as [(String, String?, String?)]
+    )
+    func postcodesHaveTheScheduleFormat(typed: String, country: String?, expected: String?) {
+        let details = TaxDetails(
+            firstName: "A",
+            lastName: "B",
+            street: "1",
+            town: "T",
+            postalCode: typed,
+            country: country
+        )
+        #expect((details.isLocatable ? details.schedulePostcode : nil) == expected)
+    }
+
+    @Test func namesAndAddressesFitTheirCells() {
+        var details = TaxDetails(
+            firstName: "=Šárka",
+            lastName: "O’Neil-Müller",
+            street: "1 Rue Haute",
+            town: "Lyon",
+            postalCode: "69001",
+            country: "France"
+        )
+        #expect([details.scheduleFirstName, details.scheduleLastName] == ["Sárka", "O'Neil Müller"])
+        #expect(details.scheduleHouse == "1 Rue Haute Lyon France 69001")
+        (details.firstName, details.lastName) = ("明", String(repeating: "a", count: 95))
+        details.street = details.lastName
+        #expect(details.nonLatinParts == ["firstName"])
+        #expect([details.scheduleLastName.count, details.scheduleHouse.count] == [35, 40])
+    }
+}
