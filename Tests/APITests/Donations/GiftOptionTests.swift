@@ -74,7 +74,9 @@ import Testing
                 ("amount=40&fee=on&source=card&interval=monthly", "Give $41.51 every month"),
                 ("amount=40&fee=on&source=wallet", "Give $40"),
             ]
-            for (query, label) in labels { #expect(try await browser.open("\(cause)/total?\(query)").html == label) }
+            for (query, label) in labels {
+                #expect(try await browser.open("\(cause)/total?\(query)").html.hasPrefix(label + "\n"))
+            }
             try await browser.signUp("ada")
             try await GivingPageTests.fill(browser, "100")
             let form = try await browser.open(cause).form()
@@ -130,7 +132,7 @@ import Testing
             let review = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
             for _ in 0..<2 {
                 let paid = try await browser.send(review.form())
-                #expect(paid.text.contains("You added a gift of $7.50"), "\(paid.text)")
+                #expect(paid.text.contains("including your gift of $7.50"), "\(paid.text)")
             }
             try await scene.server.platform.work.workers.drain()
             #expect(try await GivingPageTests.raised(scene.server, "/causes/\(scene.event)") == 750)

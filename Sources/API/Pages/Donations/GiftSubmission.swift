@@ -22,7 +22,10 @@ struct GiftSubmission: Sendable {
     func routes(event: @escaping @Sendable (PageCall) async throws -> Event) -> [PageRoute] {
         [
             PageRoute("/causes/{event}/total", keeping: GiftForm.names) { call in
-                let label = GiftForm.label(of: call.form, for: try await event(call), fee: platform.cardFee)
+                let (cause, fee) = (try await event(call), platform.cardFee)
+                let label =
+                    GiftForm.label(of: call.form, for: cause, fee: fee) + "\n"
+                    + GiftFormView.feeHint(of: call.form, for: cause, fee: fee)
                 let headers: HTTPFields = [
                     .contentType: "text/plain; charset=utf-8", .cacheControl: "no-store", .noSniff: "nosniff",
                 ]
