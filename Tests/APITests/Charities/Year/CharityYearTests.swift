@@ -1,0 +1,27 @@
+import Foundation
+import HTTPTypes
+import Testing
+
+@Suite struct CharityYearTests {
+    /// `YEAR_SEEDS=50` runs more years.
+    private static let seeds = 1...(ProcessInfo.processInfo.environment["YEAR_SEEDS"].flatMap { UInt64($0) } ?? 2)
+
+    /// Twelve months from March, so that they span two tax years.
+    @Test(.serialized, arguments: seeds) func everyFigureAgreesWithTheModel(seed: UInt64) async throws {
+        try await TreasurerScene.run { scene in
+            let year = try await CharityYear(scene, seed: seed)
+            for month in 0..<12 {
+                try await year.run(month: month)
+                guard month % 4 == 3 else { continue }
+                try await year.compareGifts()
+                try await year.compareDonors()
+                try await year.compareTotals()
+                try await year.compareReports()
+                try await year.compareBooks()
+                try await year.compareDocuments()
+            }
+            #expect(year.performed == Set(CharityYear.Action.allCases))
+            #expect(try await scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array == [])
+        }
+    }
+}
