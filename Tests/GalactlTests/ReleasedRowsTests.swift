@@ -6,6 +6,7 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import DomainCharities
 @testable import DomainDispatch
 @testable import DomainDonors
 @testable import DomainMeetings
@@ -67,12 +68,31 @@ import Testing
         let gifts = try model.contents.filter { try KeyReader($0.key).table == .donations }
         let share = try #require(DonorShare.all(of: gifts.map { try Stored($0.entry, at: $0.key) }).first)
         _ = try await Database(model).transact { try await $0.insert(MovedGift(share, to: DonorID(1), of: .init(1))) }
+        _ = try await registerOfflineReceipts()
         try await addALateAndAVoidGift()
         try await model.addMonthEndRecords()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")
         }
+    }
+
+    @Test func receiptsKeepTheirNumbersInTheRegister() async throws {
+        try await Backfills(Database(model), capabilities: Capabilities.all).complete()
+        let receipts = try await registerOfflineReceipts()
+        #expect(!receipts.isEmpty && receipts.allSatisfy { $0.number == .id($0.subject) })
+        for breach in try await Verification(Database(model)).run().breaches { Issue.record("\(breach)") }
+    }
+
+    private func registerOfflineReceipts() async throws -> [Receipt] {
+        var receipts: [Receipt] = []
+        for row in try model.contents.map({ try ScannedEntry($0) }).filter({ $0.table == .offlineGifts }).prefix(20) {
+            let (gift, snapshot) = (try row.record(OfflineGift.self), try await Database(model).snapshot())
+            let targets = try await ReceiptDrafter(of: gift.organization, snapshot).targets(of: [gift])
+            let update = try await RegisterUpdate(targets, of: gift.organization, snapshot)
+            receipts += try await Database(model).transact { try await update.apply(in: $0) }.value.compactMap(\.self)
+        }
+        return receipts
     }
 
     private func addRecordsThatTheBackupLacks() async throws {
