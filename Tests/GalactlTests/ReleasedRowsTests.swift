@@ -71,6 +71,7 @@ import Testing
         _ = try await registerOfflineReceipts()
         try await addALateAndAVoidGift()
         try await model.addMonthEndRecords()
+        try await model.addGiftAidRecords()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
             #expect(found?.missing == true && found?.dangling == true, "\(index.name): \(String(describing: found))")
