@@ -79,13 +79,14 @@ import Testing
             let online = try await world.give(1_000, by: user)
             let anonymous = try await world.give(9, by: hidden, #", "anonymous": true"#)
             let firm = try await world.cheque(200, "Acme")
-            let cash = try #require(try await world.record(30).json["id"].string)
+            let cash = try #require(try await world.record(30, #", "showName": true"#).json["id"].string)
             func move(_ gift: String, to donor: String) async throws -> Int {
                 try await world.post(world.root + "/gifts/\(gift)/move", #"{"donorId": "\#(donor)"}"#).status
             }
             #expect(try await move(online, to: firm) == 204)
             #expect(try await world.sums() == ["Acme 1200"])
             #expect(try await move(cash, to: user.id) == 204)
+            #expect(try await world.get(world.root + "/offline-gifts/\(cash)").json["showName"] == .bool(false))
             try await world.post("/v1/transactions/\(online)/refunds", #"{"amount": 400}"#, key: "r")
             #expect(try await world.sums() == ["Acme 800", "Amy 30"])
             #expect(try await move(online, to: user.id) == 204)

@@ -9,7 +9,7 @@ import Testing
 @testable import APIRoutes
 
 @Suite struct GuestDonorTests {
-    private static let agrees = #", "allowContact": true"#
+    private static let agrees = #", "allowContact": true"# + CharityWorld.taxDetails
     private static let monthly = #", "interval": "monthly""#
 
     @Test func eachNameWithOneMailboxIsADonorWithItsOwnStatement() async throws {
@@ -41,6 +41,7 @@ import Testing
             let donors = try await scene.donors()
             #expect(donors.map(\.donorSum) == ["Carl 750", "Vera 550", "Mallory 50"])
             #expect(donors.map { $0["donor"]["allowContact"] == .bool(true) } == [false, false, true])
+            #expect(donors.map { $0["donor"]["address"].string != nil } == [false, false, true])
         }
     }
 

@@ -112,7 +112,7 @@ extension DonorScope {
 }
 
 extension DonorSummary {
-    fileprivate var sortKey: [UInt8] { [UInt8](newestFirst: lastOnlineGift ?? 0) + [UInt8](newestFirst: donor.id) }
+    fileprivate var sortKey: [UInt8] { [UInt8].newestFirst(lastOnlineGift ?? 0) + [UInt8].newestFirst(donor.id) }
 }
 
 extension Page {

@@ -25,15 +25,17 @@ package struct Donor: Sendable {
         self.records = records
         recipient = records[0].isEmailCorrected ? nil : owner
         details = records[0].details
-        for other in records.dropFirst().map(\.details) {
+        // Anybody can type a known donor's name and address, which must not let them speak for that donor.
+        let oldest = records.min { $0.createdAt < $1.createdAt }?.id
+        for record in records.dropFirst() {
+            let other = record.details
             details.email = details.email ?? other.email
+            if record.isAddressUnconfirmed, record.id != oldest { continue }
             details.address = details.address ?? other.address
             if details.firstName == nil, details.lastName == nil, other.name.foldedWords == details.name.foldedWords {
                 (details.firstName, details.lastName) = (other.firstName, other.lastName)
             }
         }
-        // Anybody can type a known donor's name and address, which must not give that donor's consent.
-        let oldest = records.min { $0.createdAt < $1.createdAt }?.id
         let latest = records.filter { $0.details.consent != nil && (!$0.isConsentUnconfirmed || $0.id == oldest) }
             .max { $0.consentAt?.milliseconds ?? 0 < $1.consentAt?.milliseconds ?? 0 }
         details.consent = latest?.details.consent

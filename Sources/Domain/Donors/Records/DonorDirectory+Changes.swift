@@ -99,7 +99,8 @@ extension DonorDirectory {
             guard try await book.reader.donors(of: [found])[0]?.id != donor.id else { return false }
             try await book.prepare([donor])
             guard let share = found.share else {
-                try await book.update(ids: [OfflineGiftID(gift)]) { $0.contact = id }
+                // The new donor has not agreed to be named in public.
+                try await book.update(ids: [OfflineGiftID(gift)]) { ($0.contact, $0.showsName) = (id, false) }
                 return true
             }
             let old = try await book.txn.record(MovedGift.self, at: MovedGift.key(share.leg.transfer, of: organization))

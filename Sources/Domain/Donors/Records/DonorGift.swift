@@ -53,16 +53,16 @@ extension DonorRecord {
     ///
     /// Somebody who has only typed the address of an earlier donor changes neither their consent nor their postal
     /// address. A recurring gift repeats an old statement, so it replaces nothing.
-    mutating func learn(_ share: DonorShare, isAddressConfirmed: Bool) {
+    mutating func learn(_ share: DonorShare, isEmailConfirmed: Bool) {
         let (donation, time) = (share.donation, share.givenAt)
-        let isOwn = donation.guest.map { $0.isConfirmed || $0.visit == visit } ?? true
-        let mayReplace = isOwn && donation.recurringGift == nil
+        guard donation.guest.map({ $0.isConfirmed || $0.visit == visit }) ?? true else { return }
+        let mayReplace = donation.recurringGift == nil
         func isNew(since known: Instant?) -> Bool { known.map { mayReplace && time > $0 } ?? true }
-        if donation.options.allowsContact, isOwn, isNew(since: consentAt) {
-            (details.consent, consentAt, isConsentUnconfirmed) = (true, time, !isAddressConfirmed)
+        if donation.options.allowsContact, isNew(since: consentAt) {
+            (details.consent, consentAt, isConsentUnconfirmed) = (true, time, !isEmailConfirmed)
         }
         if let stated = donation.options.taxDetails, isNew(since: addressAt) {
-            (details.address, addressAt) = (stated.address, time)
+            (details.address, addressAt, isAddressUnconfirmed) = (stated.address, time, !isEmailConfirmed)
             (details.firstName, details.lastName) = (stated.firstName, stated.lastName)
         }
     }

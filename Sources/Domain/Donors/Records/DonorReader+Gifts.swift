@@ -88,7 +88,7 @@ extension DonorReader {
         let zone = try await zone()
         try await visitShares(from: [donor], firstLimit: PageRequest.limits.upperBound) { _, share in
             let place =
-                [UInt8](newestFirst: UInt64(clamping: zone.date(at: share.givenAt).daysSince1970)) + place(of: share)
+                [UInt8].newestFirst(UInt64(clamping: zone.date(at: share.givenAt).daysSince1970)) + place(of: share)
             guard page.after?.lexicographicallyPrecedes(place.dropFirst(lacksDay ? 8 : 0)) ?? true,
                 offline.next.map(place.lexicographicallyPrecedes) ?? true
             else { return }
@@ -105,10 +105,6 @@ extension DonorReader {
     func place(of share: DonorShare) -> [UInt8] {
         let earlier = share.donation.legs.prefix { $0.transfer != share.leg.transfer }
         let number = 1 + earlier.count { isOwnEvent[$0.event] == true }
-        return [UInt8](newestFirst: share.donation.id.rawValue) + [UInt8(clamping: number)]
+        return [UInt8].newestFirst(share.donation.id.rawValue) + [UInt8(clamping: number)]
     }
-}
-
-extension [UInt8] {
-    init(newestFirst number: UInt64) { self = Swift.withUnsafeBytes(of: (~number).bigEndian) { Array($0) } }
 }

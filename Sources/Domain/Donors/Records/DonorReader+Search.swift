@@ -16,7 +16,7 @@ extension DonorReader {
         )
         if (1..<100).contains(exact.count) {
             let unseen = exact.sorted(by: >).filter { id in page.after.map { id < DonorID(endOf: $0) } ?? true }
-            let next = unseen.count > page.limit ? [UInt8](newestFirst: unseen[page.limit - 1].rawValue) : nil
+            let next = unseen.count > page.limit ? [UInt8].newestFirst(unseen[page.limit - 1].rawValue) : nil
             return try await donors(among: Array(unseen.prefix(page.limit)), next: next) {
                 DonorTrait.email.value(in: $0.details) == address
             }
@@ -36,7 +36,7 @@ extension DonorReader {
     ) async throws -> Page<Donor> {
         try await load(candidates)
         let hits = candidates.filter { donor($0)?.records.filter(isMatch).map(\.id).max() == $0 }
-        return Page(items: hits.compactMap(donor), places: hits.map { [UInt8](newestFirst: $0.rawValue) }, next: next)
+        return Page(items: hits.compactMap(donor), places: hits.map { [UInt8].newestFirst($0.rawValue) }, next: next)
     }
 }
 

@@ -168,7 +168,7 @@ final class DonorReader {
         }
         if known == nil { records[first]?.guestNames.append(share.nameHash) }
         if let owner = owners[user]?.record {
-            records[id]?.learn(share, isAddressConfirmed: guest?.isConfirmed ?? owner.isEmailConfirmed)
+            records[id]?.learn(share, isEmailConfirmed: guest?.isConfirmed ?? owner.isEmailConfirmed)
         }
         return id
     }

@@ -17,6 +17,8 @@ package struct DonorRecord: Record, Hashable {
     var consentAt: Instant?
     /// Whether the consent came from somebody who has not proved that they read the mailbox.
     var isConsentUnconfirmed = false
+    /// Likewise for the postal address, and the first and last name.
+    var isAddressUnconfirmed = false
     /// The number of offline gifts that are not void.
     package internal(set) var giftCount = 0
     /// Their sums, less refunds.
@@ -75,7 +77,9 @@ package struct DonorRecord: Record, Hashable {
     mutating func correct(_ shown: ContactDetails, to new: ContactDetails, at now: Instant) {
         if new.name != shown.name { (details.name, isNameCorrected) = (new.name, user != nil) }
         if new.email != shown.email { (details.email, isEmailCorrected) = (new.email, user != nil && new.email != nil) }
-        if new.address != shown.address { (details.address, addressAt) = (new.address, now) }
+        if new.address != shown.address {
+            (details.address, addressAt, isAddressUnconfirmed) = (new.address, now, false)
+        }
         if new.consent != shown.consent {
             (details.consent, consentAt, isConsentUnconfirmed) = (new.consent, now, false)
         }
@@ -109,6 +113,7 @@ package struct DonorRecord: Record, Hashable {
         members = try reader.numbers(24).map { DonorID($0) }
         distinctFrom = try reader.numbers(25).map { DonorID($0) }
         hasContactRow = try reader.flag(ifPresent: 26) ?? false
+        isAddressUnconfirmed = try reader.flag(ifPresent: 27) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -138,5 +143,6 @@ package struct DonorRecord: Record, Hashable {
         writer.numbers(24, members.map(\.rawValue))
         writer.numbers(25, distinctFrom.map(\.rawValue))
         writer.flag(26, hasContactRow ? true : nil)
+        writer.flag(27, isAddressUnconfirmed ? true : nil)
     }
 }
