@@ -38,14 +38,18 @@ struct StatementMailer {
         let statement = try await receipts.statement(ofDonor: id, from: organization, year: mailing.year)
         guard var facts = try await facts(of: statement.lines) else { return nil }
         if let number = statement.number { facts.append(NoticeArgument("number", .text(number.description))) }
-        if let user = donor.recipient {
+        // An account's inbox shows the total, so it gets no statement of merged records.
+        if let user = donor.recipient, donor.records.count == 1 {
             return (try await notify(user, facts, cause, tracking: donor.mailTracking), true)
         }
+        var language = Language.english
+        if let user = donor.recipient { language = try await run.snapshot.language(ofUser: user) }
         let mail = AddressMail(
             to: address,
             notice: Notices.yearlyStatement,
             subject: NoticeSubject("statement", id.rawValue),
             facts: facts,
+            language: language,
             isOptional: false,
             cause: cause,
             tracking: donor.mailTracking

@@ -52,7 +52,9 @@ extension Receipts {
         }
         var documents: [Receipt] = []
         for part in own.parts {
-            documents.append(try await registered(part, of: own, snapshot) ?? own.summary(of: part, for: user))
+            documents.append(
+                try await registered(part, of: own, for: user, snapshot) ?? own.summary(of: part, for: user)
+            )
         }
         return documents
     }
@@ -61,6 +63,7 @@ extension Receipts {
     private func registered(
         _ part: YearlyStatement.Part,
         of own: YearlyStatement,
+        for user: UserID,
         _ snapshot: Snapshot
     ) async throws -> Receipt? {
         let (id, year) = (own.organization, own.period.year)
@@ -69,12 +72,17 @@ extension Receipts {
             let donor = try await snapshot.donor(DonorID(listed.id), of: id),
             donor.name?.searchWords == part.name?.searchWords
         else { return nil }
+        // Anybody can give under a contact's name and mail address, and must not learn their postal address.
+        let payers = try await [user] + snapshot.guestUsers(of: user)
+        guard donor.records.allSatisfy({ $0.user.map(payers.contains) == true }) else { return nil }
         let draft = try await snapshot.statementDraft(of: donor, from: id, year: year)
         guard Set(draft.lines.map(\.gift)) == Set(part.lines.map(\.gift)) else { return nil }
         let target = RegisterTarget(draft, of: donor, year: year)
         // Otherwise a donor could add a statement to the register after each gift.
-        guard own.period.isOver else { return try await RegisterUpdate([target], of: id, snapshot).unchanged?[0] }
-        return try await register(target, of: id, snapshot)
+        let found =
+            try await own.period.isOver
+            ? register(target, of: id, snapshot) : RegisterUpdate([target], of: id, snapshot).unchanged?[0]
+        return [nil, draft.recipient.address].contains(found?.recipient.address) ? found : nil
     }
 }
 

@@ -109,7 +109,7 @@ public struct ReservationPurpose: PaymentPurpose {
         let now = services.now
         guard news != .lost else {
             let ending = tickets.filter { $0.record.status == .suspended }
-            guard !ending.isEmpty else { return { _ in } }
+            guard !ending.isEmpty else { return { try reservation.scheduleReceipt(at: now, in: $0) } }
             let id = RefundID(try await services.ids.mint(at: [Home(of: reservation.event)])[0])
             let plan = RefundPlan(takenBackFrom: stored, ending: ending)
             return { txn in
@@ -119,6 +119,7 @@ public struct ReservationPurpose: PaymentPurpose {
         }
         return { txn in
             for ticket in tickets { try await ticket.change(by: news, in: txn) }
+            try reservation.scheduleReceipt(at: now, in: txn)
             if news == .won { try await reservation.resumeCancellation(at: now, in: txn) }
         }
     }
@@ -136,7 +137,10 @@ extension ReservationPurpose: OwingPurpose {
         let reservation = try await Self.reservation(of: payment, in: services.database.snapshot()).record
         guard reservation.payment == payment.id, reservation.isSold else { return { _ in } }
         let now = services.now
-        return { txn in try await reservation.resumeCancellation(at: now, in: txn) }
+        return { txn in
+            try reservation.scheduleReceipt(at: now, in: txn)
+            try await reservation.resumeCancellation(at: now, in: txn)
+        }
     }
 }
 

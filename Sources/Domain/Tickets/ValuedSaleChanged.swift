@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// Tickets with a stated value were sold or refunded. The capability that issues receipts handles this job.
+/// Tickets with a stated value were sold, refunded or disputed. The capability that issues receipts handles this job.
 package struct ValuedSaleChanged: Job {
     package static let kind = JobKind(144, "ticket-receipt")
     package let reservation: ReservationID
@@ -40,7 +40,10 @@ extension Reservation {
     }
 
     func scheduleReceipt(at now: Instant, in txn: Transaction) throws(TransactionError) {
-        if hasReceipt { try txn.schedule(ValuedSaleChanged(self), at: Home(of: holder), due: now) }
+        guard hasReceipt else { return }
+        // The same job may be waiting already.
+        txn.cancel(ValuedSaleChanged(self), at: Home(of: holder), due: now)
+        try txn.schedule(ValuedSaleChanged(self), at: Home(of: holder), due: now)
     }
 }
 

@@ -15,8 +15,11 @@ extension CharityWorld {
         """
 
     /// Runs a script for an approved organization with a profile, whose series has begun.
-    static func runWithRegister(_ script: @Sendable (CharityWorld) async throws -> Void) async throws {
-        try await run(sandbox: SandboxWorld()) { world in
+    static func runWithRegister(
+        sandbox: SandboxWorld = SandboxWorld(),
+        _ script: @Sendable (CharityWorld) async throws -> Void
+    ) async throws {
+        try await run(sandbox: sandbox) { world in
             try await world.beginSeries()
             try await world.put("/profile", profile)
             try #require(try await world.client.send(.post, world.uri + "/approve").status < 300)

@@ -52,7 +52,7 @@ import Testing
         }
     }
 
-    @Test func anImportedGiftIsNotCertifiedAndUndoingCancelsItsReceipt() async throws {
+    @Test func anImportedGiftIsCertifiedOnlyOnRequestAndUndoingCancelsItsDocuments() async throws {
         try await CharityWorld.runWithRegister { world in
             try await world.choose(country: "US")
             let id = try await world.create(
@@ -64,8 +64,17 @@ import Testing
             #expect(try await world.register() == [])
             let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             #expect(try await world.get(world.uri + "/gifts/\(gift)/receipt").json["taxReceipt"] == .bool(false))
+            for (number, isStated) in [(1, false), (2, true)] {
+                let body = #"{"name": "B", "certifyImported": \#(isStated)}"#
+                #expect(try await world.post(world.uri + "/receipts/R-\(number)/replace", body).status == 200)
+                #expect(
+                    try await world.get(world.uri + "/receipts/R-\(number + 1)").json["taxReceipt"] == .bool(isStated)
+                )
+            }
+            let donor = try await world.get(world.uri + "/offline-gifts/\(gift)").json["contactId"].string ?? ""
+            _ = try await world.get(world.uri + "/contacts/\(donor)/statement?year=2020").pdfText
             try await world.create("/v1/imports/\(id)/undo", "")
-            #expect(try await world.register() == ["R-000001 cancelled 100"])
+            #expect(try await world.register().suffix(2) == ["R-000003 cancelled 100", "R-000004 cancelled 100"])
         }
     }
 

@@ -63,6 +63,20 @@ import Testing
         }
     }
 
+    @Test func signingUpUnderAContactsNameRevealsNoPostalAddress() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let contact = #"{"name": "Name of berta", "email": "berta@example.org", "address": "2 Hill"}"#
+            try await world.create(world.uri + "/contacts", contact)
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(500, as: berta)
+            try await world.advance(to: "2026-01-10T12:00:00Z")
+            for uri in ["/v1/users/me/statements/\(world.organization)?year=2025", "/v1/donations/\(donation)/receipt"]
+            {
+                try await world.get(uri, as: berta).pdfText.expect(has: "5.00", lacks: "2 Hill")
+            }
+        }
+    }
+
     @Test func aStatementStaysAsIssuedUntilOneOfItsGiftsChanges() async throws {
         try await CharityWorld.runWithRegister { world in
             let berta = try await world.client.user("berta")

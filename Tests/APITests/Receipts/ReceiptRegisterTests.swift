@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import PaymentSandbox
 import Testing
 
 @testable import API
@@ -72,6 +73,12 @@ import Testing
             let donation = try await world.create("/v1/donations", split, as: berta)
             try await world.get("/v1/donations/\(donation)/receipt", as: berta).pdfText.expect(has: "Roofs", "Wells")
             try await world.get(world.uri + "/receipts/R-1/paper").pdfText.expect(has: "5.00", lacks: "Wells", "13.00")
+
+            #expect(try await world.client.send(.delete, "/v1/users/\(berta.id)").status == 204)
+            try await world.get("/v1/donations/\(donation)/receipt", as: carl).pdfText.expect(
+                has: "Wells",
+                lacks: "Roofs"
+            )
         }
     }
 
@@ -184,6 +191,43 @@ import Testing
             #expect(try await world.get(world.uri + "/receipts/R-000002").json["name"].string == "Ida Noddack")
             try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ida")
             #expect(try await world.post(world.uri + "/receipts/R-000002/resend", "").code == "no-delivery-address")
+        }
+    }
+
+    @Test func theCancellationOfAMovedOnlineGiftGoesToItsPayer() async throws {
+        try await CharityWorld.runWithRegister { world in
+            try await world.give(500, as: world.client.user("berta"))
+            try await world.runJobs()
+            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
+            #expect(try await world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#).status < 300)
+            #expect(try await world.post(world.uri + "/receipts/R-1/replace", #"{"name": "Grace"}"#).status == 200)
+            #expect(try await world.post(world.uri + "/receipts/R-2/resend", "").status == 200)
+            try await world.attachedTexts("receipt-cancelled", to: "berta").joined().expect(
+                has: "berta",
+                lacks: "Grace"
+            )
+            try await world.attachedTexts("receipt-copy", to: "grace").joined().expect(has: "Grace", lacks: "berta")
+            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+        }
+    }
+
+    @Test func aTicketsReceiptFollowsADispute() async throws {
+        let sandbox = SandboxWorld()
+        try await CharityWorld.runWithRegister(sandbox: sandbox) { world in
+            let (berta, types) = (try await world.client.user("berta"), "/v1/events/\(world.event)/ticket-types")
+            let type = try await world.create(types, #"{"name": "Dinner", "price": 4000, "valueReceived": 0}"#)
+            let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
+            let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
+            try await world.create(uri + "/payment", #"{"source": {"type": "card", "token": "tok_ok"}}"#, as: berta)
+            try await world.runJobs()
+            let charge = try #require(sandbox.charges().first)
+            let dispute = try #require(sandbox.dispute(charge.id))
+            try await world.server.platform.disputes.heard(ofDispute: dispute)
+            #expect(try await world.register().last == "R-000002 valid 0")
+            sandbox.win(dispute: dispute)
+            try await world.server.platform.disputes.heard(ofDispute: dispute)
+            #expect(try await world.register().last == "R-000003 valid 4000")
         }
     }
 

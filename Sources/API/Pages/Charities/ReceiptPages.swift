@@ -101,6 +101,7 @@ struct ReceiptPages: OrganizerPageGroup {
         let replacedBy: String?
         /// The delivery address, if the document can be mailed.
         let email: String?
+        let isImported: Bool
         let wasSent: Bool
     }
 
@@ -117,6 +118,7 @@ struct ReceiptPages: OrganizerPageGroup {
             replaces: receipt.replaces.map(\.description),
             replacedBy: receipt.replacedBy?.description,
             email: platform.notifications.hasMail ? try await platform.receipts.deliveryAddress(of: receipt) : nil,
+            isImported: receipt.mayBeCertifiedElsewhere,
             wasSent: call.query["sent"] != nil
         )
     }
@@ -166,14 +168,15 @@ struct ReceiptPages: OrganizerPageGroup {
                 isCompany: form.isTicked("company")
             )
         }
+        let correction = Receipts.Correction(recipient, certifiesImport: call.form.isTicked("certifyImported"))
         let choice = [recipient.name, recipient.address].map { JSONInput.string($0 ?? "") }
         let key = try call.key(
             for: .replaceReceipt.with(id, number),
-            choosing: .array(choice + [.bool(recipient.isCompany)])
+            choosing: .array(choice + [.bool(recipient.isCompany), .bool(correction.certifiesImport)])
         )
         _ = try await call.runIdempotent {
             try await platform.receipts
-                .replace(number, of: id, naming: recipient, by: user, once: key, answer: ReceiptSchemas.answer)
+                .replace(number, of: id, with: correction, by: user, once: key, answer: ReceiptSchemas.answer)
         }
         return .redirect("/organizations/\(id)/receipts/\(try await receipt(call).replacedBy ?? number)")
     }

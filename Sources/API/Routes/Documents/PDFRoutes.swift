@@ -109,7 +109,10 @@ package struct PDFRoutes: RouteGroup {
     }
 
     private func print(_ facts: DocumentContents.Receipt, _ call: Call<Void>) async throws -> PDFFile {
-        let found = try await platform.receipts.receipts(ofDonation: facts.donation.id, by: facts.donation.donor)
+        var found = try await platform.receipts.receipts(ofDonation: facts.donation.id, by: facts.donation.donor)
+        if try call.user() != facts.donation.donor, !call.context.isAdmin {
+            found = try await platform.receipts.managed(among: found, by: call.user())
+        }
         let document = found.document(in: facts.language, size: try call.parameter(Self.size), platform)
         return try await print(document, as: "receipt-\(facts.donation.id)", call.context)
     }

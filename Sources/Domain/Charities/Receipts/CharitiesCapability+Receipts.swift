@@ -21,7 +21,7 @@ extension CharitiesCapability: ReceivedGiftObserver {
                     .map { DonorGift.online(change.donation, $0) }
             }
         }
-        let refunded = try await snapshot.donors(of: gifts(settled: false), in: organization)
+        let refunded = try await snapshot.donors(of: gifts(settled: false), in: organization).compactMap { $0?.id }
         let targets = try await drafts.map { RegisterTarget($0) } + snapshot.wrongStatements(of: refunded, organization)
         let update = try await RegisterUpdate(targets, of: organization, snapshot)
 

@@ -29,6 +29,12 @@ struct DonorBookChanged: Job {
             }
         }
         items += change.regroupedDonors.map { (nil, $0) }
+        // Undoing an import may delete a merged contact, and with it the way to the donor who has the statement.
+        let contacts = Set(change.offlineGifts.compactMap { $0.new == nil ? $0.old?.contact : nil }).sorted()
+        if !contacts.isEmpty {
+            let roots = try await change.snapshot.donors(contacts, of: change.organization).map { $0?.id }
+            items += zip(contacts, roots).filter { $0 != $1 }.map { (nil, $1) }
+        }
         for start in stride(from: 0, to: items.count, by: batchSize) {
             let batch = items[start...].prefix(batchSize)
             let job = Self(
@@ -50,7 +56,7 @@ struct DonorBookChanged: Job {
         for (id, gift) in zip(job.gifts, found) where gift == nil {
             targets.append(RegisterTarget(withdrawing: ReceiptKeys.latest(ofGift: id.rawValue, of: organization)))
         }
-        targets += try await snapshot.wrongStatements(of: snapshot.donors(job.donors, of: organization), organization)
+        targets += try await snapshot.wrongStatements(of: job.donors, organization)
         let update = try await RegisterUpdate(targets, of: organization, snapshot)
         return { try await update.apply(in: $0) }
     }

@@ -41,6 +41,10 @@ package struct Receipt: Record, Hashable {
     var donor: DonorID?
     /// The user who paid online.
     var payer: UserID?
+    /// Set if staff have moved an online gift, and then made its receipt out to this donor instead of the payer.
+    var addressee: DonorID?
+    /// True for an imported gift, until staff state that its earlier platform has not certified it.
+    package internal(set) var mayBeCertifiedElsewhere = false
     /// The timestamp at which its gifts were last read. A draft from an earlier snapshot cannot replace it.
     var readAt: UInt64 = 0
 
@@ -95,6 +99,8 @@ package struct Receipt: Record, Hashable {
         replacedBy = try reader.receiptNumbers(17).first
         isMailed = try reader.flag(ifPresent: 18) ?? false
         charge = try reader.signed(ifPresent: 19)
+        addressee = try reader.id(ifPresent: 20)
+        mayBeCertifiedElsewhere = try reader.flag(ifPresent: 21) ?? false
         guard number != nil, !lines.isEmpty else { throw RecordError("a receipt has no number or no lines") }
     }
 
@@ -118,6 +124,8 @@ package struct Receipt: Record, Hashable {
         writer.text(17, replacedBy?.description)
         writer.flag(18, isMailed ? true : nil)
         writer.signed(19, charge)
+        writer.id(20, addressee)
+        writer.flag(21, mayBeCertifiedElsewhere ? true : nil)
     }
 }
 
@@ -141,6 +149,7 @@ extension Receipt {
         }
         var next = draft
         (next.issuer, next.recipient, next.isCertifiable) = (issuer, recipient, isCertifiable)
+        (next.addressee, next.mayBeCertifiedElsewhere) = (addressee, mayBeCertifiedElsewhere)
         for (index, line) in lines.enumerated() {
             (next.lines[index].cause, next.lines[index].date) = (line.cause, line.date)
         }
@@ -149,7 +158,7 @@ extension Receipt {
 
     /// Sets ``isCertifiable`` on a draft.
     mutating func applyProfile() {
-        guard kind != .statement, let profile = issuer.settings?.profile else {
+        guard kind != .statement, !mayBeCertifiedElsewhere, let profile = issuer.settings?.profile else {
             isCertifiable = false
             return
         }

@@ -83,8 +83,8 @@ struct ReceiptDrafter {
             let isOld = start.follows(gift.recordedAt)
             var draft = draft(.offlineGift, line.gift, to: ReceiptRecipient(donor), [line], isOld: isOld)
             draft.donor = gift.contact
-            // The platform that an imported gift comes from may have certified it.
-            if gift.importID != nil { draft.isCertifiable = false }
+            draft.mayBeCertifiedElsewhere = gift.importID != nil
+            draft.applyProfile()
             var target = RegisterTarget(draft)
             target.isWithdrawn = gift.isVoid
             if gift.isVoid, gift.importID != nil { target.issuesFirst = false }

@@ -93,28 +93,42 @@ extension Transaction {
 }
 
 extension Snapshot {
-    /// Returns nil for tickets, and if the donor is deleted.
+    /// Returns the donor that a document's gift belongs to now. Nil for tickets, and if the donor is deleted.
     func donor(of receipt: Receipt) async throws -> Donor? {
-        if let id = receipt.donor { return try await donor(id, of: receipt.organization) }
+        guard let gift = try await onlineGift(of: receipt) else { return try await holder(of: receipt) }
+        return try await donors(of: [gift], in: receipt.organization)[0]
+    }
+
+    /// Returns the donor that a document was issued to, even if its gift has been moved since.
+    func holder(of receipt: Receipt) async throws -> Donor? {
+        var id = receipt.donor ?? receipt.addressee
+        if id == nil, let gift = try await onlineGift(of: receipt) {
+            id = try await payerRecord(of: gift, in: receipt.organization)
+        }
+        guard let id else { return nil }
+        return try await donor(id, of: receipt.organization)
+    }
+
+    private func onlineGift(of receipt: Receipt) async throws -> DonorGift? {
         guard receipt.kind == .donation, let payer = receipt.payer,
-            let stored = try await donation(DonationID(receipt.subject), of: payer),
-            let leg = stored.record.legs.first(where: { $0.transfer.rawValue == receipt.lines[0].gift })
+            let stored = try await donation(DonationID(receipt.subject), of: payer)
         else { return nil }
-        return try await donors(of: [.online(stored, leg)], in: receipt.organization)[0]
+        return stored.record.legs.first { $0.transfer.rawValue == receipt.lines[0].gift }.map { .online(stored, $0) }
     }
 
     func delivery(of receipt: Receipt) async throws -> (address: String, tracking: MailTracking?)? {
         if receipt.kind == .tickets, let payer = receipt.payer {
             return try await disclose(.acting(payer)).email.map { ($0, nil) }
         }
-        guard let donor = try await donor(of: receipt) else { return nil }
+        guard let donor = try await holder(of: receipt) else { return nil }
         return donor.details.email.map { ($0, donor.mailTracking) }
     }
 
     /// Omits a replacement that belongs to another donor.
     fileprivate func receiptAndReplacement(_ number: ReceiptNumber, of id: OrganizationID) async throws -> [Receipt] {
         guard let found = try await receipt(number, of: id) else { return [] }
-        guard let number = found.replacedBy, let next = try await receipt(number, of: id), next.donor == found.donor
+        guard let number = found.replacedBy, let next = try await receipt(number, of: id), next.donor == found.donor,
+            next.addressee == found.addressee
         else { return [found] }
         return [found, next]
     }

@@ -37,6 +37,20 @@ extension Receipts {
         return found
     }
 
+    /// Returns the receipts of a split donation that belong to the user's organizations.
+    ///
+    /// - Throws: `not-found` if there is none.
+    package func managed(among receipts: [Receipt], by user: UserID) async throws -> [Receipt] {
+        let snapshot = try await database.snapshot()
+        var own: [Receipt] = []
+        for receipt in receipts
+        where try await Organizations(services).mayOrganize(user, for: receipt.organization, in: snapshot) {
+            own.append(receipt)
+        }
+        if own.isEmpty { throw DomainError.notFound }
+        return own
+    }
+
     /// Returns the present record of a document's donor.
     package func donor(of receipt: Receipt) async throws -> Donor? { try await database.snapshot().donor(of: receipt) }
 
@@ -68,6 +82,17 @@ extension Receipts {
 
     // MARK: Corrections
 
+    package struct Correction: Sendable {
+        package let recipient: ReceiptRecipient
+        /// Whether staff state that an imported gift has no tax receipt from elsewhere.
+        package let certifiesImport: Bool
+
+        package init(_ recipient: ReceiptRecipient, certifiesImport: Bool) {
+            self.recipient = recipient
+            self.certifiesImport = certifiesImport
+        }
+    }
+
     /// Replaces a document by one with the given donor, and the present details of the organization and its causes. If
     /// nothing differs, the document stays.
     ///
@@ -75,21 +100,24 @@ extension Receipts {
     package func replace(
         _ number: ReceiptNumber,
         of id: OrganizationID,
-        naming recipient: ReceiptRecipient,
+        with correction: Correction,
         by user: UserID,
         once key: RequestKey?,
         answer: (Receipt) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        let lines = try await receipt(number, of: id, for: user).lines
+        let known = try await receipt(number, of: id, for: user)
         let snapshot = try await database.snapshot()
         let issuer = try await ReceiptDrafter(of: id, snapshot).issuer
-        let events = try await snapshot.statementEvents(lines.map(\.event))
+        let events = try await snapshot.statementEvents(known.lines.map(\.event))
+        let (holder, donor) = (try await snapshot.holder(of: known)?.id, try await snapshot.donor(of: known)?.id)
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             let old = try await validReceipt(number, of: id, for: user, txn)
             var draft = old
-            (draft.issuer, draft.recipient) = (issuer, recipient)
+            (draft.issuer, draft.recipient) = (issuer, correction.recipient)
+            if holder != donor, draft.recipient != old.recipient { draft.addressee = donor }
+            if correction.certifiesImport { draft.mayBeCertifiedElsewhere = false }
             if draft.kind == .statement { draft.issuer.settings = nil }
-            for (index, line) in lines.enumerated() {
+            for (index, line) in old.lines.enumerated() {
                 draft.lines[index].cause = events[line.event]?.details.name ?? line.cause
             }
             draft.applyProfile()

@@ -54,11 +54,12 @@ extension Snapshot {
 
     /// Returns the cancellations of the donors' statements that list a gift which has changed or gone. The next request
     /// or mailing issues the replacement.
-    func wrongStatements(of donors: [Donor?], _ id: OrganizationID) async throws -> [RegisterTarget] {
+    func wrongStatements(of donors: [DonorID], _ id: OrganizationID) async throws -> [RegisterTarget] {
+        if donors.isEmpty { return [] }
         var (targets, seen): ([RegisterTarget], Set<DonorID>) = ([], [])
-        for case let donor? in donors where seen.insert(donor.id).inserted {
-            for record in donor.records {
-                let prefix = ReceiptKeys.statements(ofDonor: record.id.rawValue, of: id)
+        for (named, donor) in zip(donors, try await self.donors(donors, of: id)) {
+            for record in donor?.records.map(\.id) ?? [named] where seen.insert(record).inserted {
+                let prefix = ReceiptKeys.statements(ofDonor: record.rawValue, of: id)
                 for try await stored in all(Receipt.latest, under: prefix) where stored.record.isValid {
                     if try await isCorrect(stored.record, for: donor) { continue }
                     targets.append(RegisterTarget(withdrawing: stored.record.latestKeys[0]))
@@ -68,15 +69,15 @@ extension Snapshot {
         return targets
     }
 
-    private func isCorrect(_ statement: Receipt, for donor: Donor) async throws -> Bool {
+    /// - Parameter donor: Nil if they are deleted. Their statement stays valid while its gifts do.
+    private func isCorrect(_ statement: Receipt, for donor: Donor?) async throws -> Bool {
         guard var filter = statement.period?.filter else { return true }
-        filter.donor = donor.id.rawValue
-        var unconfirmed = Dictionary(statement.lines.map { ($0.gift, $0.returned) }) { first, _ in first }
-        for try await gift in try await GiftReader(of: statement.organization, in: self, details: .returns).all(filter)
-        where !gift.isVoid && unconfirmed[gift.id] == gift.returnedToDonor {
-            unconfirmed[gift.id] = nil
-        }
-        return unconfirmed.isEmpty
+        filter.donor = donor?.id.rawValue
+        let reader = try await GiftReader(of: statement.organization, in: self, details: .returns)
+        let gifts =
+            try await donor == nil ? reader.gifts(withIDs: statement.lines.map(\.gift)) : reader.all(filter).collect()
+        let returned = Dictionary(gifts.filter { !$0.isVoid }.map { ($0.id, $0.returnedToDonor) }) { first, _ in first }
+        return statement.lines.allSatisfy { returned[$0.gift] == $0.returned }
     }
 }
 

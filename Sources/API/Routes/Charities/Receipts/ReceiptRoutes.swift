@@ -123,14 +123,14 @@ package struct ReceiptRoutes: RouteGroup {
                 for: .users(foreign: 403),
                 key: .optional,
                 texts: Self.number,
-                body: ReceiptSchemas.recipient,
+                body: ReceiptSchemas.correction,
                 reply: .recorded(ReceiptSchemas.reference, statuses: [200]),
                 problems: [Self.cancelled, PDFRoutes.tooManyGifts]
             ) { call in
                 try await receipts.replace(
                     call.receiptNumber(),
                     of: call.id("id"),
-                    naming: call.body,
+                    with: call.body,
                     by: call.user(),
                     once: call.key,
                     answer: ReceiptSchemas.answer

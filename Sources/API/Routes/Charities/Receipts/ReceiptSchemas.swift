@@ -53,12 +53,14 @@ package enum ReceiptSchemas {
         return settings
     }
 
-    @Sendable static func recipient(_ body: inout Body) -> ReceiptRecipient {
-        ReceiptRecipient(
+    @Sendable static func correction(_ body: inout Body) -> Receipts.Correction {
+        let recipient = ReceiptRecipient(
             name: body.required("name", name, "The donor's full name."),
             address: body.optional("address", address, "The donor's postal address."),
             isCompany: body.optional("company", .rareFlag, or: false)
         )
+        let about = "True if an imported gift has no tax receipt from elsewhere, and is to get one."
+        return .init(recipient, certifiesImport: body.optional("certifyImported", .rareFlag, or: false, about))
     }
 
     package static func answer(_ receipt: Receipt) -> RecordedResponse { reference.recorded(receipt, status: 200) }
