@@ -75,7 +75,7 @@ package struct GiftAid: Sendable {
 extension Snapshot {
     /// Whether the pages offer Gift Aid for an organization. Online declarations need the job of the donor records.
     package func offersGiftAid(_ organization: OrganizationID) async throws -> Bool {
-        guard try await receiptSettings(of: organization)?.profile?.hasGiftAid == true else { return false }
+        guard try await receiptSettings(of: organization)?.hasGiftAid == true else { return false }
         return try await state(of: .donorRecords) != .disabled
     }
 
@@ -88,6 +88,10 @@ extension Snapshot {
     func today(at organization: OrganizationID) async throws -> CalendarDate {
         try await charity(organization).day(at: timestamp.instant)
     }
+}
+
+extension ReceiptSettings {
+    fileprivate var hasGiftAid: Bool { profile?.hasGiftAid ?? false }
 }
 
 extension CountryProfile {
