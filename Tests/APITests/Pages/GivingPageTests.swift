@@ -242,7 +242,7 @@ import Testing
     @Test func theFeedRendersThePagesGiftList() async throws {
         try await Self.browse { server, _, cause in
             let id = try #require(EventID(String(cause.dropFirst("/causes/".count))))
-            let rows = try await CauseFeed(server.platform).gifts(of: id)
+            let rows = try await CauseFeed(server.platform).gifts(of: server.platform.events.event(id).record)
             #expect(rows.contains("No gift yet"))
         }
     }

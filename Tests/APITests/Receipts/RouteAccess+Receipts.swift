@@ -16,8 +16,7 @@ extension RouteAccess.Part {
         loggedReads: ["GET /v1/organizations/:id/receipts.csv"]
     ) { user, client, ids in
         func make(_ uri: String, _ body: String) async throws -> String {
-            let answer = try await PersonalDataWorld.post(client, uri, body, as: user)
-            return try #require(answer.json["id"].string, "\(answer.text)")
+            try await PersonalDataWorld.post(client, uri, body, as: user).requiredID()
         }
         let event = try await make("/v1/events", #"{"name": "A", "currency": "USD"}"#)
         let type = try await make(

@@ -1,0 +1,5 @@
+import Testing
+
+extension APIResponse {
+    func requiredID() throws -> String { try #require(json["id"].string, "\(text)") }
+}
