@@ -66,10 +66,7 @@ public struct DocumentContents: Sendable {
             throw DomainError(.conflict, "not-paid", "\(reason) Only settled donations have a receipt.")
         }
         let snapshot = try await services.database.snapshot()
-        var disputed: Int64 = 0
-        if let payment = donation.payment {
-            disputed = try await snapshot.payment(payment, of: donation.donor)?.record.disputed ?? 0
-        }
+        let disputed = try await snapshot.returns(of: donation).chargedBack
         let issued = try await snapshot.receipts(of: [donation])[0]
         return Receipt(
             donation: donation,

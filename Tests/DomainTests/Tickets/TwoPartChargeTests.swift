@@ -137,13 +137,14 @@ import Testing
         let dispute = try await platform.chargeBack(8_000)
         #expect(try await both(\.disputed) == [6_000, 2_000])
         let (snapshot, gift) = (try await platform.services.database.snapshot(), try await gift())
-        let parts = [
-            try await snapshot.money(of: [reservation()])[id],
-            try await snapshot.money(of: [gift])[gift.legs[0].transfer],
-        ]
-        #expect(parts.map(\.?.chargedBack) == [6_000, 2_000] && parts.map(\.?.fee) == [1_275, 425])
+        let part = try await snapshot.money(of: [gift])[gift.legs[0].transfer]
+        #expect(part?.chargedBack == 2_000 && part?.fee == 425)
+        #expect(try await snapshot.returns(of: reservation()).chargedBack == 6_000)
         #expect(try await snapshot.returns(of: gift).chargedBack == 2_000 && gift.disputed == 2_000)
         #expect(try await snapshot.returnsByLeg(of: [gift]) == [gift.legs[0].transfer: 2_000])
+        let node = platform.node
+        let documents = DocumentContents(platform.services, donations: node.donations, tickets: node.tickets.holders)
+        #expect(try await documents.receipt(of: gift.id, for: buyer, isPrivileged: false).returned == 2_000)
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         #expect(try await both { $0.disputed + $0.fees } == [150, 50])
