@@ -144,8 +144,8 @@ import Testing
             )
             #expect(try await world.post("/v1/imports/\(upload)/confirm", "{}").status == 202)
             try await world.runJobs()
-            let contacts = try await world.get(world.uri + "/contacts").json["items"]
-            try await scene.declare(#require(contacts.array?.first?["id"].string))
+            let donors = try await world.get(world.uri + "/donors").json["items"]
+            try await scene.declare(#require(donors.array?.first?["donor"]["id"].string))
             #expect(try await scene.pending() == [])
             #expect(try await scene.claim(#"{"includeImported": true}"#).count == 1_000)
             #expect(try await world.get(scene.uri + "/claims").json["items"].array?.first?["more"] == .bool(true))

@@ -107,7 +107,7 @@ import Testing
         try await GiftAidScene.run { scene, world in
             try await scene.give(100, asGuest: "Ann")
             let donors = try await world.get(world.uri + "/donors").json["items"]
-            try await scene.declare(#require(donors.array?.first?["id"].string), "Ann")
+            try await scene.declare(#require(donors.array?.first?["donor"]["id"].string), "Ann")
             try await scene.give(200, asGuest: "Bob")
             #expect(try await scene.claim() == ["Ann 100"])
             try await scene.give(300, asGuest: "Bob", scene.declaring("gift", "Bob"))
