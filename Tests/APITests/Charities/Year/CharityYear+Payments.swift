@@ -1,7 +1,10 @@
+import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
 import Testing
+
+@testable import APIRoutes
 
 /// Online money. The sandbox charges 1 % of a payment, and a fee for each dispute that is not won.
 extension CharityYear {
@@ -112,8 +115,13 @@ extension CharityYear {
         guard let index = pick(disputes.indices) else { return false }
         let (id, parts) = disputes.remove(at: index)
         scene.sandbox.perform(.closeDispute(id, isWon: isWon, returned: 0), at: scene.now)
+        try await scene.server.platform.registry[Disputes.self].heard(ofDispute: id)
         try await scene.reconcile()
-        guard isWon else { return true }
+        guard isWon else {
+            // A lost dispute pauses its recurring gift.
+            series.removeAll { $0.amount == model.items[parts[0]].gross }
+            return true
+        }
         model.deduct(-sum(\.chargedBack, of: parts), as: "chargebacks", from: parts, by: \.chargedBack, on: today)
         model.deduct(-Self.disputeFee, as: "fees", from: parts, by: \.gross, on: today)
         return true
