@@ -36,8 +36,9 @@ extension DonorWorld {
         return ["booked", "updated", "skipped"].map { done["progress"][$0].int.map { Int($0) } }
     }
 
-    /// Moves the organization to New York, and returns a new cause.
+    /// Moves the organization to New York and the clock past the dates of the sample exports, and returns a new cause.
     func causeInNewYork(currency: String) async throws -> String {
+        try await runJobs(after: .seconds(365 * 86_400))
         let moved = try await client.send(.put, root + "/profile", as: tess, body: #"{"timeZone": "America/New_York"}"#)
         #expect(moved.status == 200, "\(moved.text)")
         let body = #"{"name": "A roof", "currency": "\#(currency)", "organizationId": "\#(organization)"}"#

@@ -17,11 +17,11 @@ package enum GiftImportSchemas {
             "Like `columns`."
         )
         correction.values =
-            body.optional("values", .list(of: .object(valueChoice), 0...2_000), "Ticks or unticks values.") ?? []
+            body.optional("values", .list(of: .object(valueChoice), 0...200), "Ticks or unticks values.") ?? []
         correction.lines =
             body.optional(
                 "lines",
-                .list(of: .object(lineChoice), 0...ImportRules.maxExcludedLines),
+                .list(of: .object(lineChoice), 0...200),
                 "Unticks rows, or ticks them again."
             ) ?? []
         return correction
