@@ -47,7 +47,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         let settings = try await platform.receipts.settings(of: visit.id, for: call.user())
         var form = call.form
         if call.request.isRead {
-            form.suggest(settings.profile?.name, for: "country")
+            form.suggest(settings.country?.name, for: "country")
             for field in ReceiptSettings.Field.allCases { form.suggest(settings.values[field], for: field.name) }
         }
         let view = View(
@@ -64,7 +64,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         let settings = try call.read { form in
-            var settings = ReceiptSettings(profile: form.optional("country", "Country", .choice(CountryProfile.self)))
+            var settings = ReceiptSettings(country: form.optional("country", "Country", .choice(CountryProfile.self)))
             for field in ReceiptSettings.Field.allCases {
                 settings.values[field] = form.optional(field.name, field.label, field.rule)
             }

@@ -91,7 +91,7 @@ extension Snapshot {
 }
 
 extension ReceiptSettings {
-    fileprivate var hasGiftAid: Bool { profile?.hasGiftAid ?? false }
+    fileprivate var hasGiftAid: Bool { country?.hasGiftAid ?? false }
 }
 
 extension CountryProfile {

@@ -76,7 +76,7 @@ package struct Receipt: Record, Hashable {
 
     /// The profile under which this document itself is a tax receipt.
     package var taxForm: CountryProfile.Form? {
-        isCertifiable && lines.contains { $0.net > 0 } ? issuer.settings?.profile?.form : nil
+        isCertifiable && lines.contains { $0.net > 0 } ? issuer.settings?.country?.form : nil
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -158,7 +158,7 @@ extension Receipt {
 
     /// Sets ``isCertifiable`` on a draft.
     mutating func applyProfile() {
-        guard kind != .statement, !mayBeCertifiedElsewhere, let profile = issuer.settings?.profile else {
+        guard kind != .statement, !mayBeCertifiedElsewhere, let profile = issuer.settings?.country else {
             isCertifiable = false
             return
         }

@@ -35,21 +35,21 @@ package struct ReceiptSettings: Record, Hashable {
     }
 
     /// The ``CountryProfile/name``.
-    private var country: String?
+    private var code: String?
     package var values: [Field: String] = [:]
     package var unknownFields = UnknownFields()
 
-    package init(profile: CountryProfile? = nil) { country = profile?.name }
+    package init(country: CountryProfile? = nil) { code = country?.name }
 
-    package var profile: CountryProfile? { CountryProfile.allCases.first { $0.name == country } }
+    package var country: CountryProfile? { CountryProfile.allCases.first { $0.name == code } }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
-        country = try reader.text(ifPresent: 1)
+        code = try reader.text(ifPresent: 1)
         for field in Field.allCases { values[field] = try reader.text(ifPresent: field.rawValue) }
     }
 
     package func write(to writer: inout RecordWriter) {
-        writer.text(1, country)
+        writer.text(1, code)
         for field in Field.allCases { writer.text(field.rawValue, values[field]) }
     }
 }

@@ -172,7 +172,7 @@ extension Receipts {
             try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
             guard hasRegister else { throw DomainError.upgradeNotFinished }
             var errors = ValidationErrorCollector()
-            for name in settings.profile?.missingFields(of: issuer) ?? [] {
+            for name in settings.country?.missingFields(of: issuer) ?? [] {
                 let ofProfile = "needs a postal address and a charity or tax number in the organization's profile"
                 errors.add("/" + name, "required", name == "country" ? ofProfile : "is required in this country")
             }

@@ -78,7 +78,7 @@ package struct Receipts: Sendable {
     /// The causes of a person have no profile.
     package func profile(of organization: OrganizationID?) async throws -> CountryProfile? {
         guard let organization else { return nil }
-        return try await database.snapshot().receiptSettings(of: organization)?.profile
+        return try await database.snapshot().receiptSettings(of: organization)?.country
     }
 
     /// Notes that a receipt is attached to a mail.

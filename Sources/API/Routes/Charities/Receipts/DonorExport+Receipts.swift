@@ -25,7 +25,7 @@ extension DonorExport {
         cells += [receipt.lines.map(\.cause).joined(separator: ", "), first.method]
         let amounts = [receipt.sum(\.money.amount), receipt.sum(\.returned), receipt.sum(\.valueReceived), eligible]
         cells += amounts.map { number($0) }
-        cells += [eligible.currency.code, GermanNumerals.words(eligible), "no", issuer.settings?.profile?.name]
+        cells += [eligible.currency.code, GermanNumerals.words(eligible), "no", issuer.settings?.country?.name]
         cells += [issuer.name, issuer.address, issuer.registrationNumber]
         return cells + ReceiptSettings.Field.allCases.map { issuer.settings?.values[$0] }
     }

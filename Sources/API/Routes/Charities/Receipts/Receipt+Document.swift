@@ -52,14 +52,14 @@ extension Receipt {
     private func terms(in language: DocumentLanguage) -> ReceiptTerms {
         var terms = ReceiptTerms()
         guard let settings = issuer.settings else { return terms }
-        terms.isDisclaimed = settings.profile != nil && taxForm == nil
+        terms.isDisclaimed = settings.country != nil && taxForm == nil
         if let form = taxForm {
             let eligible = form.amountGuard + Amount(sum(\.eligible)).text(in: language) + form.amountGuard
             terms.title = form.title
             terms.facts = form.labels.compactMap { field, label in settings.values[field].map { (label, $0) } }
             terms.facts += form.constants + [(form.eligibleLabel, eligible)]
             terms.notes = [kind == .tickets ? form.benefitNote : nil, form.note].compactMap(\.self)
-        } else if settings.profile?.form != nil {
+        } else if settings.country?.form != nil {
             // The organization's text and signature were written for tax receipts.
             return terms
         }

@@ -24,7 +24,7 @@ package enum ReceiptSchemas {
     private static let content: [ResponseSchema<Receipt>.Member] = [
         .text("name", .orNull) { $0.recipient.name }, .text("address", .orNull) { $0.recipient.address },
         .integer("year", .orAbsent, "The tax year of a statement.") { $0.period.map { Int64($0.year) } },
-        .text("country", .orNull) { $0.issuer.settings?.profile?.name }, .flag("taxReceipt") { $0.taxForm != nil },
+        .text("country", .orNull) { $0.issuer.settings?.country?.name }, .flag("taxReceipt") { $0.taxForm != nil },
         .member("totals", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.lines.totals },
     ]
 
@@ -41,12 +41,12 @@ package enum ReceiptSchemas {
 
     static let settings = ResponseSchema<ReceiptSettings>(
         "ReceiptSettings",
-        [.text("country", .orNull) { $0.profile?.name }]
+        [.text("country", .orNull) { $0.country?.name }]
             + ReceiptSettings.Field.allCases.map { field in .text(field.name, .orNull) { $0.values[field] } }
     )
 
     @Sendable static func newSettings(_ body: inout Body) -> ReceiptSettings {
-        var settings = ReceiptSettings(profile: body.optional("country", .choice(CountryProfile.self)))
+        var settings = ReceiptSettings(country: body.optional("country", .choice(CountryProfile.self)))
         for field in ReceiptSettings.Field.allCases {
             settings.values[field] = body.optional(field.name, field.rule, field.hint)
         }
