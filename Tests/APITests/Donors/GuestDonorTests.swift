@@ -99,7 +99,8 @@ import Testing
             #expect(try await scene.mails().map { $0.contains("application/pdf") && !$0.contains("/guest/") } == [true])
 
             for _ in 0..<2 { try await scene.staff(.delete, donor + "/recurring-gifts/\(series)") }
-            #expect(try await scene.send(.get, "/v1/recurring-gifts/\(series)", visit).json["status"].string == "ended")
+            #expect(try await scene.send(.get, "/v1/recurring-gifts/\(series)", visit).status == 404)
+            #expect(try await scene.donors().map { $0["recurring"].string } == ["ended"])
         }
     }
 

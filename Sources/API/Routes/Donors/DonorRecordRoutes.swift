@@ -30,14 +30,14 @@ struct DonorRecordRoutes: RouteGroup {
                 .get(Self.path + "/donors/{donor}/profile"),
                 "Returns a donor's details, records, possible duplicates and recurring gifts.",
                 for: .users(foreign: 404),
-                reply: .value(DonorSchemas.profile)
+                reply: .value(DonorSchemas.donorProfile)
             ) { call in try await profile(call) },
             Route(
                 .patch(Self.path + "/donors/{donor}"),
                 "Corrects a donor. `email` is the address for the organization's mail; null restores a user's own.",
                 for: .users(foreign: 404),
                 body: ContactChange.read,
-                reply: .value(DonorSchemas.profile),
+                reply: .value(DonorSchemas.donorProfile),
                 problems: [Self.donorErased, OfflineGiftRoutes.contactExists, .upgradeNotFinished]
             ) { call in
                 try await directory.correct(call.id("donor"), of: call.id("id"), by: call.user(), call.body.apply)
@@ -68,7 +68,7 @@ struct DonorRecordRoutes: RouteGroup {
                 "Merges `donorId` into this donor, who keeps their name and addresses.",
                 for: .users(foreign: 404),
                 body: Self.donorID,
-                reply: .value(DonorSchemas.profile),
+                reply: .value(DonorSchemas.donorProfile),
                 problems: [Self.donorErased, Self.mergeLimit, .upgradeNotFinished]
             ) { call in
                 try await directory.merge(call.body, into: call.id("donor"), of: call.id("id"), by: call.user())
@@ -79,7 +79,7 @@ struct DonorRecordRoutes: RouteGroup {
                 "Says that `donorId` is somebody else: undoes its merge, and no longer suggests it.",
                 for: .users(foreign: 404),
                 body: Self.donorID,
-                reply: .value(DonorSchemas.profile),
+                reply: .value(DonorSchemas.donorProfile),
                 problems: [Self.donorErased, .upgradeNotFinished]
             ) { call in
                 try await directory.separate(call.body, from: call.id("donor"), of: call.id("id"), by: call.user())
@@ -136,7 +136,7 @@ private enum DonorSchemas {
         ]
     )
 
-    static let profile = ResponseSchema<DonorProfile>("DonorProfile", details + related)
+    static let donorProfile = ResponseSchema<DonorProfile>("DonorProfile", details + related)
 
     private static let details: [ResponseSchema<DonorProfile>.Member] = [
         .member("donor", DonorListRoutes.listedDonor) { $0.summary.donor },
