@@ -71,9 +71,9 @@ import Testing
             scene.server.backend.level = 3
             try await scene.donate(15_000, key: "a")
             #expect(try await scene.report("donations", "csv").text.contains("USD,150.00"))
-            for query in ["select count(*) from all_gifts", "select donorId from gifts"] {
+            for (index, query) in ["select count(*) from all_gifts", "select donorId from gifts"].enumerated() {
                 let body = #"{"query": "\#(query)", "format": "csv"}"#
-                #expect(try await scene.post("/v1/reports", body).code == "upgrade-not-finished")
+                #expect(try await scene.post("/v1/reports", body, key: "q\(index)").code == "upgrade-not-finished")
             }
         }
     }
@@ -112,8 +112,8 @@ import Testing
 
     @Test func theChartOfALargeEventIsReadAgainOnlyAfterAChange() async throws {
         try await DonorWorld.run { world in
-            let rows = (1...150).map { "2024-05-01,\($0)\n" }.joined()
-            try await world.finish(world.upload(("Date,Amount\n" + rows).utf8))
+            let rows = (1...150).map { "Ada Byron,2024-05-01,\($0)\n" }.joined()
+            try await world.finish(world.upload(("Name,Date,Amount\n" + rows).utf8))
             var reads: [Int] = []
             for expected in [1_132_500, 1_132_500, 1_132_507] {
                 if reads.count == 2 { try await world.record(7) }

@@ -23,7 +23,7 @@ import Testing
         var tables: [String] = []
         for table in QueryTable.allCases {
             let json = try await world.queries.run(table.selectAll, world.scope, by: world.owner).encoded(as: .json)
-            tables.append("\"\(table)\":" + String(decoding: json, as: UTF8.self))
+            tables.append("\"\(table.rawValue)\":" + String(decoding: json, as: UTF8.self))
         }
         var withRows: [String] = []
         for zone in ["Europe/Berlin", "Pacific/Honolulu", "Australia/Lord_Howe"] {

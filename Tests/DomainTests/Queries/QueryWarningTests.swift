@@ -44,7 +44,8 @@ import Testing
         for (table, rows) in try await world.tables() {
             for column in table.columns.map(\.name) {
                 for case .text(let text)? in Set(rows.map { $0[column] }) {
-                    let query = "select id from \(table) where \(column) = '\(text.replacing("'", with: "''"))'"
+                    let query =
+                        "select id from \(table.rawValue) where \(column) = '\(text.replacing("'", with: "''"))'"
                     #expect(try QueryPlan(query).warnings == [], "\(query)")
                 }
             }
