@@ -32,22 +32,6 @@ extension Snapshot {
         }
         return shares
     }
-
-    /// Returns the fees and returns of the tickets of each sold reservation, without an added gift.
-    package func money(of reservations: [Reservation]) async throws(TransactionError) -> [ReservationID: PartMoney] {
-        let sold = reservations.filter(\.isSold)
-        let paid = sold.map {
-            PaidPurpose(
-                .init(.reservation, $0.id),
-                payer: $0.holder,
-                payment: $0.payment,
-                $0.credits,
-                refunded: $0.refunded.amount
-            )
-        }
-        let parts = try await money(ofPurposes: paid)
-        return sold.reduce(into: [:]) { $0[$1.id] = $1.sale.flatMap { parts[$0] } ?? PartMoney() }
-    }
 }
 
 extension Reservation {

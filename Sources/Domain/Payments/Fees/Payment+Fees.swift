@@ -1,4 +1,4 @@
-package import DomainCore
+internal import DomainCore
 package import KVStore
 
 extension FeatureLevel {
@@ -20,14 +20,6 @@ extension Payments {
 
 extension Payment {
     package var recipientsBearFees: Bool { fees?.shares.isEmpty == false }
-
-    /// Returns each recipient's part of one fee, in the payment's currency. Empty if the platform bears it.
-    ///
-    /// - Parameter fee: In the settlement currency; negative if it is returned.
-    package func feeShares(of fee: Money) -> [RefundOrder.Share] {
-        guard let fees else { return [] }
-        return zip(fees.shares, fees.divide(fee, of: money)).map { RefundOrder.Share($0.event, $0.fund, amount: $1) }
-    }
 
     /// Changes the recipients' fees, adjusts the events' reserves, and schedules the deduction. Does nothing if the
     /// platform bears the fees. The caller saves the payment.

@@ -30,10 +30,3 @@ extension PaymentPurpose {
         return try await purpose.credits(of: payment, in: view)
     }
 }
-
-extension Payments {
-    /// Returns a payment's credits to events, in the order in which its fees are divided.
-    package func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
-        try await purpose(of: payment).eventCredits(of: payment, in: view)
-    }
-}
