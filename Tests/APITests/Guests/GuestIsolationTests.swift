@@ -82,6 +82,9 @@ import Testing
 
     @Test func theTokenThatMadeThemReadsThemAll() async throws {
         try await GuestScene.run { scene in
+            // Only tickets with a value have a receipt.
+            let seat = "/v1/events/\(scene.event)/ticket-types/\(scene.seat)"
+            try await scene.patch(seat, #"{"valueReceived": 500}"#, scene.organizer.accessToken)
             let token = try await scene.visit()
             let ids = try await scene.history(token)
             for (name, access) in GuestAccessTests.routes where name.hasPrefix("GET ") {

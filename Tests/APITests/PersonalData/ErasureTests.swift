@@ -32,7 +32,9 @@ import Testing
             #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
             try await world.expectValid()
             let marked = try await Self.markedResponses(world, history) + Self.markedPages(world)
-            #expect(marked.filter { !$0.prefix { $0 != ":" }.contains("payouts") } == [])
+            let retained = #/payouts|^/organizations/\d+/(receipts|gifts/\d+/receipt)/#
+            let unexpected = marked.filter { !$0.prefix { $0 != ":" }.contains(retained) }
+            #expect(unexpected == [])
 
             let after = try await world.client.send(.get, gifts, as: world.organizer).json["items"].array ?? []
             #expect(after.map { $0["createdAt"] } == before.map { $0["createdAt"] })
