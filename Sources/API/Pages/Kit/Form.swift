@@ -134,7 +134,7 @@ struct Form: Sendable {
                 )
                 continue
             }
-            let label = CountText.capital(name)
+            let label = CountText.capital(name.hasSuffix("Ids") ? name.dropLast(3) + "s" : name)
             form.refuse(name, ServiceMessages.translation(label) ?? label, Self.sentence(fault.detail))
         }
         if form.faults.isEmpty { form.notice = problem.message }
