@@ -12,7 +12,6 @@ extension SupportCapability: PersonalDataProvider {
         .export("supportRatings", exportRatings),
         .export("supportMails", exportUnlistedMessages),
         .export("supportHeldMails", exportHeldMails),
-        .begin(rememberAddress),
         .step("support-held-mails", eraseHeldMails),
         .step("support-mails", eraseUnlistedMessages),
         .step("support-addresses", eraseAddress),
@@ -26,7 +25,6 @@ extension SupportCapability: PersonalDataProvider {
         .each("support-cases", under: SupportKeys.cases(raisedBy:), eraseCase),
         .each("support-messages", under: SupportKeys.messages(concerning:), eraseMessage),
         .delete(under: SupportKeys.messages(concerning:)),
-        .delete(under: SupportKeys.erasedAddress(of:)),
     ]
 
     // MARK: Export
@@ -134,14 +132,6 @@ extension SupportCapability: PersonalDataProvider {
     }
 
     // MARK: Erasure
-
-    @Sendable private static func rememberAddress(of user: UserID, _: Snapshot) async throws -> JobChanges {
-        { txn in
-            let addresses = try await txn.supportAddresses(of: user)
-            guard txn.level >= .supportMail, !addresses.isEmpty else { return }
-            txn.put(SupportErasedAddress(addresses), at: SupportKeys.erasedAddress(of: user))
-        }
-    }
 
     @Sendable private static func eraseHeldMails(_ context: inout ErasureContext) async throws -> [UInt8]? {
         let lists = try await SupportPerson(context.user, context.snapshot).heldMailLists

@@ -48,8 +48,6 @@ enum SupportKeys {
 
     static func heldMails(from sender: SupportParty) -> DomainKey { key(.heldMailsOfSenders, sender.address ?? "") }
 
-    @Sendable static func erasedAddress(of user: UserID) -> DomainKey { key(.supportErasedAddresses, user) }
-
     @Sendable static func cases(raisedBy user: UserID) -> DomainKey { key(.supportCasesOfUsers, user) }
 
     static func cases(of organization: OrganizationID) -> DomainKey { key(.supportCasesOfOrganizations, organization) }

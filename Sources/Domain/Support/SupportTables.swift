@@ -25,7 +25,6 @@ extension Table {
     static let supportCasesOfAddresses = Table.extended(80)
     static let heldMails = Table.extended(81)
     static let heldMailsOfSenders = Table.extended(82)
-    static let supportErasedAddresses = Table.extended(83)
 }
 
 extension Backfill {
@@ -150,13 +149,6 @@ extension SupportCapability {
         SupportCase.table,
         SupportSearchText.table,
         HeldMail.table,
-        TableDeclaration(
-            .supportErasedAddresses,
-            "support-erased-addresses",
-            key: "user",
-            value: .record(SupportErasedAddress.self),
-            personalData: .deleted
-        ),
         TableDeclaration(
             .supportThreads,
             "support-threads",

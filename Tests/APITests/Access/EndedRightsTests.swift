@@ -109,7 +109,7 @@ import Testing
             let donor = #", "donor": {"name": "Grace", "email": "grace@example.org"}"#
             #expect(try await world.record(1, donor + #", "sendReceipt": true"#).code == "organization-hidden")
             #expect(try await world.record(2, donor).status == 201)
-            #expect(try await world.items("/offline-gifts").count == 1)
+            #expect(try await world.items("/gifts").count == 1)
         }
     }
 

@@ -12,8 +12,10 @@ struct SupportPerson {
 
     init(_ user: UserID, _ snapshot: Snapshot) async throws {
         self.user = user
-        let erased = try await snapshot.record(SupportErasedAddress.self, at: SupportKeys.erasedAddress(of: user))
-        addresses = try await snapshot.supportAddresses(of: user) + (erased?.record.addresses ?? [])
+        let erasure = try await snapshot.record(Erasure.self, at: Erasure.key(of: user))?.record
+        let confirmed = try await snapshot.confirmedAddresses(of: user).map(\.text) + (erasure?.addresses ?? [])
+        // The cases of a guest user's address may be those of an account.
+        addresses = user.isGuest ? [] : confirmed
     }
 
     var heldMailLists: [DomainKey] { addresses.map { SupportKeys.heldMails(from: .mail($0)) } }
@@ -76,25 +78,6 @@ struct SupportPerson {
         let messages = try await snapshot.ownMessages(of: found, after: after)
         for message in messages.items { try await visit(message, found) }
         return messages.next.map { before + place + $0 } ?? place
-    }
-}
-
-/// The confirmed addresses of a user who is being erased. They outlive the account until its cases are erased.
-struct SupportErasedAddress: Record {
-    let addresses: [String]
-    var unknownFields = UnknownFields()
-
-    init(_ addresses: [String]) { self.addresses = addresses }
-
-    init(from reader: inout RecordReader) throws(RecordError) { addresses = try reader.texts(1) }
-
-    func write(to writer: inout RecordWriter) { writer.texts(1, addresses) }
-}
-
-extension RecordView {
-    /// A guest user has none, because the cases of an address may be those of an account.
-    func supportAddresses(of user: UserID) async throws -> [String] {
-        user.isGuest ? [] : try await confirmedAddresses(of: user).map(\.text)
     }
 }
 
