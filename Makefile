@@ -102,7 +102,7 @@ package: programs ## build the Debian package, .build/package/gala.deb
 # These are CPU-bound. They run separately, so that tests with servers do not miss their deadlines.
 COMPUTING_TESTS = ^(RaftTests|KVStoreTests|SimulationTests|DomainTests|DomainSimulationTests|TransactionExplorerTests)\.
 # The API's suites with servers and short time limits run with the other packages' servers.
-SERVER_SUITES = Direct|Live|Proxied|Feed|ServerCertificate|SameAnswers
+SERVER_SUITES = Direct|Live|Proxied|Feed|ServerCertificate|FastPathEquivalence
 # These compute more, but also have a test that listens on a port.
 MIXED_SUITES = AnalyticsRoute|BackupRoute|DispatchJourney|KeyValue|MatchingRoute|MembershipGuard|OrderRoute|PositionRoute|SupportPrivacy
 # A filter also sees a suite's own id, which has no slash, and then selects the whole suite.

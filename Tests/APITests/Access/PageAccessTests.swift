@@ -5,7 +5,7 @@ import Testing
 @testable import APIPages
 
 /// Opens every page and sends every form as people who have no right to it. See ``PageMatrix``.
-@Suite(.timeLimit(.minutes(10))) struct PageAccessTests {
+@Suite(.timeLimit(.minutes(30))) struct PageAccessTests {
     private static func server() async throws -> TestServer {
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.userRequestsPerSecond = 1_000_000

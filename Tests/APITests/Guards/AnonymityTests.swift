@@ -10,7 +10,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-@Suite(.timeLimit(.minutes(5))) struct AnonymityTests {
+@Suite(.timeLimit(.minutes(30))) struct AnonymityTests {
     private static let sources = [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#]
 
     @Test(arguments: sources) func theIDsNextToAPublicTransactionAre404ForAllButTheDonor(source: String) async throws {

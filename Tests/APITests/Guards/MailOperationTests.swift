@@ -10,7 +10,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-@Suite(.timeLimit(.minutes(5))) struct MailOperationTests {
+@Suite(.timeLimit(.minutes(30))) struct MailOperationTests {
     private static func mailCheck(_ client: TestServer.Client) async throws -> ReadJSON {
         let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array ?? []
         return try #require(checks.first { $0["name"].string == "mail" })

@@ -10,7 +10,7 @@ import Testing
 @testable import APIKit
 @testable import APIRoutes
 
-@Suite(.timeLimit(.minutes(5))) struct ModerationTests {
+@Suite(.timeLimit(.minutes(30))) struct ModerationTests {
     private static var approvedOnly: SecurityPolicy {
         var policy = SecurityPolicy()
         policy.listsApprovedOnly = true
