@@ -106,6 +106,10 @@ public struct HTTPService: Service {
             wrongPromoCodes: RateLimiter(PromoCodeLimit.policy, now: options.now),
             wrongGuestPromoCodes: RateLimiter(PromoCodeLimit.guestPolicy, now: options.now),
             guestVisits: guestVisits,
+            supportQuestions: RateLimiter(
+                .init(name: "support-question", quota: 20, windowSeconds: 3_600),
+                now: options.now
+            ),
             hasTransactions: database != nil,
             users: sessions.users,
             platform: platform

@@ -86,7 +86,7 @@ package final class APIServices: Sendable {
     /// Limits guests' tokens and sign-in links per client address. Shared by the pages and the API.
     package let guestVisits: RateLimiter
     /// Limits visitors' questions to support per client address. Shared by the pages and the API.
-    package let supportQuestions = RateLimiter(.init(name: "support-question", quota: 20, windowSeconds: 3_600))
+    package let supportQuestions: RateLimiter
     /// Whether operators may run transactions over their keys.
     let hasTransactions: Bool
     /// Nil on a node without transactions, as is `platform`.
@@ -100,6 +100,7 @@ package final class APIServices: Sendable {
         wrongPromoCodes: RateLimiter,
         wrongGuestPromoCodes: RateLimiter,
         guestVisits: RateLimiter,
+        supportQuestions: RateLimiter,
         hasTransactions: Bool,
         users: UserAccounts?,
         platform: Platform?
@@ -110,6 +111,7 @@ package final class APIServices: Sendable {
         self.wrongPromoCodes = wrongPromoCodes
         self.wrongGuestPromoCodes = wrongGuestPromoCodes
         self.guestVisits = guestVisits
+        self.supportQuestions = supportQuestions
         self.hasTransactions = hasTransactions
         self.users = users
         self.platform = platform
