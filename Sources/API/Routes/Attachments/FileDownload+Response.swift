@@ -46,7 +46,7 @@ extension FileDownload {
 
     /// Returns the header of RFC 6266: the name in UTF-8, after an ASCII form for clients such as curl.
     private static func disposition(_ name: String) -> String {
-        let name = String(name.unicodeScalars.map { $0 == "/" || $0 == "\\" ? "_" : Character($0) })
+        let name = name.withoutPathSeparators
         let isPlain = { (scalar: Unicode.Scalar, others: String) in
             let character = Character(scalar)
             return scalar.isASCII && (character.isLetter || character.isNumber || others.contains(character))

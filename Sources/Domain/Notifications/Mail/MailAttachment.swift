@@ -11,7 +11,7 @@ package struct MailAttachment: Sendable {
     /// The name and the type may come from a user.
     package init(name: String, mediaType: String, bytes: [UInt8]) {
         // A shortened name keeps its end, where the extension is.
-        let scalars = name.unicodeScalars.filter { $0.properties.generalCategory != .control }
+        let scalars = name.withoutPathSeparators.unicodeScalars.filter { $0.properties.generalCategory != .control }
         self.name = scalars.count > 60 ? String(scalars.prefix(48)) + String(scalars.suffix(12)) : String(scalars)
         // Composite types must not be encoded as base64 (RFC 2045, section 6.4).
         let isComposite = ["message/", "multipart/"].contains { mediaType.lowercased().hasPrefix($0) }
@@ -28,6 +28,13 @@ package struct MailAttachment: Sendable {
             return isPlain ? String(character) : "%" + String(byte, radix: 16, uppercase: true)
         }.joined()
         return encoded == name ? "\(parameter)=\"\(name)\"" : "\(parameter)*=utf-8''\(encoded)"
+    }
+}
+
+extension String {
+    /// For a file name that another program will save under.
+    package var withoutPathSeparators: String {
+        String(unicodeScalars.map { $0 == "/" || $0 == "\\" ? "_" : Character($0) })
     }
 }
 
