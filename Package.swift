@@ -336,12 +336,13 @@ if Build.current == .fuzzing {
         .executableTarget(
             name: "fuzz-parsers",
             dependencies: [
-                "APIKit", "APIPages", "APIRoutes", "BackupFormat", "Domain", "FuzzSupport", "galactl",
+                "APIKit", "APIPages", "APIRoutes", "BackupFormat", "Domain", "FuzzSupport",
                 .nio("Core"), .nio("Embedded"), .nio("HTTP1"),
             ],
             path: "Fuzz/Sources/Parsers",
             swiftSettings: Build.settings,
-            linkerSettings: [.unsafeFlags(["-sanitize=fuzzer"])]
+            // The linker must drop libFuzzer's own `main`, which refers to an entry point that does not exist.
+            linkerSettings: [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--gc-sections"])]
         ),
     ]
 }

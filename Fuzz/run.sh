@@ -21,7 +21,6 @@ if overlap "$targets" "$parsers"; then
     # A debug build checks the bounds of unsafe buffers too. With these flags it shares the dependencies of `make check`.
     GALA_BUILD=fuzzing ${SWIFT_BUILD:-swift build} --package-path .. --product fuzz-parsers -debug-info-format none \
         -Xswiftc -use-ld=lld || exit 2
-    mkdir -p var/release && tar -xf ../Tests/Releases/a32339c/backup.tar.xz -C var/release || exit 2
 fi
 
 mkdir -p var/findings

@@ -20,7 +20,9 @@ enum FuzzMultipart: FuzzTarget {
         let line = bytes.prefix { $0 != 10 }
         let form = try? MultipartForm(Array(bytes.dropFirst(line.count + 1)), contentType: String(lossy: line))
         for file in form?.files ?? [] {
-            let isUnsafe = file.name.isEmpty || file.name.utf8.contains(UInt8(ascii: "/"))
+            // The stored name is only text. It becomes a file's name when it is sent.
+            let sent = MailAttachment(name: file.name, mediaType: file.mediaType, bytes: [])
+            let isUnsafe = sent.name.isEmpty || sent.name.utf8.contains(UInt8(ascii: "/"))
             try require(
                 !isUnsafe && (file.name + file.mediaType).utf8.allSatisfy { $0 >= 32 },
                 "an unsafe file name or type"

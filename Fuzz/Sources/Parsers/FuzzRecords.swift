@@ -1,26 +1,21 @@
 import BackupFormat
 import Domain
+import FoundationEssentials
 import FuzzSupport
-
-@testable import galactl
 
 /// The records of all declared tables. The first two bytes select the table.
 enum FuzzRecords: FuzzTarget {
     private static let catalog = TableCatalog(Capabilities.all)
 
-    /// The rows of a release's backup, which `run.sh` has unpacked.
+    /// `records.hex` has one value of each table in the backup of release `a32339c`. Each is tried with every table.
     static func seeds() throws -> [[UInt8]] {
-        let key = try BackupCipher.key(inFile: "var/release/backup.key")
-        let chain = try BackupChain(FolderStorage("var/release/backups/incremental"), key: key) { FolderStorage($0) }
-        var reader = ChainReader(chain)
-        var seeds: [[UInt8]] = []
-        while let row = try reader.next() {
-            guard row.key.first == DomainKey.space, case .bytes(let value) = row.content,
-                let table = try catalog.position(of: KeyReader(Array(row.key)))
-            else { continue }
-            seeds.append([UInt8(table >> 8), UInt8(table & 0xFF)] + value)
+        let lines = try String(contentsOfFile: "records.hex", encoding: .utf8).split(separator: "\n")
+        let values = lines.compactMap { [UInt8](hexadecimal: $0) }
+        return catalog.declarations.enumerated().flatMap { number, table -> [[UInt8]] in
+            guard case .record(let type) = table.value else { return [] }
+            let valid = values.filter { (try? type.init(encoded: $0)) != nil }
+            return (valid + values.prefix(1)).map { [UInt8(number >> 8), UInt8(number & 0xFF)] + $0 }
         }
-        return seeds
     }
 
     static func run(_ bytes: [UInt8]) throws {
