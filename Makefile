@@ -16,7 +16,7 @@ PACKAGES = librocksdb-dev liblz4-dev libssl-dev libcurl4-openssl-dev libqrencode
 # Fonts for receipts and tickets: most scripts, Chinese, Japanese, Korean and emoji.
 FONTS = fonts-linuxlibertine fonts-noto-core fonts-noto-cjk fonts-noto-color-emoji
 # Tests read PDF files, time zones and QR codes with these.
-TEST_PACKAGES = poppler-utils tzdata zbar-tools
+TEST_PACKAGES = hledger poppler-utils tzdata zbar-tools
 # Optional for the chaos runs, which skip the faults that need them and say so.
 CHAOS_PACKAGES = iproute2 nftables faketime
 
