@@ -1,0 +1,13 @@
+/// Who or what caused a provider to refuse a request. It decides what follows.
+package enum FailureParty: String, Hashable, Sendable, CaseIterable {
+    /// The payer or their card. Only this counts against a card.
+    case payer
+    /// One address, phone number or device. Other recipients are not held up.
+    case recipient
+    /// The operator's key, permissions, balance or standing with the provider. It raises an ``Incident``.
+    case account
+    /// The provider asks for a lower rate.
+    case throttle
+    /// The provider cannot be reached, or has failed. Only this opens a circuit breaker.
+    case outage
+}
