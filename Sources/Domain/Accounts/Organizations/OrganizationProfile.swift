@@ -20,6 +20,12 @@ package struct OrganizationProfile: Record, Hashable {
     package var logo: UInt64?
     package var hasPrivacyNotice = false
     package var hasTerms = false
+    package var hasRefundPolicy = false
+    package var color: BrandColor?
+    /// The ISO 3166 code.
+    package var country: String?
+    /// The currency that is proposed for new events.
+    package var currency: Currency?
     /// The slugs that it has given up, oldest first. They still lead to it.
     package var formerSlugs: [String] = []
     package var unknownFields = UnknownFields()
@@ -39,6 +45,10 @@ package struct OrganizationProfile: Record, Hashable {
         hasPrivacyNotice = try reader.flag(9)
         hasTerms = try reader.flag(10)
         formerSlugs = try reader.texts(11)
+        color = try reader.text(ifPresent: 12).flatMap { BrandColor($0) }
+        country = try reader.text(ifPresent: 13)
+        currency = try reader.text(ifPresent: 14).flatMap { Currency($0) }
+        hasRefundPolicy = try reader.flag(ifPresent: 15) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -53,6 +63,10 @@ package struct OrganizationProfile: Record, Hashable {
         writer.flag(9, hasPrivacyNotice)
         writer.flag(10, hasTerms)
         writer.texts(11, formerSlugs)
+        writer.text(12, color?.description)
+        writer.text(13, country)
+        writer.text(14, currency?.code)
+        writer.flag(15, hasRefundPolicy ? true : nil)
     }
 
     package static func key(_ organization: OrganizationID, part: UInt8 = 1) -> DomainKey {
@@ -118,6 +132,8 @@ package struct OrganizationIdentity: Hashable, Sendable {
 
     /// The path of its public page.
     package var path: String { "/o/\(profile.slug ?? id.description)" }
+
+    package var logoPath: String? { profile.logo.map { "/o/\(id)/logo?v=\($0)" } }
 
     /// The legal name, the lines of the address, and the charity or tax number.
     package var lines: [String] {

@@ -44,13 +44,22 @@ public struct Organizations: Sendable {
         try Organization.check(name: name)
         let id: OrganizationID = try await services.ids.mint()
         return try await requests.run(key, .init(.organization, id)) { transaction in
-            let now = try await transaction.now()
-            let organization = Organization(id: id, name: name, createdAt: now)
-            try transaction.insert(organization, at: .organization(id))
-            let owner = Membership(organization: id, user: actor.user, role: .owner, since: now)
-            try await transaction.save(owner, replacing: nil)
-            return answer(organization)
+            answer(try await create(id, name: name, owner: actor.user, in: transaction))
         }
+    }
+
+    /// - Parameter name: Already validated.
+    package func create(
+        _ id: OrganizationID,
+        name: String,
+        owner: UserID,
+        in transaction: Transaction
+    ) async throws -> Organization {
+        let now = try await transaction.now()
+        let organization = Organization(id: id, name: name, createdAt: now)
+        try transaction.insert(organization, at: .organization(id))
+        try await transaction.save(Membership(organization: id, user: owner, role: .owner, since: now), replacing: nil)
+        return organization
     }
 
     /// Returns an organization. Names are public, but a personal organization is only visible to its user.

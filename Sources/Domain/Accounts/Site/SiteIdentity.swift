@@ -1,0 +1,40 @@
+package import DomainCore
+package import KVStore
+
+/// Whose site this is. Pages, mails and documents take their name, logo, colour and legal links from it.
+package struct SiteIdentity: Hashable, Sendable {
+    /// The charity, or the operator of a platform.
+    package let owner: OrganizationIdentity?
+    /// Whether the site raises money for its owner alone.
+    package let isCharity: Bool
+
+    /// A platform that has not named its operator.
+    package static let unnamed = SiteIdentity(owner: nil, isCharity: false)
+
+    package init(owner: OrganizationIdentity?, isCharity: Bool) {
+        self.owner = owner
+        self.isCharity = isCharity
+    }
+
+    package var charity: OrganizationID? { isCharity ? owner?.id : nil }
+
+    package var name: String { owner?.name ?? "Gala" }
+
+    /// Returns the organization in whose name a page, mail or document appears.
+    package func issuer(for organization: OrganizationIdentity?) -> OrganizationIdentity? { organization ?? owner }
+
+    package var contactPath: String? {
+        (owner?.profile.contactEmail ?? owner?.profile.address) == nil ? nil : "/contact"
+    }
+    package var privacyPath: String? { owner?.profile.hasPrivacyNotice == true ? "/privacy" : nil }
+    package var termsPath: String? { owner?.profile.hasTerms == true ? "/terms" : nil }
+    package var refundsPath: String? { owner?.profile.hasRefundPolicy == true ? "/refunds" : nil }
+}
+
+extension Snapshot {
+    package func site() async throws(TransactionError) -> SiteIdentity {
+        let owners = try await siteOwners()
+        guard let id = owners.current else { return .unnamed }
+        return SiteIdentity(owner: try await identity(of: id), isCharity: owners.charity != nil)
+    }
+}
