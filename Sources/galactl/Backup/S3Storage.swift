@@ -72,13 +72,12 @@ final class S3Storage: BackupStorage {
     }
 
     private func failure(_ action: String, _ name: String, _ response: Response) -> Failure {
-        let code = response.errorCode.map { " (\($0))" } ?? ""
-        return .failed("\(path(of: name)) cannot be \(action): status \(response.status)\(code)")
+        .failed("\(path(of: name)) cannot be \(action): \(response.summary)")
     }
 
     // MARK: Requests
 
-    private final class Response {
+    final class Response {
         let limit: Int
         var status = 0
         var body: [UInt8] = []
@@ -86,9 +85,17 @@ final class S3Storage: BackupStorage {
         init(limit: Int) { self.limit = limit }
 
         /// The `Code` element of an error document.
-        var errorCode: String? {
-            let elements = String(decoding: body.prefix(S3Storage.errorBytes), as: UTF8.self).split(separator: "<")
-            return elements.first { $0.hasPrefix("Code>") }.map { String($0.dropFirst(5).filter(\.isLetter)) }
+        var errorCode: String? { element("Code")?.filter(\.isLetter) }
+
+        var summary: String {
+            "status \(status)" + (errorCode.map { " (\($0))" } ?? "") + (element("Message").map { ": \($0)" } ?? "")
+        }
+
+        /// Returns an element's text, without characters that could control a terminal.
+        private func element(_ name: String) -> String? {
+            let printable = body.prefix(S3Storage.errorBytes).map { (32...126).contains($0) ? $0 : 32 }
+            let elements = String(decoding: printable, as: UTF8.self).split(separator: "<")
+            return elements.first { $0.hasPrefix(name + ">") }.map { String($0.dropFirst(name.count + 1).prefix(300)) }
         }
     }
 
@@ -107,7 +114,7 @@ final class S3Storage: BackupStorage {
             if code != CURLE_OK, response.body.count <= response.limit {
                 reason = String(cString: curl_easy_strerror(code))
             } else if response.status >= 500 || response.status == 429 {
-                reason = "status \(response.status)"
+                reason = response.summary
             } else {
                 return response
             }
@@ -115,11 +122,18 @@ final class S3Storage: BackupStorage {
         throw .failed("\(method) \(url)/\(name) failed \(Self.attempts) times: \(reason)")
     }
 
+    static func contentFields(of body: [UInt8]?) -> [String] {
+        let hash = "x-amz-content-sha256: \(SHA256.hash(data: body ?? []).hexadecimal)"
+        guard let body else { return [hash] }
+        // A bucket with Object Lock refuses an upload without a checksum field, and the signature's hash is none.
+        let checksum = Data(Insecure.MD5.hash(data: body)).base64EncodedString()
+        return [hash, "Content-MD5: \(checksum)", "Content-Type: application/octet-stream"]
+    }
+
     private func perform(_ method: String, _ name: String, _ body: [UInt8]?, into response: Response) -> CURLcode {
         gala_prepare_thread()
         curl_easy_reset(handle)
-        var lines = ["x-amz-content-sha256: \(SHA256.hash(data: body ?? []).hexadecimal)"]
-        if body != nil { lines.append("Content-Type: application/octet-stream") }
+        var lines = Self.contentFields(of: body)
         if let token { lines.append("x-amz-security-token: \(token)") }
         var headers: UnsafeMutablePointer<curl_slist>?
         for line in lines { headers = curl_slist_append(headers, line) }
