@@ -33,15 +33,18 @@ struct SetupRoutes {
                 for: .admins,
                 reply: .value(Self.report)
             ) { _ in
-                var checks = Self.checks(
-                    of: platform.policy,
-                    site: platform.site,
-                    level: platform.services.database.level
-                )
-                for group in groups { checks += await group.setupChecks() }
-                return checks
+                await platform.setupChecks(of: groups)
             }
         ]
+    }
+}
+
+extension Platform {
+    /// Runs all set-up checks. Some of them call external services.
+    package func setupChecks(of groups: [any RouteGroup]) async -> [SetupCheck] {
+        var checks = Self.checks(of: policy, site: site, level: services.database.level)
+        for group in groups { checks += await group.setupChecks() }
+        return checks
     }
 
     private static func checks(of policy: SecurityPolicy, site: String, level: FeatureLevel) -> [SetupCheck] {
