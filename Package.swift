@@ -8,7 +8,7 @@ let capabilities: [Target] = [
     .capability("Calendar"),
     .capability("Configuration"),
     .capability("Accounts"),
-    .capability("Notifications", uses: ["Accounts", "Configuration"]),
+    .capability("Notifications", uses: ["Accounts", "Calendar", "Configuration"]),
     .capability("Ledger"),
     .capability("Events", uses: ["Accounts", "Ledger", "Notifications"]),
     .capability("Payments", uses: ["Accounts", "Events", "Ledger", "Notifications"]),
@@ -32,8 +32,8 @@ let capabilities: [Target] = [
     .capability(
         "Charities",
         uses: [
-            "Accounts", "Calendar", "Donations", "Donors", "Events", "Ledger", "Notifications", "Payments",
-            "RecurringGifts", "Tickets",
+            "Accounts", "Calendar", "Configuration", "Donations", "Donors", "Events", "Ledger", "Notifications",
+            "Payments", "RecurringGifts", "Tickets",
         ]
     ),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),
@@ -168,7 +168,7 @@ let programs: [Target] = [
     .program(
         "galactl",
         [
-            "BackupFormat", "BuildInfo", "CCurl", "CLZ4", "GalaCertificates",
+            "BackupFormat", "BuildInfo", "CCurl", "CLZ4", "Domain", "GalaCertificates", "KVStore", "Outbound",
             .argumentParser, .crypto, .httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
         ]
     ),

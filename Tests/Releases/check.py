@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from promises import books, libraries, openapi, symbols
+from promises import books, libraries, openapi, site, symbols
 from promises.comparison import Comparison
 from promises.folder import Folder, label
 
@@ -88,6 +88,14 @@ def check_books(folder, programs):
     return changed + report(folder, "books", breaks), f"{compared} and {len(steps)} steps"
 
 
+def check_site(folder, programs):
+    with folder.upgraded(programs) as (player, _):
+        for step in filter(books.is_login, folder.steps("stored")):
+            player.play(step)
+        breaks, compared = site.breaks(player)
+    return report(folder, "site", breaks), compared
+
+
 def check_backup(folder, programs):
     return replay(folder, folder.restored(programs))
 
@@ -114,6 +122,7 @@ CHECKS = {
     "openapi": (check_openapi, "openapi.json.xz"),
     "data": (check_data, "start.json"),
     "books": (check_books, "start.json"),
+    "site": (check_site, "tables.json"),
 }
 
 

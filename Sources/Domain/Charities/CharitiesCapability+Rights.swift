@@ -8,6 +8,7 @@ extension CharitiesCapability: RightsProvider {
         Grant("organization-pages", endsWith: [.block, .hiding]),
         Grant("income-digests", endsWith: [.block, .removal], jobs: [OrganizerDigest.kind]),
         Grant("statement-mailings", endsWith: [.block, .removal, .hiding], jobs: [StatementMailingStep.kind]),
+        Grant("setup-links", endsWith: [.block, .removal]),
         Grant("receipt-mails", endsWith: [.hiding], jobs: [ReceiptMail.kind]),
     ]
 

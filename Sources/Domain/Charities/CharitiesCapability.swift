@@ -30,7 +30,7 @@ package enum CharitiesCapability: NotificationProvider {
     }
 
     package static func verificationRules() -> [any VerificationRule] {
-        [CharityRule(), RegisterRule(), BookRule(), GiftAidRule()]
+        [CharityRule(), RegisterRule(), BookRule(), GiftAidRule(), SiteRule()]
     }
 
     package static let requestSubjects = [

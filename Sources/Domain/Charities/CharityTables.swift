@@ -13,10 +13,11 @@ extension CharitiesCapability {
     package static let tables: [any DeclaredTables] = [
         TeamInvitation.table, Receipt.table, ReceiptSeries.table, ReceiptSettings.table, PrivateReceipt.table,
         BookTables(), GiftAidDeclaration.table, GiftAidSchedule.table, GiftAidExclusion.table,
+        SetupLink.table,
         profilePart(1, "organization-profiles", OrganizationProfile.self),
         profilePart(2, "organization-texts", OrganizationTexts.self),
         profilePart(3, "organization-bank-accounts", SavedBankAccount.self),
-        profilePart(4, "organization-logos", OrganizationLogo.self),
+        profilePart(4, "organization-logos", OrganizationLogo.self), OrganizationLogo.formerTable,
         // Not a `TableIndex`: a profile does not hold its organization's id. `CharityRule` checks it.
         TableDeclaration(
             .organizationSlugs,
@@ -73,7 +74,7 @@ extension CharitiesCapability {
         ),
     ]
 
-    private static let ownDetails = TableDeclaration.PersonalData.retained(
+    static let ownDetails = TableDeclaration.PersonalData.retained(
         "an organization's own details; a personal organization has none"
     )
 
@@ -89,7 +90,7 @@ extension CharitiesCapability {
         )
     }
 
-    @Sendable fileprivate static func leadingOrganization(_ row: ScannedEntry) throws -> DomainKey {
+    @Sendable static func leadingOrganization(_ row: ScannedEntry) throws -> DomainKey {
         var key = row.key
         return .organization(OrganizationID(try key.number()))
     }

@@ -60,34 +60,44 @@ package struct OrganizationProfiles: Sendable {
     package func save(_ draft: OrganizationProfileDraft, of id: OrganizationID, _ actor: Actor) async throws -> Details
     {
         let draft = try draft.validated()
-        return try await services.database.transact { txn in
-            try await services.requireOwner(of: id, actor, txn)
-            let name = try await txn.organization(id)?.name ?? ""
-            let old = try await txn.profile(of: id)
-            let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
-            var (profile, texts) = (old ?? OrganizationProfile(), oldTexts ?? OrganizationTexts())
-            profile.legalName = draft.legalName
-            profile.address = draft.address
-            profile.registrationNumber = draft.registrationNumber
-            profile.contactEmail = draft.contactEmail
-            profile.timeZone = draft.timeZone
-            profile.taxYearStart = draft.taxYearStart
-            (profile.hasPrivacyNotice, profile.hasTerms) = (draft.privacyNotice != nil, draft.terms != nil)
-            (texts.privacyNotice, texts.terms) = (draft.privacyNotice, draft.terms)
-            if let slug = draft.slug {
-                guard try await take(slug, for: id, &profile, txn) else { throw DomainError.slugOfOtherOrganization }
-            } else if profile.slug == nil, let stem = OrganizationSlug.text(String(name.prefix(50))) {
-                for slug in [stem] + (2...9).map({ "\(stem)-\($0)" }) where slug.count <= OrganizationSlug.maxLength {
-                    if try await take(slug, for: id, &profile, txn) { break }
-                }
+        return try await services.database.transact { try await save(validated: draft, of: id, actor, in: $0) }.value
+    }
+
+    func save(
+        validated draft: OrganizationProfileDraft,
+        of id: OrganizationID,
+        _ actor: Actor,
+        in txn: Transaction
+    ) async throws -> Details {
+        try await services.requireOwner(of: id, actor, txn)
+        if draft.needsSitesLevel, txn.level < .sites { throw DomainError.upgradeNotFinished }
+        let name = try await txn.organization(id)?.name ?? ""
+        let old = try await txn.profile(of: id)
+        let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
+        var (profile, texts) = (old ?? OrganizationProfile(), oldTexts ?? OrganizationTexts())
+        profile.legalName = draft.legalName
+        profile.address = draft.address
+        profile.registrationNumber = draft.registrationNumber
+        profile.contactEmail = draft.contactEmail
+        profile.timeZone = draft.timeZone
+        profile.taxYearStart = draft.taxYearStart
+        (profile.hasPrivacyNotice, profile.hasTerms) = (draft.privacyNotice != nil, draft.terms != nil)
+        (texts.privacyNotice, texts.terms) = (draft.privacyNotice, draft.terms)
+        (profile.hasRefundPolicy, texts.refundPolicy) = (draft.refundPolicy != nil, draft.refundPolicy)
+        (profile.color, profile.country, profile.currency) = (draft.color, draft.country, draft.currency)
+        if let slug = draft.slug {
+            guard try await take(slug, for: id, &profile, txn) else { throw DomainError.slugOfOtherOrganization }
+        } else if profile.slug == nil, let stem = OrganizationSlug.text(String(name.prefix(50))) {
+            for slug in [stem] + (2...9).map({ "\(stem)-\($0)" }) where slug.count <= OrganizationSlug.maxLength {
+                if try await take(slug, for: id, &profile, txn) { break }
             }
-            if profile != old || texts != oldTexts {
-                store(profile, of: id, txn)
-                txn.put(texts, at: OrganizationTexts.key(id))
-                try await services.recordActivity(.profileChanged, by: actor.user, for: id, in: txn)
-            }
-            return Details(identity: OrganizationIdentity(id: id, name: name, profile: profile), texts: texts)
-        }.value
+        }
+        if profile != old || texts != oldTexts {
+            store(profile, of: id, txn)
+            txn.put(texts, at: OrganizationTexts.key(id))
+            try await services.recordActivity(.profileChanged, by: actor.user, for: id, in: txn)
+        }
+        return Details(identity: OrganizationIdentity(id: id, name: name, profile: profile), texts: texts)
     }
 
     /// Returns false if another organization has the slug.
@@ -124,9 +134,12 @@ package struct OrganizationProfiles: Sendable {
 
     /// Returns a PNG file. It is public.
     ///
+    /// - Parameter version: Selects a former logo. An unknown one gives the current logo.
     /// - Throws: `not-found`.
-    package func logo(of id: OrganizationID) async throws -> [UInt8] {
-        let found = try await services.database.snapshot().record(OrganizationLogo.self, at: OrganizationLogo.key(id))
+    package func logo(of id: OrganizationID, version: UInt64? = nil) async throws -> [UInt8] {
+        let snapshot = try await services.database.snapshot()
+        if let version, let png = try await snapshot.logo(LogoVersion(version, of: id)) { return png }
+        let found = try await snapshot.record(OrganizationLogo.self, at: OrganizationLogo.key(id))
         guard let found else { throw DomainError.notFound }
         return found.record.png
     }
@@ -142,6 +155,9 @@ package struct OrganizationProfiles: Sendable {
             }
             let found = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))
             var profile = found?.record ?? OrganizationProfile()
+            if let old = profile.logo {
+                try await OrganizationLogo.retire(LogoVersion(old, of: id), by: actor.user, quotas, in: txn)
+            }
             if let png {
                 try await quotas.charge(png.count, at: OrganizationLogo.key(id), to: actor.user, in: txn)
                 profile.logo = try await txn.startTimestamp().rawValue

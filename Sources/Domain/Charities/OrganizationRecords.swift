@@ -31,6 +31,7 @@ struct OrganizationSlug: Record {
 package struct OrganizationTexts: Record, Hashable {
     package var privacyNotice: String?
     package var terms: String?
+    package var refundPolicy: String?
     package var unknownFields = UnknownFields()
 
     init() {}
@@ -38,11 +39,13 @@ package struct OrganizationTexts: Record, Hashable {
     package init(from reader: inout RecordReader) throws(RecordError) {
         privacyNotice = try reader.text(ifPresent: 1)
         terms = try reader.text(ifPresent: 2)
+        refundPolicy = try reader.text(ifPresent: 3)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, privacyNotice)
         writer.text(2, terms)
+        writer.text(3, refundPolicy)
     }
 
     static func key(_ organization: OrganizationID) -> DomainKey { OrganizationProfile.key(organization, part: 2) }

@@ -1,6 +1,6 @@
 package import DomainAccounts
 internal import DomainCalendar
-internal import DomainCore
+package import DomainCore
 
 /// The parts of a profile that its owners type.
 package struct OrganizationProfileDraft: Hashable, Sendable {
@@ -16,6 +16,13 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
     package var privacyNotice: String?
     /// Plain text, or one `https` URL.
     package var terms: String?
+    /// Plain text, or one `https` URL.
+    package var refundPolicy: String?
+    package var color: BrandColor?
+    package var country: String?
+    package var currency: Currency?
+
+    var needsSitesLevel: Bool { refundPolicy != nil || color != nil || country != nil || currency != nil }
 
     package static let textCharacters = 1...20_000
     private static let addressLines = 6
@@ -40,6 +47,13 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
         check("/registrationNumber", registrationNumber, 1...100)
         check("/privacyNotice", privacyNotice, Self.textCharacters, lines: true)
         check("/terms", terms, Self.textCharacters, lines: true)
+        check("/refundPolicy", refundPolicy, Self.textCharacters, lines: true)
+        if let country {
+            draft.country = country.uppercased()
+            if country.count != 2 || !country.allSatisfy({ $0.isASCII && $0.isLetter }) {
+                faults.add("/country", "invalid", "must be the two letters of an ISO 3166 code, such as GB")
+            }
+        }
         if filled.count > Self.addressLines {
             faults.add("/address", "too-long", "must have at most \(Self.addressLines) lines")
         }

@@ -89,7 +89,7 @@ package struct TeamInvitation: Record, Hashable {
         token.split(separator: "-").dropFirst(3).first.flatMap { UserID(String($0)) } ?? inviter
     }
 
-    private static func hexadecimal(_ bytes: [UInt8]) -> String {
+    static func hexadecimal(_ bytes: [UInt8]) -> String {
         bytes.map { String($0 / 16, radix: 16) + String($0 % 16, radix: 16) }.joined()
     }
 

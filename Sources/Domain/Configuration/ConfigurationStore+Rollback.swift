@@ -21,8 +21,8 @@ extension ConfigurationStore {
             try await edit.write(to: txn)
             return answer(edit)
         }
-        // The last attempt need not be the one that committed. If this read fails, the next poll applies the change.
-        if let state = try? await services.database.snapshot().configuration() { settings.apply(state) }
+        // The last attempt need not be the one that committed.
+        await reload()
         return result
     }
 
@@ -42,7 +42,8 @@ extension ConfigurationStore {
         guard (0..<edit.version).contains(version) else {
             throw DomainError.invalid("/version", "out-of-range", "must be from 0 to \(edit.version - 1)")
         }
-        for entry in edit.state.entries where entry.version > version {
+        for entry in edit.state.entries
+        where entry.version > version && settings.setting(named: entry.name)?.hook == nil {
             let earlier = try await value(of: entry.name, after: version, in: txn)
             guard earlier != entry.value else { continue }
             if entry.name == Self.effectsName, try await mustKeepHold(restoring: earlier, over: entry, in: txn) {

@@ -92,11 +92,17 @@ package struct ConfigurationStore: Sendable {
         }
         if name == Self.effectsName { return try await setEffects(value, ifTag: tag, by: author) }
         guard hasHistory else { throw DomainError.upgradeNotFinished }
+        if let hook = setting.hook {
+            // The tag is checked again below, so the hook prepares the change that is made.
+            guard try await status(of: name).tag == tag else { throw DomainError.stale }
+            try await hook.prepare(for: value, services)
+        }
         let edit = try await services.database.transact { txn -> ConfigurationEdit? in
             var edit = try await ConfigurationEdit(by: author, in: txn)
             let known = edit.state[name]
             guard SettingStatus.tag(ofVersion: known?.version ?? 0) == tag else { throw DomainError.stale }
             if value == nil, known?.value == nil { return nil }
+            try await setting.hook?.apply(value, by: author.user, in: txn)
             edit.set(name, to: value)
             try await edit.write(to: txn)
             return edit
@@ -104,6 +110,25 @@ package struct ConfigurationStore: Sendable {
         guard let edit else { return try await status(of: name) }
         settings.apply(edit.state)
         return SettingStatus(setting, edit.changes.first, settings)
+    }
+
+    /// Stores a valid value as part of a larger change. The caller prepares the setting's hook before, and calls
+    /// ``reload()`` after the commit.
+    package func set<Value>(
+        _ setting: Setting<Value>,
+        to value: Value,
+        by author: ConfigurationAuthor,
+        in txn: Transaction
+    ) async throws {
+        var edit = try await ConfigurationEdit(by: author, in: txn)
+        try await setting.hook?.apply(setting.encode(value), by: author.user, in: txn)
+        edit.set(setting.name, to: setting.encode(value))
+        try await edit.write(to: txn)
+    }
+
+    /// Applies the stored values on this node. If the read fails, the next poll applies them.
+    package func reload() async {
+        if let state = try? await services.database.snapshot().configuration() { settings.apply(state) }
     }
 
     private func setEffects(

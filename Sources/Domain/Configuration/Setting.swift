@@ -13,6 +13,7 @@ package struct Setting<Value: Sendable>: AnySetting {
     package let rule: String
     /// One or two sentences for administrators.
     package let summary: String
+    package let hook: (any SettingHook)?
     private let decoder: @Sendable (SettingValue) -> Value?
     private let encoder: @Sendable (Value) -> SettingValue
 
@@ -25,6 +26,7 @@ package struct Setting<Value: Sendable>: AnySetting {
         form: SettingForm = .structured,
         rule: String,
         summary: String,
+        hook: (any SettingHook)? = nil,
         decode: @escaping @Sendable (SettingValue) -> Value?,
         encode: @escaping @Sendable (Value) -> SettingValue
     ) {
@@ -33,6 +35,7 @@ package struct Setting<Value: Sendable>: AnySetting {
         self.form = form
         self.rule = rule
         self.summary = summary
+        self.hook = hook
         decoder = decode
         encoder = encode
     }
@@ -53,6 +56,7 @@ package protocol AnySetting: Sendable {
     var rule: String { get }
     var summary: String { get }
     var encodedDefault: SettingValue { get }
+    var hook: (any SettingHook)? { get }
 
     /// Returns the typed value; nil if `value` breaks the rule.
     func decode(_ value: SettingValue) -> (any Sendable)?

@@ -7,7 +7,7 @@ public struct Event: Record, Hashable {
     /// The user who created the event.
     public let owner: UserID
     /// The owning organization. For a personal event it is nil or the owner's personal organization.
-    public let organization: OrganizationID?
+    public internal(set) var organization: OrganizationID?
     /// The currency of its donations. It never changes.
     public let currency: Currency
     /// The details that an organizer can edit.

@@ -8,6 +8,7 @@ public struct Events: Sendable {
     let services: Services
     let organizers: any Organizers
     let quotas: Quotas
+    let bindingProviders: [any EventBindingProvider.Type]
     private let requests: Requests
     private let observers: [any EventObserver.Type]
 
@@ -21,6 +22,7 @@ public struct Events: Sendable {
         self.services = services
         self.organizers = organizers
         requests = Requests(services)
+        bindingProviders = capabilities.compactMap { $0 as? any EventBindingProvider.Type }
         observers = capabilities.compactMap { $0 as? any EventObserver.Type }
     }
 
@@ -175,27 +177,38 @@ public struct Events: Sendable {
         try errors.finish()
         try requireLevel(isNeeded: draft.isDraft || draft.details.hasPresentation)
         let id: EventID = try await services.ids.mint()
-        var new = Event(
+        return try await requests.run(key, .init(.event, id)) { txn in answer(try await make(draft, id: id, in: txn)) }
+    }
+
+    /// On the site of one charity, a draft without an organization becomes the charity's.
+    ///
+    /// - Parameter draft: Already validated.
+    package func make(_ draft: Draft, id: EventID, in txn: Transaction) async throws -> Event {
+        let charity = txn.level >= .sites ? try await txn.siteCharity() : nil
+        var event = Event(
             id: id,
             owner: draft.owner,
-            organization: draft.organization,
+            organization: draft.organization ?? charity,
             currency: draft.currency,
             details: draft.details
         )
-        new.isDraft = draft.isDraft
-        return try await requests.run(key, .init(.event, id)) { txn in
-            var event = new
-            try await checkOrganizer(draft.owner, of: event, in: txn)
-            event.isHiddenWithOrganization = try await txn.isHidden(event.organizationID)
-            if draft.derivesSlug, services.database.level >= .realMoney {
-                try await EventSlug.derive(for: &event, in: txn)
+        event.isDraft = draft.isDraft
+        if let charity {
+            guard event.organization == charity, try await organizers.mayOrganize(draft.owner, event, in: txn) else {
+                throw DomainError.siteOfOneCharity
             }
-            try await EventSlug.claim(for: &event, in: txn)
-            try await txn.insert(event)
-            try open(event, in: txn)
-            try await log(.eventCreated, of: event, by: draft.owner, in: txn)
-            return answer(event)
+        } else {
+            try await checkOrganizer(draft.owner, of: event, in: txn)
         }
+        event.isHiddenWithOrganization = try await txn.isHidden(event.organizationID)
+        if draft.derivesSlug, services.database.level >= .realMoney {
+            try await EventSlug.derive(for: &event, in: txn)
+        }
+        try await EventSlug.claim(for: &event, in: txn)
+        try await txn.insert(event)
+        try open(event, in: txn)
+        try await log(.eventCreated, of: event, by: draft.owner, in: txn)
+        return event
     }
 
     /// Updates the details of an event.

@@ -96,7 +96,9 @@ extension Events {
             return try await all.collect(limit: time == nil ? limit : .max).items.map(\.record)
         }
         var prefixes = [list.prefix(of: nil)]
-        if filter.listings == [.listed] {
+        if let organizations = filter.organizations {
+            prefixes = organizations.sorted().map { list.prefix(of: $0) }
+        } else if filter.listings == [.listed] {
             let approved: Page<Stored<OrganizerApproval>> = try await snapshot.records(
                 under: OrganizerApproval.all,
                 PageRequest(limit: Self.maxMergedLists)

@@ -62,3 +62,14 @@ extension Snapshot {
         return Page(items: events, places: places, next: next)
     }
 }
+
+extension Transaction {
+    /// Returns the newest events. The transaction conflicts with the creation of another.
+    package func newestEvents(limit: Int) async throws(TransactionError) -> [Event] {
+        var events: [Event] = []
+        for listed in try await records(EventListing.self, under: EventKeys.list, PageRequest(limit: limit)).items {
+            if let event = try await event(listed.record.id) { events.append(event) }
+        }
+        return events
+    }
+}

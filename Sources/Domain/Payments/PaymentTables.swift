@@ -90,6 +90,7 @@ extension PaymentsCapability {
         ),
         TableDeclaration(.spentFunds, "spent-funds", key: "event │ fund │ use", value: .counter, personalData: .none),
         TableDeclaration(.feeReserves, "fee-reserves", key: "event │ fund", value: .counter, personalData: .none),
+        BankedFunds.table,
         TableDeclaration(.openRefunds, "open-refund-counts", key: "event", value: .counter, personalData: .none),
         TableDeclaration(
             .payoutFlags,

@@ -8,7 +8,9 @@ enum CapabilitySettings {
     static let option = "capability-setting"
 
     /// All that a node can give a value. `effects` is cluster-wide by nature, and has `--hold-effects`.
-    static let all = ClusterSettings(of: Capabilities.all).all.filter { $0.name != Setting.effects.name }
+    static let all = ClusterSettings(of: Capabilities.all).all.filter {
+        $0.name != Setting.effects.name && $0.hook == nil
+    }
 
     /// Those that have no ``SettingName``.
     static let further = all.filter { SettingName(rawValue: $0.name) == nil }

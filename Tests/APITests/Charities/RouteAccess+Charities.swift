@@ -3,6 +3,8 @@ import HTTPTypes
 extension RouteAccess.Part {
     static let charities = Self(
         table: [
+            "GET /v1/site": .everybody, "POST /v1/site/setup-link": .admins,
+            "PUT /v1/events/:event/organization": .users(foreign: 403),
             "GET /v1/organizations/:id/profile": .everybody,
             "PUT /v1/organizations/:id/profile": .users(foreign: 403),
             "GET /v1/organizations/:id/logo": .everybody,
@@ -24,6 +26,7 @@ extension RouteAccess.Part {
             "GET /v1/organizations/:id/statement-mailings": .users(foreign: 403),
         ],
         bodies: [
+            "PUT /v1/events/:event/organization": #"{"organizationId": "5"}"#,
             "POST /v1/organizations/:id/invitations": #"{"email": "ada@example.org", "role": "owner"}"#,
             "PUT /v1/organizations/:id/notification-settings": #"{"frequency": "daily"}"#,
             "POST /v1/organizations/:id/statement-mailings": #"{"year": 2020}"#,

@@ -20,7 +20,7 @@ import Testing
             ## Run-time settings
 
             Set these [for the cluster](../operating/configuration.md#change-settings-at-run-time) or, except for
-            `effects`, in a node's options, environment or file.
+            `effects`, `site.organization` and `site.operator`, in a node's options, environment or file.
 
             \(ReferencePage.table(["setting", "default", "values", "meaning"], dynamic))
 

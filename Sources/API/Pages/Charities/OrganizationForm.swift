@@ -14,10 +14,14 @@ struct OrganizationForm: Sendable {
         let isChosen: Bool
     }
 
+    /// A colour input cannot be empty, so the style sheet's own colour stands for none.
+    static let defaultColor = "#163f4b"
+
     private static let labels = [
         "slug": "Web address", "legalName": "Legal name", "address": "Postal address",
         "registrationNumber": "Charity or tax number", "contactEmail": "E-mail address for donors",
-        "timeZone": "Time zone", "privacyNotice": "Privacy notice", "terms": "Terms",
+        "timeZone": "Time zone", "privacyNotice": "Privacy notice", "terms": "Terms", "refundPolicy": "Refund policy",
+        "country": "Country",
     ]
 
     @Sendable static func read(_ form: inout Form) -> OrganizationForm {
@@ -32,6 +36,10 @@ struct OrganizationForm: Sendable {
         // Text that is pasted from a word processor has tabs.
         draft.privacyNotice = form.text("privacyNotice")?.replacing("\t", with: " ")
         draft.terms = form.text("terms")?.replacing("\t", with: " ")
+        draft.refundPolicy = form.text("refundPolicy")?.replacing("\t", with: " ")
+        if form.text("color") != defaultColor { draft.color = form.optional("color", "Colour", FormRule<BrandColor>()) }
+        draft.country = form.text("country")
+        draft.currency = form.optional("currency", "Currency", .currency)
         let (month, day) = (Int(form.text("taxYearMonth") ?? "1"), Int(form.text("taxYearDay") ?? "1"))
         if let month, let day, let start = TaxYearStart(month: month, day: day) {
             draft.taxYearStart = start
@@ -59,7 +67,9 @@ struct OrganizationForm: Sendable {
             ("contactEmail", profile.contactEmail), ("timeZone", profile.timeZone),
             ("taxYearMonth", "\(profile.taxYearStart.month)"), ("taxYearDay", "\(profile.taxYearStart.day)"),
             ("privacyNotice", details.texts.privacyNotice), ("terms", details.texts.terms),
-            ("bankAccount", account?.account),
+            ("bankAccount", account?.account), ("refundPolicy", details.texts.refundPolicy),
+            ("color", profile.color?.description ?? defaultColor), ("country", profile.country),
+            ("currency", profile.currency?.code),
         ]
         for (name, value) in values { form.suggest(value, for: name) }
     }
@@ -73,14 +83,16 @@ struct OrganizationForm: Sendable {
 }
 
 extension Form {
-    /// Proposes an organization and its time zone for a new event: the one that the link names, or else the first. A
-    /// volunteer who overlooks the field must not raise the charity's money in their own name.
+    /// Proposes an organization for a new event, with its time zone and currency: the one that the link names, or else
+    /// the first. A volunteer who overlooks the field must not raise the charity's money in their own name.
     mutating func suggestOrganizer(among managed: [Organization], named id: String?, _ platform: Platform) async throws
     {
         guard names(like: "organization").isEmpty,
             let organization = managed.first(where: { id == nil || $0.id.description == id })
         else { return }
         suggest(organization.id.description, for: "organization")
-        suggest(try await platform.profiles.details(of: organization.id).identity.profile.timeZone, for: "timeZone")
+        let profile = try await platform.profiles.details(of: organization.id).identity.profile
+        suggest(profile.timeZone, for: "timeZone")
+        suggest((profile.currency ?? Country.named(profile.country)?.currency)?.code, for: "currency")
     }
 }

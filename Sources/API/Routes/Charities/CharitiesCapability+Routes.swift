@@ -5,7 +5,7 @@ extension CharitiesCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         OrganizationProfileRoutes.self, TeamRoutes.self, StatementRoutes.self, ReceiptRoutes.self,
         BookRoutes.self, DepositRoutes.self, GatewayPayoutRoutes.self, GiftAidDeclarationRoutes.self,
-        GiftAidClaimRoutes.self,
+        GiftAidClaimRoutes.self, SiteRoutes.self,
     ]
 }
 

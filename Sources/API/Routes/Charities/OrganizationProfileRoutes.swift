@@ -131,6 +131,10 @@ struct OrganizationProfileRoutes: RouteGroup {
             .text("timeZone", .orNull) { $0.identity.profile.timeZone },
             .text("taxYearStart") { $0.identity.profile.taxYearStart.description },
             .text("privacyNotice", .orNull) { $0.texts.privacyNotice }, .text("terms", .orNull) { $0.texts.terms },
+            .text("refundPolicy", .orNull) { $0.texts.refundPolicy },
+            .text("color", .orNull) { $0.identity.profile.color?.description },
+            .text("country", .orNull) { $0.identity.profile.country },
+            .text("currency", .orNull) { $0.identity.profile.currency?.code },
             .flag("hasLogo") { $0.identity.profile.logo != nil },
         ]
     )
@@ -149,6 +153,10 @@ struct OrganizationProfileRoutes: RouteGroup {
         draft.taxYearStart = body.optional("taxYearStart", FormRule<TaxYearStart>(), or: .january)
         draft.privacyNotice = body.optional("privacyNotice", long, "Plain text, or one `https` URL.")
         draft.terms = body.optional("terms", long, "Plain text, or one `https` URL.")
+        draft.refundPolicy = body.optional("refundPolicy", long, "Plain text, or one `https` URL.")
+        draft.color = body.optional("color", FormRule<BrandColor>(), "The colour of its pages, mails and documents.")
+        draft.country = body.optional("country", .bytes(2...2, example: "GB"), "An ISO 3166 code.")
+        draft.currency = body.optional("currency", .currency, "Proposed for its new events.")
         return draft
     }
 
@@ -182,6 +190,13 @@ extension TaxYearStart: ReadFromText {
     package static var formDescription: String { "a month and a day that every year has, such as 04-06" }
     package static var formSchema: Schema { .string(pattern: "^[0-9]{2}-[0-9]{2}$") }
     package static var formExample: String { "04-06" }
+    package static var formBytes: ClosedRange<Int> { 1...16 }
+}
+
+extension BrandColor: ReadFromText {
+    package static var formDescription: String { "a colour such as #163f4b" }
+    package static var formSchema: Schema { .string(pattern: "^#[0-9A-Fa-f]{6}$") }
+    package static var formExample: String { "#163f4b" }
     package static var formBytes: ClosedRange<Int> { 1...16 }
 }
 

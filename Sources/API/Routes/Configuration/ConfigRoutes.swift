@@ -106,7 +106,7 @@ struct ConfigRoutes: RouteGroup {
                 texts: texts,
                 body: ConfigSchemas.Update.read,
                 reply: ConfigSchemas.tagged,
-                problems: [.upgradeNotFinished, Self.notDynamic]
+                problems: [.upgradeNotFinished, Self.notDynamic, .otherOrganizers, .payoutsOpen]
             ) { call in
                 let setting = try store.declaration(of: Self.name(in: call.context))
                 guard let value = SettingValue(call.body.value) else {
@@ -123,7 +123,7 @@ struct ConfigRoutes: RouteGroup {
                 hasVersion: true,
                 texts: texts,
                 reply: .nothing,
-                problems: [.upgradeNotFinished, Self.notDynamic]
+                problems: [.upgradeNotFinished, Self.notDynamic, .payoutsOpen]
             ) { call in
                 let author = ConfigurationAuthor(call.context.optionalUser)
                 _ = try await store.set(Self.name(in: call.context), to: nil, ifTag: call.version, by: author)

@@ -12,7 +12,13 @@ struct PublishingRoutes: RouteGroup {
         until it is published. An event with a `slug` is also at `/c/{slug}`, and every public event can be embedded \
         from `/embed/causes/{id}`.
         """
-    static let problems: [ProblemKind] = []
+    static let problems = [inUse]
+
+    private static let inUse = ProblemKind(
+        "event-in-use",
+        409,
+        "The event has records that tie it to its organization."
+    )
 
     private static let size = QueryParameter(
         "size",
@@ -29,7 +35,7 @@ struct PublishingRoutes: RouteGroup {
         site = platform.site
     }
 
-    var routes: [Route] { [drafts, publish, upload, download, removal, code] }
+    var routes: [Route] { [drafts, publish, move, upload, download, removal, code] }
 
     private var drafts: Route {
         Route(
@@ -57,6 +63,27 @@ struct PublishingRoutes: RouteGroup {
                 EventSchemas.event.recorded(RecordResponse(event), status: 200)
             }
         }
+    }
+
+    private var move: Route {
+        Route(
+            .put("/v1/events/{event}/organization"),
+            "Moves an event to another organization.",
+            details: """
+                The caller must own its present organization and manage the new one. The event must have no gifts, \
+                ticket orders, imports or meetings.
+                """,
+            for: .users(foreign: 403),
+            body: Self.organization,
+            reply: .stored(EventSchemas.event.found()),
+            problems: [Self.inUse, .organizationHidden, .upgradeNotFinished]
+        ) { call in
+            try await events.move(call.id("event"), to: call.body, by: call.user())
+        }
+    }
+
+    @Sendable private static func organization(_ body: inout Body) -> OrganizationID {
+        body.required("organizationId", .id())
     }
 
     private var upload: Route {

@@ -36,6 +36,7 @@ public final class Platform: Sendable {
     package let backupMonitor: BackupMonitor
     /// The result of this node's latest ledger verification.
     package let verified = VerificationResult()
+    let siteCache = SiteCache()
     /// The secrets accepted for signatures on inbound mail.
     let inboundSecrets: [String]
     /// The keys accepted for signatures on posts from social networks.
@@ -44,6 +45,7 @@ public final class Platform: Sendable {
     package let name: String
     /// The platform's base URL, for links.
     package let site: String
+    let letterheads: DocumentLetterheads
     /// The URL of the card entry page, or nil if the pages accept no cards.
     package let cardPage: String?
     /// The maintenance tasks. Run them as one of the process's services.
@@ -84,6 +86,7 @@ public final class Platform: Sendable {
         self.socialKeys = socialKeys
         name = settings.sender.name.isEmpty ? "Gala" : settings.sender.name
         site = settings.siteURL
+        letterheads = DocumentLetterheads(services.database, unnamed: name, site: site)
         cardPage = cards?.page
         callbackSecrets = cards?.callbackSecrets ?? []
         let mailPrinters = MailPrinters()
@@ -102,7 +105,7 @@ public final class Platform: Sendable {
             ),
             tickets: tickets,
             policy: policy,
-            printer: PDFReportPrinter(platform: name),
+            printer: PDFReportPrinter(letterheads: letterheads),
             mailPrinting: mailPrinters.printing
         )
         self.policy = registry[SecurityPolicy.self]

@@ -4,8 +4,6 @@ package struct BrandColor: Hashable, Sendable, LosslessStringConvertible {
     package let green: UInt8
     package let blue: UInt8
 
-    package static let rule = "must be a colour such as #163f4b"
-
     package init(red: UInt8, green: UInt8, blue: UInt8) { (self.red, self.green, self.blue) = (red, green, blue) }
 
     package init?(_ text: String) {

@@ -23,12 +23,14 @@ package struct SiteIdentity: Hashable, Sendable {
     /// Returns the organization in whose name a page, mail or document appears.
     package func issuer(for organization: OrganizationIdentity?) -> OrganizationIdentity? { organization ?? owner }
 
+    private var profile: OrganizationProfile? { owner.map { identity in identity.profile } }
+
     package var contactPath: String? {
-        (owner?.profile.contactEmail ?? owner?.profile.address) == nil ? nil : "/contact"
+        (profile?.contactEmail ?? profile?.address) == nil ? nil : "/contact"
     }
-    package var privacyPath: String? { owner?.profile.hasPrivacyNotice == true ? "/privacy" : nil }
-    package var termsPath: String? { owner?.profile.hasTerms == true ? "/terms" : nil }
-    package var refundsPath: String? { owner?.profile.hasRefundPolicy == true ? "/refunds" : nil }
+    package var privacyPath: String? { profile?.hasPrivacyNotice == true ? "/privacy" : nil }
+    package var termsPath: String? { profile?.hasTerms == true ? "/terms" : nil }
+    package var refundsPath: String? { profile?.hasRefundPolicy == true ? "/refunds" : nil }
 }
 
 extension Snapshot {

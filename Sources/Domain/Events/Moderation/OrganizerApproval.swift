@@ -14,7 +14,7 @@ package struct OrganizerApproval: Record, Hashable {
 
     package static func key(_ organization: OrganizationID) -> DomainKey { .approval(of: organization) }
 
-    init(_ organization: OrganizationID, by admin: UserID, since: Instant) {
+    package init(_ organization: OrganizationID, by admin: UserID, since: Instant) {
         self.organization = organization
         self.admin = admin
         self.since = since

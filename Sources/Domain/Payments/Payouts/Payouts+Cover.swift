@@ -21,6 +21,8 @@ extension Payouts {
         package let paidSales: Int64
         /// The event's debt after a cancellation.
         package let debtIfCancelled: Int64
+        /// The part of the balance that the gateway has paid to the charity directly.
+        package let banked: Int64
     }
 
     /// Returns an event's outlook. The caller checks permissions.
@@ -40,7 +42,8 @@ extension Payouts {
             payableSales: isOver ? max(0, sales.surplus(of: .sales)) : 0,
             refundableSales: sales.reserved,
             paidSales: paidSales,
-            debtIfCancelled: max(0, spentSales - gifts.amount(of: .gifts) - held(.gifts))
+            debtIfCancelled: max(0, spentSales - gifts.amount(of: .gifts) - held(.gifts)),
+            banked: gifts.banked.values.reduce(0, +)
         )
     }
 
@@ -48,6 +51,7 @@ extension Payouts {
     func cover(of event: Event, _ fund: Fund, _ snapshot: Snapshot) async throws -> EventBalance {
         var balance = try await EventBalance(event.id, event.currency, in: snapshot)
         balance.feeMargins = try await snapshot.feeReserves(of: event.id)
+        balance.banked = try await snapshot.bankedFunds(of: event.id)
         if event.status == .cancelled {
             // All that was sold is owed to the buyers, including refunds that the cancellation has not reached yet.
             balance.reserved = max(
@@ -106,6 +110,8 @@ extension EventBalance {
                 "The event has a debt, which income must repay before anything can be paid out."
             } else if surplus(of: fund) < withoutFeeReserves.surplus(of: fund) {
                 "At most \(max(0, surplus(of: fund))) minor units can be paid out until recent card fees are known."
+            } else if !banked.isEmpty {
+                "At most \(max(0, surplus(of: fund))) minor units can be paid out: earlier income is already in the bank."
             } else if reserved > 0 {
                 "At most \(max(0, surplus(of: fund))) minor units can be paid out: buyers can still get \(reserved) back."
             } else {

@@ -24,6 +24,8 @@ struct EventBalance: Sendable {
     var frozen: Int64 = 0
     /// The amount that each fund must keep for fees. If negative, the fund may go that far below zero.
     var feeMargins: [Fund: Int64] = [:]
+    /// See ``BankedFunds``.
+    var banked: [Fund: Int64] = [:]
 
     private init(_ event: EventID, _ currency: Currency, _ homes: CauseHomes) {
         ownHome = Home(of: event)
@@ -53,7 +55,9 @@ struct EventBalance: Sendable {
     /// Returns a fund's balance without the reserve.
     func unreserved(of fund: Fund) -> Int64 { amount(of: fund) - minimum(of: fund) }
 
-    private func minimum(of fund: Fund) -> Int64 { (fund == .sales ? reserved : 0) + feeMargins[fund, default: 0] }
+    private func minimum(of fund: Fund) -> Int64 {
+        (fund == .sales ? reserved : 0) + feeMargins[fund, default: 0] + banked[fund, default: 0]
+    }
 
     /// Returns how much can leave a fund, given that it also covers what the other fund lacks. Negative if too much has
     /// left already.

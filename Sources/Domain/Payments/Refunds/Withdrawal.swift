@@ -18,7 +18,7 @@ struct Withdrawal {
     }
 
     enum FeeRule {
-        /// Money whose fee is not deducted yet must stay.
+        /// Money whose fee is not deducted yet must stay, as must ``BankedFunds``.
         case keepsReserves
         /// An event may go into debt by up to the fees that it has borne.
         case mayOweFees
@@ -54,7 +54,10 @@ struct Withdrawal {
             let own = Array(shares[plans.count...].prefix { $0.event == event })
             var balance = try await EventBalance(event, currency, in: snapshot)
             balance.reserved = reserved
-            if feeRule == .keepsReserves { balance.feeMargins = try await snapshot.feeReserves(of: event) }
+            if feeRule == .keepsReserves {
+                balance.feeMargins = try await snapshot.feeReserves(of: event)
+                balance.banked = try await snapshot.bankedFunds(of: event)
+            }
             if keepsFlaggedMoney { balance.frozen = try await snapshot.flaggedMoney(of: event) }
             if let found = try await covered(own, by: balance, snapshot) {
                 plans += found

@@ -36,9 +36,12 @@ struct BookPayoutPages: OrganizerPageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
+        let requested = try await ofPlatform(call, visit)
+        let isPaidDirectly =
+            try await platform.siteIdentity().charity == call.id("organization", as: OrganizationID.self)
         let view = try await ListsView(
             books: visit.head(.payouts),
-            lists: [ofGateway(call, visit), ofPlatform(call, visit)]
+            lists: [ofGateway(call, visit)] + (isPaidDirectly && requested.rows.isEmpty ? [] : [requested])
         )
         return .page("books-payouts", view, title: "Payouts")
     }

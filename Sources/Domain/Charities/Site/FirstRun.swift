@@ -1,0 +1,142 @@
+package import DomainAccounts
+package import DomainConfiguration
+package import DomainCore
+package import DomainEvents
+internal import KVStore
+
+/// Turns a new site into the site of one charity, for the user who has an admin's link.
+///
+/// One commit uses up the link and creates the organization, its profile, the setting and the first cause.
+package struct FirstRun: Sendable {
+    package struct Link: Sendable {
+        /// The token is in the query, because paths are logged.
+        package let path: String
+        package let expiresAt: Instant
+    }
+
+    package struct Draft: Sendable {
+        let name: String
+        let details: OrganizationProfileDraft
+        let currency: Currency
+        let cause: EventDetails
+
+        package init(name: String, profile: OrganizationProfileDraft, currency: Currency, cause: EventDetails) {
+            self.name = name
+            details = profile
+            self.currency = currency
+            self.cause = cause
+        }
+    }
+
+    private let registry: ServiceRegistry
+    private let configuration: ConfigurationStore
+    private let operators: any OperatorDirectory
+
+    private var services: Services { registry.services }
+    private var secrets: any SecretMaker { registry[(any SecretMaker).self] }
+
+    package init(_ registry: ServiceRegistry, configuration: ConfigurationStore, operators: any OperatorDirectory) {
+        self.registry = registry
+        self.configuration = configuration
+        self.operators = operators
+    }
+
+    // MARK: The link
+
+    /// Returns a new link, which replaces any earlier one. Requires an admin.
+    ///
+    /// - Throws: ``DomainError`` (`forbidden`, `site-already-set-up`, `upgrade-not-finished`), or ``TransactionError``.
+    package func makeLink(_ actor: Actor) async throws -> Link {
+        try actor.require(.admin)
+        guard services.database.level >= .sites else { throw DomainError.upgradeNotFinished }
+        let token = TeamInvitation.hexadecimal(secrets.random(16))
+        return try await services.database.transact { txn in
+            guard try await txn.siteOwners().current == nil else {
+                throw DomainError(.conflict, "site-already-set-up", "The site already has a charity or an operator.")
+            }
+            let link = SetupLink(digest: digest(of: token), by: actor.user, at: try await txn.now())
+            txn.put(link, at: SetupLink.key)
+            return Link(path: "/setup?token=" + token, expiresAt: link.expiresAt)
+        }.value
+    }
+
+    /// Checks a token, and returns the first cause if this user has already used it.
+    ///
+    /// - Throws: `setup-link-invalid`, or ``TransactionError``.
+    package func outcome(of token: String, for user: UserID?) async throws -> Event? {
+        let snapshot = try await services.database.snapshot()
+        return try await outcome(of: link(token, at: snapshot.timestamp.instant, in: snapshot), for: user, in: snapshot)
+    }
+
+    private func outcome(of link: SetupLink, for user: UserID?, in view: some RecordView) async throws -> Event? {
+        guard let id = link.cause else { return nil }
+        guard let cause = try await view.event(id), cause.owner == user else { throw DomainError.setupLinkInvalid }
+        return cause
+    }
+
+    private func link(_ token: String, at now: Instant, in view: some RecordView) async throws -> SetupLink {
+        guard let link = try await view.record(SetupLink.self, at: SetupLink.key)?.record,
+            link.digest == digest(of: token), now < link.expiresAt, try await isAdmin(link.author, in: view)
+        else { throw DomainError.setupLinkInvalid }
+        return link
+    }
+
+    private func isAdmin(_ user: UserID, in view: some RecordView) async throws -> Bool {
+        guard try await !view.isBlocked(user), let roles = try await view.user(user)?.roles ?? operators.roles(of: user)
+        else { return false }
+        return roles.contains(.admin)
+    }
+
+    private func digest(of token: String) -> [UInt8] { secrets.digest(Array(token.utf8), key: Array("setup".utf8)) }
+
+    // MARK: Claiming the site
+
+    /// Makes the caller the owner of a new charity, and the site that charity's. Repeating it changes nothing.
+    ///
+    /// - Returns: The first cause, which is listed.
+    /// - Throws: ``DomainError`` (`setup-link-invalid`, `invalid`, `other-organizers`), or ``TransactionError``.
+    package func finish(_ draft: Draft, token: String, _ actor: Actor) async throws -> Event {
+        var errors = ValidationErrorCollector()
+        errors.check("/name", draft.name, characters: 1...200)
+        draft.cause.validate(&errors)
+        try errors.finish()
+        var profile = try draft.details.validated()
+        profile.currency = draft.currency
+
+        // One snapshot for both checks, so that a double click does not find its own cause in the way.
+        let snapshot = try await services.database.snapshot()
+        let known = try await link(token, at: snapshot.timestamp.instant, in: snapshot)
+        let (charity, id): (OrganizationID, EventID) = (try await services.ids.mint(), try await services.ids.mint())
+        if known.cause == nil { try await snapshot.requireNoOrganizer(besides: charity) }
+
+        var cause = Events.Draft(
+            owner: actor.user,
+            organization: charity,
+            currency: draft.currency,
+            details: draft.cause
+        )
+        cause.details.timeZone = profile.timeZone
+        cause.derivesSlug = true
+        let committed = try await services.database.transact { txn -> Event in
+            var link = try await link(token, at: txn.now(), in: txn)
+            if let earlier = try await outcome(of: link, for: actor.user, in: txn) { return earlier }
+            _ = try await Organizations(services).create(charity, name: draft.name, owner: actor.user, in: txn)
+            _ = try await registry[OrganizationProfiles.self].save(validated: profile, of: charity, actor, in: txn)
+            let author = ConfigurationAuthor(actor.user, comment: "First-run page")
+            try await configuration.set(.siteOrganization, to: charity.description, by: author, in: txn)
+            link.cause = id
+            txn.put(link, at: SetupLink.key)
+            return try await registry[Events.self].make(cause, id: id, in: txn)
+        }
+        await configuration.reload()
+        return committed.value
+    }
+}
+
+extension DomainError {
+    package static let setupLinkInvalid = DomainError(
+        .forbidden,
+        "setup-link-invalid",
+        "This set-up link is incomplete, has expired, was replaced or has been used."
+    )
+}

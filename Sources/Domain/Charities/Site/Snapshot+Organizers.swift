@@ -1,0 +1,45 @@
+package import DomainCore
+internal import DomainEvents
+internal import DomainPayments
+package import KVStore
+
+extension Snapshot {
+    private var everyEvent: ListCursor<Stored<Event>, TransactionError> {
+        ListCursor { page throws(TransactionError) in try await allEvents(page) }
+    }
+
+    /// Throws `other-organizers` if anybody else has an open event, or money that would end up in the charity's bank.
+    func requireNoOrganizer(besides charity: OrganizationID) async throws {
+        for try await stored in everyEvent where stored.record.organizationID != charity {
+            try stored.record.requireEnded()
+            if try await holdsMoney(for: stored.record) {
+                throw stored.record.obstacle("holds money. Pay it out or refund it first.")
+            }
+        }
+    }
+
+    /// Returns whether the site holds money for anybody but its owner or, without one, for several organizers.
+    ///
+    /// - Parameter limit: How many of the newest events to look at.
+    package func poolsMoney(owner: OrganizationID?, limit: Int) async throws -> Bool {
+        var first = owner
+        for event in try await everyEvent.collect(limit: limit).items.map(\.record) where event.organizationID != first
+        {
+            guard try await holdsMoney(for: event) else { continue }
+            if first != nil { return true }
+            first = event.organizationID
+        }
+        return false
+    }
+}
+
+extension Event {
+    /// A draft counts as open, because its organizer can publish it.
+    func requireEnded() throws(DomainError) {
+        if status == .open, !isHiddenByAdmin { throw obstacle("is open. Close, hide or move it first.") }
+    }
+
+    fileprivate func obstacle(_ reason: String) -> DomainError {
+        DomainError(.conflict, "other-organizers", "“\(details.name)” belongs to another organizer and \(reason)")
+    }
+}

@@ -1,0 +1,12 @@
+package import DomainCore
+package import KVStore
+
+/// Ties a setting to stored data: it can refuse a change, and writes to the commit that makes it.
+///
+/// Such a setting has no value in a node's options or file, and a rollback leaves it as it is.
+package protocol SettingHook: Sendable {
+    /// Does the work that is too large for one commit. It must be harmless if the change then fails.
+    func prepare(for value: SettingValue?, _ services: Services) async throws
+
+    func apply(_ value: SettingValue?, by user: UserID?, in txn: Transaction) async throws
+}

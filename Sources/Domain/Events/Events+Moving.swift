@@ -1,0 +1,85 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainLedger
+internal import DomainNotifications
+package import KVStore
+
+/// A capability with records that tie an event to its present organization.
+package protocol EventBindingProvider: Capability {
+    /// Returns the name of such records, like "tickets", or nil if the event has none.
+    static func binding(of event: Event, in txn: Transaction) async throws -> String?
+}
+
+extension Events {
+    /// Gives an event to another organization. Its id, links and ticket types stay. Repeating it changes nothing.
+    ///
+    /// People pay a particular recipient, so the first payment ends this, even if it is still pending or was refunded.
+    ///
+    /// - Parameter user: An owner of the present organization, and a manager of the new one.
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `event-in-use`, `organization-hidden`,
+    ///   `upgrade-not-finished`), or ``TransactionError``.
+    package func move(_ id: EventID, to organization: OrganizationID, by user: UserID) async throws -> Stored<Event> {
+        let committed = try await services.database.transact { txn -> (event: Event, unchangedAt: Timestamp?) in
+            let stored = try await find(id, for: user, in: txn)
+            var event = stored.record
+            guard event.organizationID != organization else { return (event, stored.version) }
+            try await authorizeMove(of: event, to: organization, by: user, in: txn)
+            if let binding = try await binding(of: event, in: txn) {
+                throw DomainError(.conflict, "event-in-use", "It cannot be moved, because it already has \(binding).")
+            }
+            event.organization = organization
+            event.isHiddenWithOrganization = false
+            try await saveVisibility(of: &event, replacing: stored, in: txn)
+            try await log(.eventMovedOut, of: stored.record, by: user, in: txn)
+            try await log(.eventMovedIn, of: event, by: user, in: txn)
+            try await notifyWebhooks(.eventUpdated, event, in: txn)
+            return (event, nil)
+        }
+        return Stored(committed.value.event, version: committed.value.unchangedAt ?? committed.timestamp)
+    }
+
+    private func authorizeMove(
+        of event: Event,
+        to organization: OrganizationID,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws {
+        guard try await txn.presentRole(of: user, in: event.organizationID) == .owner else {
+            throw DomainError(.forbidden, DomainError.forbidden.code, "Only an owner of its organization can move it.")
+        }
+        guard txn.level >= .sites else { throw DomainError.upgradeNotFinished }
+        guard try await txn.organization(organization) != nil,
+            try await organizers.mayOrganize(user, for: organization, in: txn)
+        else { throw DomainError.invalid("/organizationId", "invalid", "must be an organization that you manage") }
+        if let charity = try await txn.siteCharity(), charity != organization { throw DomainError.siteOfOneCharity }
+        try await txn.requireNotHidden(event.organizationID)
+        try await txn.requireNotHidden(organization)
+    }
+
+    private func binding(of event: Event, in txn: Transaction) async throws -> String? {
+        for home in try await txn.homes(of: event.id).all {
+            let account = LedgerAccount.cause(event.id)
+            if try await txn.hasRows(under: LedgerKeys.entries(of: account, in: home)) { return "gifts" }
+            if try await txn.hasRows(under: LedgerKeys.holds(at: account, in: home)) { return "a pending gift" }
+        }
+        for provider in bindingProviders {
+            if let binding = try await provider.binding(of: event, in: txn) { return binding }
+        }
+        return nil
+    }
+}
+
+extension RecordView {
+    package func hasRows(under prefix: DomainKey) async throws(TransactionError) -> Bool {
+        let rows = ListCursor(pageSize: 1) { page throws(TransactionError) in try await entries(under: prefix, page) }
+        return try await !rows.collect(limit: 1).items.isEmpty
+    }
+}
+
+extension DomainError {
+    static let siteOfOneCharity = DomainError(
+        .forbidden,
+        DomainError.forbidden.code,
+        "This site belongs to one charity. Only its team can create causes and events, and only for that charity."
+    )
+}

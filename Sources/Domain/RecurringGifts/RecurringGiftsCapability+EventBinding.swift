@@ -1,0 +1,9 @@
+internal import DomainCore
+package import DomainEvents
+package import KVStore
+
+extension RecurringGiftsCapability: EventBindingProvider {
+    package static func binding(of event: Event, in txn: Transaction) async throws -> String? {
+        try await txn.hasRows(under: RecurringGiftKeys.gifts(to: event.id)) ? "recurring gifts" : nil
+    }
+}

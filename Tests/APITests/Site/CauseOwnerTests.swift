@@ -1,0 +1,74 @@
+import HTTPTypes
+import Testing
+
+@Suite struct CauseOwnerTests {
+    private static func move(
+        _ cause: String,
+        to id: String,
+        as user: TestUser,
+        _ world: CharityWorld
+    ) async throws -> APIResponse {
+        try await world.client.send(
+            .put,
+            "/v1/events/\(cause)/organization",
+            as: user,
+            body: #"{"organizationId": "\#(id)"}"#
+        )
+    }
+
+    @Test func theFormAsksForWhomAndAPersonalCauseCanMove() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            let browser = try await world.browser(berta)
+            let page = try await browser.open("/organize/new")
+            #expect(page.text.contains("Who is the money for?") && page.html.contains(#"href="/organizations/new""#))
+            let home = try await browser.send(page.form(), ["name": "Boats"]).address
+            let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#, as: berta)
+            #expect(try await browser.open(home + "/edit").html.contains("href=\"\(home)/move\""))
+            let form = try await browser.open(home + "/move").form()
+            for _ in 0..<2 { #expect(try await browser.send(form, ["organization": choir]).address == home) }
+            #expect(try await browser.open("/o/\(choir)").text.contains("Boats"))
+        }
+    }
+
+    @Test func movingNeedsAnOwnerHereAndAManagerThere() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#, as: berta)
+            #expect(try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#).status == 200)
+            #expect(try await Self.move(world.event, to: choir, as: berta, world).status == 403)
+            for target in [choir, world.owner.id] {
+                #expect(try await Self.move(world.event, to: target, as: world.owner, world).status == 422)
+            }
+        }
+    }
+
+    @Test(arguments: ["refunded gift", "cheque", "ticket"])
+    func aCauseThatWasUsedStays(use: String) async throws {
+        try await CharityWorld.run { world in
+            let cause = world.event
+            switch use {
+            case "cheque":
+                let gift = #"{"eventId": "\#(cause)", "amount": 1, "date": "2020-01-01", "method": "cheque"}"#
+                try await world.create(world.uri + "/offline-gifts", gift)
+            case "ticket":
+                let type = try await world.create("/v1/events/\(cause)/ticket-types", #"{"name": "A", "price": 0}"#)
+                let items = #""items": [{"ticketTypeId": "\#(type)", "quantity": 1}]"#
+                try await world.create("/v1/reservations", #"{"eventId": "\#(cause)", \#(items)}"#)
+            default: try await world.create("/v1/donations/\(world.fund(cause: cause))/refunds", "{}")
+            }
+            let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#)
+            #expect(try await Self.move(cause, to: choir, as: world.owner, world).code == "event-in-use")
+        }
+    }
+
+    @Test func theGiftFormOffersOnlyTheSameOrganizersCauses() async throws {
+        try await CharityWorld.run { world in
+            let doors = #"{"name": "Doors", "currency": "USD", "organizationId": "\#(world.organization)"}"#
+            let own = try await world.create("/v1/events", doors)
+            let foreign = try await world.personalCause("Boats", of: world.owner)
+            let page = try await world.browser(world.owner).open("/causes/\(world.event)").html
+            #expect(page.contains("to-\(own)") && !page.contains("to-\(foreign)"))
+        }
+    }
+}

@@ -1,0 +1,171 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+
+@Suite struct SiteKindTests {
+    @Test func aCharityCannotTakeTheSiteWhileOthersHaveOpenEventsOrMoney() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            let cause = try await world.personalCause("Boats", of: berta)
+            try await world.fund(cause: cause)
+            #expect(try await world.ownSite(expecting: 409).text.contains("is open"))
+            #expect(try await world.post("/v1/events/\(cause)/close", "{}", as: berta).status == 200)
+            #expect(try await world.ownSite(expecting: 409).text.contains("holds money"))
+            #expect(try await world.siteKind == "platform")
+
+            let payout = try #require(try await world.askForPayout(1_000, of: cause, as: berta).json["id"].string)
+            try await world.ownSite()
+            #expect(try await world.siteKind == "charity")
+            #expect(try await world.client.send(.post, "/v1/payouts/\(payout)/approve", body: "{}").status == 200)
+        }
+    }
+
+    @Test func anEventCreatedDuringThePreparationStopsTheChange() async throws {
+        try await CharityWorld.run { world in
+            let (services, value) = (world.server.platform.services, SettingValue.text(world.organization))
+            let hook = try #require(Setting.siteOrganization.hook)
+            try await hook.prepare(for: value, services)
+            _ = try await world.personalCause("Boats", of: world.owner)
+            let error = await #expect(throws: DomainError.self) {
+                _ = try await services.database.transact { try await hook.apply(value, by: nil, in: $0) }
+            }
+            #expect(error?.code == "other-organizers")
+        }
+    }
+
+    @Test(arguments: ["site.organization", "site.operator"])
+    func theSettingNeedsAnOrganizationAndTheFeatureLevel(name: String) async throws {
+        try await CharityWorld.run { world in
+            for value in ["river", "5", world.owner.id] {
+                try await world.client.configure(name, "\"\(value)\"", expecting: 422)
+            }
+            world.server.backend.level = .realMoney
+            let early = try await world.client.configure(name, "\"\(world.organization)\"", expecting: 409)
+            #expect(early.code == "upgrade-not-finished")
+            world.server.backend.level = .newest
+        }
+    }
+
+    @Test func onlyTheTeamCreatesCausesAndTheyAreTheCharitys() async throws {
+        try await CharityWorld.run { world in
+            try await world.ownSite()
+            let (berta, body) = (try await world.client.user("berta"), #"{"name": "Boats", "currency": "USD"}"#)
+            #expect(try await world.post("/v1/events", body, as: berta).status == 403)
+            #expect(try await world.browser(berta).open("/organize/new").status == 403)
+            #expect(try await world.post("/v1/events", body).json["organizationId"].string == world.organization)
+            let personal = #"{"name": "Mine", "currency": "USD", "organizationId": "\#(world.owner.id)"}"#
+            #expect(try await world.post("/v1/events", personal).status == 403)
+        }
+    }
+
+    @Test func aCharitysPagesShowDepositsInPlaceOfTopUpsAndPayouts() async throws {
+        try await CharityWorld.run { world in
+            let browser = try await world.browser(world.owner)
+            for isOwn in [false, true] {
+                try await world.ownSite(isOwn)
+                let money = try await browser.open("/organize/\(world.event)/money").html
+                #expect(money.contains(#"name="bankAccount""#) != isOwn && money.contains("Deposits and fees") == isOwn)
+                #expect(try await browser.open("/me/wallet").html.contains(#"name="amount""#) != isOwn)
+                #expect(world.server.platform.payments.deductsFees == isOwn)
+            }
+            #expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
+        }
+    }
+
+    @Test func moneyThatReachedTheBankIsNotPayableAfterLeaving() async throws {
+        try await CharityWorld.run { world in
+            try await world.ownSite()
+            let early = try await world.fund(cause: world.event)
+            try await world.ownSite(false)
+            #expect(try await world.askForPayout(1, of: world.event).code == "insufficient-funds")
+
+            // The platform pays this refund, so it comes out of later income.
+            try await world.create("/v1/donations/\(early)/refunds", "{}")
+            for _ in 0..<2 { try await world.fund(cause: world.event) }
+            let outlook = try await world.server.platform.payouts.outlook(of: #require(EventID(world.event)))
+            #expect(outlook.payableGifts == 1_000 && outlook.banked == 1_000)
+            #expect(try await world.askForPayout(1_001, of: world.event).code == "insufficient-funds")
+            #expect(try await world.askForPayout(1_000, of: world.event).status == 201)
+        }
+    }
+
+    @Test func neitherAnOpenPayoutNorARollbackReleasesBankedMoney() async throws {
+        try await CharityWorld.run { world in
+            try await world.ownSite()
+            try await world.fund(cause: world.event)
+            let payout = try #require(try await world.askForPayout(400, of: world.event).json["id"].string)
+            #expect(try await world.ownSite(false, expecting: 409).code == "payouts-open")
+            #expect(try await world.client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#).status == 200)
+            #expect(try await world.siteKind == "charity")
+            #expect(try await world.post("/v1/payouts/\(payout)/cancel", "{}").status == 200)
+            try await world.ownSite(false)
+            #expect(try await world.askForPayout(1, of: world.event).code == "insufficient-funds")
+        }
+    }
+
+    @Test func aPlatformShowsItsOperatorsContactAndLegalPages() async throws {
+        try await CharityWorld.run { world in
+            let (visitor, admin) = (Browser(world.client.client), Browser(world.client.client))
+            #expect(try await visitor.open("/contact").status == 404)
+            #expect(try await world.setupCheck("site-owner") == "warning")
+            try await world.put(
+                "/profile",
+                """
+                {"contactEmail": "help@river.example", "privacyNotice": "We keep little.", "terms": "Be kind.", \
+                "refundPolicy": "Ask within a month."}
+                """
+            )
+            _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let form = try await admin.open("/console/site").form()
+            #expect(try await admin.send(form, ["kind": "charity", "organization": "/o/nobody"]).status == 422)
+            #expect(try await admin.send(form, ["kind": "platform", "organization": "/o/river-homes"]).status == 200)
+
+            let start = try await visitor.open("/").html
+            let pages = [
+                ("/contact", "help@river.example"), ("/privacy", "We keep little."), ("/terms", "Be kind."),
+                ("/refunds", "Ask within a month."),
+            ]
+            for (path, text) in pages {
+                #expect(start.contains("href=\"\(path)\""))
+                #expect(try await visitor.open(path).text.contains(text))
+            }
+            #expect(try await world.siteKind == "platform")
+            #expect(try await world.setupCheck("site-owner") == "ok")
+        }
+    }
+
+    @Test func doctorWarnsOnceASecondOrganizerHoldsLiveMoney() async throws {
+        let sandbox = SandboxWorld()
+        sandbox.mode = .live
+        try await CharityWorld.run(sandbox: sandbox) { world in
+            let other = try await world.personalCause("Boats", of: world.client.user("berta"))
+            try await world.fund(cause: world.event)
+            #expect(try await world.setupCheck("pooling") == "ok")
+            try await world.fund(cause: other)
+            #expect(try await world.setupCheck("pooling") == "warning")
+            try await world.client.configure("site.poolingApproved", "true")
+            #expect(try await world.setupCheck("pooling") == "ok")
+        }
+    }
+
+    @Test func verifyFindsAnOwnerThatTheSettingsDoNotName() async throws {
+        let database = try await TestServer().platform.services.database
+        var owners = SiteOwners()
+        owners.charity = OrganizationID(5)
+        _ = try await database.transact { $0.put(owners, at: SiteOwners.key) }
+        #expect(try await Verification(database).run().breaches.map(\.rule) == ["site", "site"])
+    }
+
+    @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {
+        let (passing, failing) = (try #require(BrandColor("#767676")), try #require(BrandColor("#777777")))
+        #expect(passing.darkened() == passing && failing.darkened() != failing)
+        #expect(BrandColor("#FFFF00")?.darkened().description == "#7a7a00")
+        for text in ["", "#fff", "ff00000", "#+fffff", "#ＦＦＦＦＦＦ"] { #expect(BrandColor(text) == nil) }
+    }
+}
