@@ -24,6 +24,8 @@ public struct SandboxTransaction: Codable, Hashable, Sendable {
         case payoutFailure(String)
         case fee
         case adjustment
+        case topUp
+        case contribution
     }
 }
 

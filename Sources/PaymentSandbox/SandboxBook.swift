@@ -19,7 +19,7 @@ public struct SandboxBook: Sendable {
     var refunds: [String: SandboxRefund] = [:]
     var disputes: [String: SandboxDispute] = [:]
     var refundsOfIntents: [String: [String]] = [:]
-    var customers: Set<String> = []
+    public internal(set) var customers: Set<String> = []
     /// Saved cards, by payment method ID.
     var savedCards: [String: (card: SandboxCard, customer: String)] = [:]
     var balances: [String: Int64] = [:]
@@ -37,6 +37,9 @@ public struct SandboxBook: Sendable {
     /// Whether API requests must be refused. The book itself checks no key.
     public private(set) var isKeyExpired = false
     public private(set) var areCallbacksLost = false
+    public internal(set) var conditions = SandboxConditions()
+    /// Oldest first.
+    public internal(set) var endpoints: [SandboxEndpoint] = []
     private var responses = ResponseCache()
     /// Scheduled changes, in due order.
     private var changes: [(due: Int64, change: Change)] = []
@@ -109,7 +112,7 @@ public struct SandboxBook: Sendable {
             }
             return earlier.response
         }
-        let response = apply(command)
+        let response = refusal(of: command) ?? apply(command)
         if let key { responses.keep(command, response, under: key) }
         return response
     }
@@ -145,6 +148,21 @@ public struct SandboxBook: Sendable {
         case .chargeFee(let currency, let amount): return adjust(.fee, by: 0 &- amount, currency)
         case .adjust(let currency, let amount): return adjust(.adjustment, by: amount, currency)
         case .convert(let currency, let target, let rate): return convert(currency, to: target, rate: rate)
+        case .set(let change): return apply(change)
+        case .expireRefunds:
+            endWaitingRefunds(failure: "insufficient_funds")
+            return .done
+        case .expireErrors:
+            responses.removeServerErrors()
+            return .done
+        case .topUp(let currency, let amount):
+            let response = adjust(.topUp, by: max(0, amount), currency)
+            return response == .done ? apply(.lacksFunds(false)) : response
+        case .contribute(let currency, let amount): return adjust(.contribution, by: -max(0, amount), currency)
+        case .createEndpoint(let url, let events): return createEndpoint(url, events)
+        case .updateEndpoint(let id, let url, let events, let isEnabled):
+            return updateEndpoint(id, url, events, isEnabled)
+        case .deleteEndpoint(let id): return deleteEndpoint(id)
         case .setKey(let isExpired):
             isKeyExpired = isExpired
             return .done
@@ -211,10 +229,13 @@ public struct SandboxBook: Sendable {
         switch intent.card {
         case .customerFails where isOffSession: return .declined(decline(intent))
         case .doNotTryAgain where isOffSession: return .declined(decline(intent, code: "do_not_try_again"))
+        case .authenticationRequired where isOffSession:
+            return .declined(decline(intent, code: "authentication_required"))
         case .action where isOffSession:
             // A saved card is already authorized and needs no further confirmation.
             return savedCards[intent.method] == nil ? .declined(decline(intent)) : .intent(pay(intent))
-        case .ok, .refundLate, .refundFails, .disputeWon, .disputeLost, .customerFails, .doNotTryAgain:
+        case .ok, .refundLate, .refundFails, .disputeWon, .disputeLost, .customerFails, .doNotTryAgain,
+            .authenticationRequired:
             return .intent(pay(intent))
         case .declined, .wrongMode: return .declined(decline(intent))
         case .late, .twice: return .intent(wait(intent, for: .pay(id)))
@@ -277,7 +298,8 @@ public struct SandboxBook: Sendable {
             currency: intent.currency,
             metadata: metadata,
             created: now,
-            status: intent.card == .refundLate ? .pending : .succeeded
+            status: intent.card == .refundLate || conditions.lacksFunds ? .pending : .succeeded,
+            awaitsFunds: conditions.lacksFunds
         )
         refunds[refund.id] = refund
         refundsOfIntents[id, default: []].append(refund.id)
@@ -286,6 +308,7 @@ public struct SandboxBook: Sendable {
         record("txn_\(refund.id)", .refund(refund.id), -amount, intent.currency)
         emit("refund.created", .refund(refund))
         switch intent.card {
+        case _ where refund.awaitsFunds: break
         case .refundLate: schedule(.finishRefund(refund.id, failure: nil))
         case .refundFails: schedule(.finishRefund(refund.id, failure: Self.cardGone))
         default: break
@@ -356,7 +379,7 @@ public struct SandboxBook: Sendable {
     mutating func finishRefund(_ id: String, failure: String?) {
         guard var refund = refunds[id], refund.status != .failed else { return }
         refund.status = failure == nil ? .succeeded : .failed
-        refund.failure = failure
+        (refund.failure, refund.awaitsFunds) = (failure, false)
         refunds[id] = refund
         if failure != nil {
             record("txn_\(id)_failure", .refundFailure(id), refund.amount, refund.currency)
@@ -400,6 +423,11 @@ private struct ResponseCache {
     private var older: [String: Entry] = [:]
 
     func find(_ key: String) -> Entry? { newer[key] ?? older[key] }
+
+    mutating func removeServerErrors() {
+        newer = newer.filter { $0.value.response != .serverError }
+        older = older.filter { $0.value.response != .serverError }
+    }
 
     mutating func keep(_ command: SandboxCommand, _ response: SandboxResponse, under key: String) {
         if newer.count >= Self.capacity {

@@ -30,6 +30,8 @@ public enum SandboxCard: String, CaseIterable, Codable, Hashable, Sendable {
     case customerFails = "tok_chargeCustomerFail"
     /// Pays on-session. Off-session it is declined with `do_not_try_again`.
     case doNotTryAgain = "tok_do_not_try_again"
+    /// Pays on-session. Off-session it is declined with `authentication_required`.
+    case authenticationRequired = "tok_authentication_required"
     /// Is refused like a test token that is used with a live key.
     case wrongMode = "tok_wrong_mode"
 
@@ -42,6 +44,7 @@ public enum SandboxCard: String, CaseIterable, Codable, Hashable, Sendable {
         case "4000000000000259": self = .disputeLost
         case "4000000000007726": self = .refundLate
         case "4000000000005126": self = .refundFails
+        case "4000002760003184": self = .authenticationRequired
         default: return nil
         }
     }

@@ -58,6 +58,19 @@ public enum SandboxCommand: Codable, Hashable, Sendable {
     case setKey(isExpired: Bool)
     /// Starts or stops discarding new events.
     case setCallbacks(areLost: Bool)
+    case set(SandboxConditions.Change)
+    /// Fails the refunds that wait for funds, as Stripe does after some weeks.
+    case expireRefunds
+    /// Forgets the stored server errors, as Stripe does after a day.
+    case expireErrors
+    /// Adds money from the merchant's bank, which ends a lack of funds.
+    case topUp(currency: String, amount: Int64)
+    /// Deducts a contribution to Stripe Climate.
+    case contribute(currency: String, amount: Int64)
+
+    case createEndpoint(url: String, events: [String])
+    case updateEndpoint(String, url: String?, events: [String]?, isEnabled: Bool?)
+    case deleteEndpoint(String)
 }
 
 /// The response of a ``SandboxBook`` to a command.
@@ -71,6 +84,11 @@ public enum SandboxResponse: Hashable, Sendable {
     case session(SandboxSession)
     case dispute(SandboxDispute)
     case payout(SandboxPayout)
+    /// Only a new endpoint reveals its secret.
+    case endpoint(SandboxEndpoint, isNew: Bool)
+    case deleted(endpoint: String)
+    /// The command was not applied: HTTP 500.
+    case serverError
     /// The ID of a new customer.
     case customer(String)
     /// A saved card was removed.

@@ -64,6 +64,8 @@ public struct SandboxRefund: Codable, Hashable, Sendable {
     /// The creation time in milliseconds since 1970.
     public let created: Int64
     public internal(set) var status: Status
+    /// Whether it is pending because the balance is too low.
+    public internal(set) var awaitsFunds = false
     /// Stripe's `failure_reason`.
     public internal(set) var failure: String?
 
@@ -91,6 +93,9 @@ public struct SandboxDispute: Codable, Hashable, Sendable {
     public internal(set) var movements: [SandboxTransaction] = []
     /// The part of `amount` that the merchant got back.
     public internal(set) var returned: Int64 = 0
+
+    /// When evidence is due, in milliseconds since 1970.
+    public var dueBy: Int64 { created + 7 * 86_400_000 }
 
     /// The raw values are Stripe's.
     public enum Status: String, Codable, Hashable, Sendable {

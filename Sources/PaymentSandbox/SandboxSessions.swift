@@ -30,6 +30,9 @@ public struct SandboxSession: Hashable, Sendable {
         public var description: String?
         public var submitType: String?
         public var locale: String?
+        /// The payment method types. Nil for cards only.
+        public var methods: [String]?
+        public var statementSuffix: String?
         public var customer: String?
         public var customerEmail: String?
         /// Whether a customer is created if none is given. Without a customer, no card is saved.
@@ -73,7 +76,7 @@ extension SandboxBook {
     }
 
     /// IDs of one kind differ only in a counter.
-    private static func inCreationOrder<Value>(_ objects: [String: Value]) -> [Value] {
+    static func inCreationOrder<Value>(_ objects: [String: Value]) -> [Value] {
         objects.sorted { ($0.key.utf8.count, $0.key) < ($1.key.utf8.count, $1.key) }.map(\.value)
     }
 

@@ -93,6 +93,10 @@ struct Serve: AsyncParsableCommand {
     var mailAuthority: String?
     @Option(help: ArgumentHelp("The mail sender, such as Gala <gala@example.org>.", valueName: "sender"))
     var mailFrom: String?
+    @Option(help: ArgumentHelp("This node's connections to the mail server. Default: 4.", valueName: "number"))
+    var mailConnections: String?
+    @Option(help: ArgumentHelp("The proxy for outgoing HTTP requests: http://HOST:PORT.", valueName: "url"))
+    var outboundProxy: String?
     @Option(help: ArgumentHelp("The SMS provider's URL.", valueName: "url"))
     var smsUrl: String?
     @Option(help: ArgumentHelp("The push provider's URL.", valueName: "url"))
@@ -123,6 +127,8 @@ struct Serve: AsyncParsableCommand {
     var gatewaySecrets: String?
     @Option(help: ArgumentHelp("The card currencies, such as USD,EUR. Default: all.", valueName: "list"))
     var gatewayCurrencies: String?
+    @Option(help: ArgumentHelp("The payment methods, such as card,paypal,ideal. Default: card.", valueName: "list"))
+    var gatewayMethods: String?
     @Option(help: ArgumentHelp("How long a request waits for the gateway, in seconds.", valueName: "number"))
     var gatewayAnswerSeconds: String?
     @Option(
@@ -210,11 +216,12 @@ struct Serve: AsyncParsableCommand {
             .siteURL: siteUrl, .mailURL: mailUrl, .mailTLS: mailTls, .mailAuthority: mailAuthority,
             .mailFrom: mailFrom, .smsURL: smsUrl, .pushURL: pushUrl, .notificationsSecrets: notificationsSecrets,
             .twilioAccount: twilioAccount, .twilioFrom: twilioFrom, .twilioSecrets: twilioSecrets,
-            .twilioURL: twilioUrl,
+            .twilioURL: twilioUrl, .mailConnections: mailConnections, .outboundProxy: outboundProxy,
             .notificationsFirstRetrySeconds: notificationsFirstRetrySeconds,
             .inboundSecrets: inboundSecrets, .webhooksPrivateAddresses: webhooksPrivateAddresses,
             .dispatchSocialSecrets: dispatchSocialSecrets,
             .gatewayURL: gatewayUrl, .gatewaySecrets: gatewaySecrets, .gatewayCurrencies: gatewayCurrencies,
+            .gatewayMethods: gatewayMethods,
             .gatewayAnswerSeconds: gatewayAnswerSeconds, .gatewayCardPage: gatewayCardPage,
             .ticketsHoldSeconds: ticketsHoldSeconds, .ticketsPaymentSeconds: ticketsPaymentSeconds,
             .ticketsOfferSeconds: ticketsOfferSeconds,

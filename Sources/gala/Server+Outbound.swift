@@ -32,8 +32,14 @@ extension Server {
         /// Shuts down the gateway client, with the same ordering as in ``OutboundParts``.
         let service: any Service
 
-        init(_ gateway: Configuration.Gateway, _ secrets: GatewaySecrets) {
-            let calls = StripeGateway(url: gateway.url, apiKey: secrets.apiKey, currencies: gateway.currencies)
+        init(_ gateway: Configuration.Gateway, _ secrets: GatewaySecrets, proxy: OutboundProxy?) {
+            let calls = StripeGateway(
+                url: gateway.url,
+                apiKey: secrets.apiKey,
+                currencies: gateway.currencies,
+                methods: gateway.methods,
+                proxy: proxy
+            )
             settings = CardSettings(
                 gateway: calls,
                 callbackSecrets: secrets.callbackSecrets,

@@ -40,7 +40,9 @@ struct CardMoneySimulationTests {
             "converted transactions", "expired keys", "times that callbacks were lost", "foreign charges",
             "reconciliations", "payouts paid", "events cancelled", "write-offs", "debts", "withheld refunds",
             "reclaimed refunds", "two-part charges with deducted fees", "two-part charges with one dispute",
-            "two-part charges with one dashboard refund", "converted fees", "returned fees",
+            "two-part charges with one dashboard refund", "converted fees", "returned fees", "paused accounts",
+            "restricted keys", "unfunded refunds", "funds added", "stored server errors",
+            "requests for a recurring gift",
         ]
         var coverage = SimulationCoverage()
         func has(_ name: String) -> Bool { coverage.figures.contains { $0.name == name && $0.count > 0 } }

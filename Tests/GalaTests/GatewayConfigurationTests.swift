@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import Outbound
 import Testing
 
 @testable import gala
@@ -20,7 +21,9 @@ import Testing
         let gateway = try gateway([
             "gateway.url": "https://api.stripe.com/", "gateway.secrets": "s", "gateway.currencies": "usd, EUR",
             "gateway.answerSeconds": "5", "gateway.cardPage": "https://pay.example.org/card",
+            "gateway.methods": "iDEAL, card,ideal",
         ])
+        #expect(gateway?.methods == [.ideal, .card])
         #expect(gateway?.cardPage == "https://pay.example.org/card")
         #expect(gateway?.url == "https://api.stripe.com" && gateway?.answerSeconds == 5)
         #expect(gateway?.currencies?.map(\.code).sorted() == ["EUR", "USD"])
@@ -30,6 +33,9 @@ import Testing
         (["gateway.url": "https://a"], "must be set together with gateway.url"),
         (["gateway.url": "http://a.example", "gateway.secrets": "s"], "must be https://HOST/PATH"),
         (["gateway.url": "https://a", "gateway.secrets": "s", "gateway.currencies": "DOLLAR"], "ISO 4217"),
+        (["gateway.methods": "card,sepa_debit"], "only days later"),
+        (["gateway.methods": "paypal"], "must include card"),
+        (["gateway.methods": "card,cheque"], "must be a list of: card, link"),
         (["gateway.url": "https://a", "gateway.secrets": "s", "gateway.answerSeconds": "0"], "from 1 to 20"),
     ])
     func invalidSettingsAreReported(settings: [String: String], rule: String) {

@@ -23,6 +23,7 @@ struct SandboxServer: Sendable {
         key: String = "sk_test_a",
         directory: String? = nil,
         managedPayments: ManagedPayments = .off,
+        methods: [StripeMethod] = [.card],
         _ script: @escaping @Sendable (SandboxServer) async throws -> Void
     ) async throws {
         let path = directory ?? temporaryDirectory()
@@ -33,18 +34,21 @@ struct SandboxServer: Sendable {
         let router = Router()
         GatewayRoutes(journal: journal, callbacks: callbacks, apiKey: key, site: site, managedPayments: managedPayments)
             .add(to: router)
-        try await serve(router, key: key) { try await script(SandboxServer(gateway: $0, journal: journal, client: $1)) }
+        try await serve(router, key: key, methods: methods) {
+            try await script(SandboxServer(gateway: $0, journal: journal, client: $1))
+        }
         await journal.shutDown()
     }
 
     static func serve(
         _ router: Router<BasicRequestContext>,
         key: String = "sk_test_a",
+        methods: [StripeMethod] = [.card],
         _ script: @escaping @Sendable (StripeGateway, any TestClientProtocol) async throws -> Void
     ) async throws {
         let application = Application(router: router, configuration: .init(address: .hostname("127.0.0.1", port: 0)))
         try await application.test(.live) { client in
-            let gateway = StripeGateway(url: "http://127.0.0.1:\(client.port ?? 0)", apiKey: key)
+            let gateway = StripeGateway(url: "http://127.0.0.1:\(client.port ?? 0)", apiKey: key, methods: methods)
             do { try await script(gateway, client) } catch {
                 await gateway.shutDown()
                 throw error

@@ -93,7 +93,7 @@ groups:
         annotations:
           summary: "{{ $value }} top-ups of {{ $labels.job }} are waiting for the payment gateway"
       - alert: GalaGatewayRefuses
-        expr: sum by (job, class) (increase(gala_gateway_errors_total{class=~"key-refused|wrong-mode|checkout-refused|amount-mismatch"}[15m])) > 0
+        expr: sum by (job, class) (increase(gala_gateway_errors_total{class=~"key-refused|account-refused|wrong-mode|checkout-refused|amount-mismatch"}[15m])) > 0
         labels: {severity: critical}
         annotations:
           summary: "The payment gateway refuses payments of {{ $labels.job }}: {{ $labels.class }}"

@@ -15,7 +15,7 @@ public import ServiceLifecycle
 public struct HTTPService: Service {
     private let options: HTTPOptions
     private let logger: Logger
-    private let gatewayMonitor: GatewayMonitor?
+    private let incidents: Incidents?
     private let connections: ConnectionCount
     private let responder: PathNormalizer
     private let directHandler: DirectHandler
@@ -51,7 +51,7 @@ public struct HTTPService: Service {
     ) {
         self.options = options
         self.logger = logger
-        gatewayMonitor = platform?.payments.monitor
+        incidents = platform?.notifications.incidents
         self.onServing = onServing
         connections = ConnectionCount(limit: options.connectionsLimit)
         let metrics = RequestMetrics()
@@ -82,8 +82,7 @@ public struct HTTPService: Service {
             bodies: bodies,
             limit: users,
             guests: GuestAdmission(platform, rate: guestVisits),
-            ledger: platform?.payments.ledger,
-            database: platform?.services.database
+            platform: platform
         )
         router.add(middleware: ErrorPageMiddleware(dispatcher: pages))
         if let platform { router.add(middleware: RestoreMiddleware(platform.restoreGate, sessions)) }
@@ -153,6 +152,7 @@ public struct HTTPService: Service {
         routes = router.routes.map { ($0.method, $0.path.description) }
         pageServices = PageServices(
             api: services,
+            groups: declared.groups,
             sessions: pages.sessions,
             inspector: inspector,
             operations: operations,
@@ -205,9 +205,12 @@ public struct HTTPService: Service {
 
     /// Serves until the process shuts down gracefully, or the listening socket fails.
     public func run() async throws {
-        await gatewayMonitor?.onIncident { [logger] incident in
-            let details: Logger.Metadata = ["class": "\(incident.kind.rawValue)", "reason": "\(incident.message)"]
-            logger.error("the payment gateway refuses payments; see galactl doctor", metadata: details)
+        await incidents?.onRaise { [logger] incident in
+            logger.log(
+                level: incident.severity == .failure ? .error : .warning,
+                "\(incident.title); see galactl doctor",
+                metadata: ["incident": "\(incident.name)", "reason": "\(incident.detail)"]
+            )
         }
         try await application().run()
     }

@@ -29,13 +29,15 @@ package enum StartupSettings {
         ),
         Group(
             names: [
-                "site.url", "mail.url", "mail.tls", "mail.from", "sms.url", "push.url", "gateway.url",
-                "gateway.cardPage", "gateway.currencies", "twilio.url", "twilio.account", "twilio.from",
+                "site.url", "mail.url", "mail.tls", "mail.connections", "mail.from", "sms.url", "push.url",
+                "gateway.url",
+                "gateway.cardPage", "gateway.currencies", "gateway.methods", "twilio.url", "twilio.account",
+                "twilio.from",
             ],
             reason: "It is an address, or describes the service at one. Secrets and users' data are sent there."
         ),
         Group(
-            names: ["http.trustedProxies", "http.metrics", "webhooks.privateAddresses"],
+            names: ["http.trustedProxies", "http.metrics", "webhooks.privateAddresses", "outbound.proxy"],
             reason: "It depends on the network that each node is in, and protects that network."
         ),
         Group(

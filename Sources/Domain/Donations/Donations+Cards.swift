@@ -40,7 +40,7 @@ extension Donations {
     ///
     /// - Parameter title: The donation's title on the gateway's page.
     /// - Throws: ``DomainError`` `invalid` if it cannot be paid by card.
-    package func order(_ gift: Gift, by source: CardSource, title: String = "Donation") async throws -> CardGift {
+    package func order(_ gift: Gift, by source: CardSource, title: CheckoutItem = .gift) async throws -> CardGift {
         try validate(gift)
         guard let payments else {
             throw DomainError.invalid("/source/type", "unsupported-source", Payments.missingGateway)
@@ -56,22 +56,20 @@ extension Donations {
         let homes = [Home(of: gift.donor)] + gift.allocations.map { CauseAccount($0.event, gift.currency).home }
         let ids = try await services.ids.mint(at: homes)
         let donation = Donation(obscuring(ids, of: gift), gift)
+        let item = try await payments.text(for: gift.donor, by: source) { snapshot in
+            // An unknown event is refused by the first commit.
+            let name = try await snapshot.event(gift.allocations[0].event)?.details.name ?? ""
+            return title.to(name, others: gift.allocations.count - 1)
+        }
         var order = CardOrder(
             payer: gift.donor,
             money: money,
             source: source,
-            item: source.isCheckout ? "\(title) to \(try await names(of: gift))" : title,
+            item: item,
             for: .init(.donation, donation.id)
         )
         order.guest = gift.guest
         return CardGift(payments: payments, gift: gift, donation: donation, order: order)
-    }
-
-    /// Returns the name of the first cause, and the number of others.
-    private func names(of gift: Gift) async throws(TransactionError) -> String {
-        // An unknown event is refused by the first commit.
-        let name = try await services.database.snapshot().event(gift.allocations[0].event)?.details.name ?? ""
-        return gift.allocations.count == 1 ? name : "\(name) and \(gift.allocations.count - 1) more"
     }
 
     /// Charges the card for a prepared donation.

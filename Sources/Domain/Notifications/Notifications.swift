@@ -19,6 +19,7 @@ public struct Notifications: Sendable {
     /// Whether a mail server is configured.
     package let hasMail: Bool
     package let mailDiagnostics: MailDiagnostics
+    package let incidents: Incidents
 
     package init(
         _ services: Services,
@@ -32,6 +33,7 @@ public struct Notifications: Sendable {
         isTestMode: @escaping @Sendable () async -> Bool = { false }
     ) {
         hasMail = settings.hasMail
+        incidents = Incidents(services)
         mailDiagnostics = MailDiagnostics(services: services, settings: settings, outside: outside)
         let templates = TemplateCatalog(capabilities)
         inbox = Inbox(services, settings, secrets: secrets, templates: templates)
@@ -51,7 +53,8 @@ public struct Notifications: Sendable {
             templates: templates,
             printing: printing,
             testModeNote: TestModeNote(isTestMode: isTestMode),
-            organizers: organizers
+            organizers: organizers,
+            providers: ProviderMonitor(services, settings, incidents)
         )
         let providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }
         handlers =
@@ -60,7 +63,7 @@ public struct Notifications: Sendable {
                 PasswordResetGranted.handler(notifier, secrets, services.database), PasswordResetCleanup.handler(),
                 WebhookDispatch.handler(encoder.webhooks), WebhookDisabled.handler(),
                 WebhookDisabledNotification.handler(notifier),
-                RoleChanged.handler(), OwnersFanOut.handler(), MembersFanOut.handler(),
+                RoleChanged.handler(), OwnersFanOut.handler(), MembersFanOut.handler(), IncidentRaised.handler(),
                 OwnerNotification.handler(notifier, templates),
                 MailAdmitter(notifier: notifier, templates: templates).handler, MailNotQueued.handler(templates),
             ] + notifier.accountSecurityHandlers

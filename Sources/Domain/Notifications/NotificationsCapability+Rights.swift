@@ -11,7 +11,8 @@ extension NotificationsCapability: RightsProvider {
     package static let unconditionalJobs: [JobKind] = [
         PhoneCodeRequested.kind, GuestSignInRequested.kind, MembersFanOut.kind, OwnerNotification.kind,
         PasswordResetGranted.kind, PasswordResetCleanup.kind, AccountMailLane.kind, MailLane.kind, TextMessageLane.kind,
-        PushLane.kind, WebPushLane.kind, UrgentLane.kind, UrgentWebPushLane.kind, AddressMailJob.kind,
+        PushLane.kind, WebPushLane.kind, UrgentLane.kind, UrgentWebPushLane.kind, AddressMailLane.kind,
+        BulkMailLane.kind, BulkAddressMailLane.kind, IncidentRaised.kind,
         WebhookDisabled.kind, WebhookDisabledNotification.kind, WebhookDispatch.kind, MailNotQueued.kind,
     ]
 }

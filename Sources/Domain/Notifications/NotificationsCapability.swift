@@ -31,7 +31,7 @@ package enum NotificationsCapability: NotificationProvider {
     package static let templates =
         [
             Notices.welcome, Notices.passwordReset, Notices.passwordChanged, Notices.webhookDisabled,
-            Notices.pushEnabled,
+            Notices.pushEnabled, Notices.incident,
         ] + Notices.ofAccountSecurity + Notices.forOwners
 }
 
@@ -79,11 +79,13 @@ package struct TemplateCatalog: Sendable {
     private let byNumber: [UInt64: Notice]
     private let providers: [any NotificationProvider.Type]
     private let decorators: [any MailDecorator.Type]
+    let origins: [any NoticeOriginProvider.Type]
     let guestLanguages: (any GuestLanguageProvider.Type)?
 
     package init(_ capabilities: [any Capability.Type]) {
         providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }
         decorators = capabilities.compactMap { $0 as? any MailDecorator.Type }
+        origins = capabilities.compactMap { $0 as? any NoticeOriginProvider.Type }
         guestLanguages = capabilities.compactMap { $0 as? any GuestLanguageProvider.Type }.first
         all = providers.flatMap { $0.templates }
         byNumber = Dictionary(all.map { ($0.rawValue, $0) }) { first, second in

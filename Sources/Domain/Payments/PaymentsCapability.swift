@@ -14,6 +14,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
             purposes: providers.map { $0.paymentPurpose(in: registry) },
             limits: settings.limits
         )
+        payments.incidents = registry[Notifications.self].incidents
         payments.$answerTime = settings.$responseTimeout
         payments.$recipientsBearFees = settings.$recipientsBearFees
         payments.ledger = LedgerIdentity(services, gateway: settings.gateway, secrets: registry[(any SecretMaker).self])
@@ -61,7 +62,8 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         },
     ]
 
-    package static let templates = [Notices.paymentDeclined, Notices.refund] + Notices.ofBooks + Notices.ofEarnings
+    package static let templates =
+        [Notices.paymentDeclined, Notices.refund, Notices.paymentDisputed] + Notices.ofBooks + Notices.ofEarnings
 
     package static func notificationHandlers(_ notifier: Notifier) -> [JobHandler] {
         [

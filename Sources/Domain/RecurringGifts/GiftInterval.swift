@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainPayments
 
 /// The time between two dates of a recurring gift.
 ///
@@ -87,4 +88,14 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
 extension Instant {
     /// The day of the month, in UTC.
     var dayOfMonth: Int { CalendarDate(daysSince1970: Int(milliseconds / 86_400_000)).day }
+}
+
+extension GiftInterval {
+    var checkoutItem: CheckoutItem {
+        switch self {
+        case .yearly: .init(en: "Yearly gift", de: "Jährliche Spende", es: "Donación anual", fr: "Don annuel")
+        case .monthly: .init(en: "Monthly gift", de: "Monatliche Spende", es: "Donación mensual", fr: "Don mensuel")
+        default: .init(en: "Weekly gift", de: "Wöchentliche Spende", es: "Donación semanal", fr: "Don hebdomadaire")
+        }
+    }
 }

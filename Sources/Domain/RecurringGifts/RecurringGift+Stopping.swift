@@ -64,24 +64,24 @@ extension Notices {
         .receipts,
         [
             .english: .init(
-                "Your recurring donation of {amount} needs a new card",
-                "Your bank does not allow us to charge your card again. No money was taken. The donation is paused "
-                    + "until you enter another card and resume it.\n\n{causes}"
+                "Your recurring gift of {amount} needs your attention",
+                "Your bank does not allow us to charge your card without you. You were not charged. The gift is paused "
+                    + "until you confirm this card or enter another, and resume it.\n\n{causes}"
             ),
             .german: .init(
-                "Ihre regelmäßige Spende von {amount} braucht eine neue Karte",
-                "Ihre Bank erlaubt keine weitere Belastung Ihrer Karte. Es wurde kein Geld abgebucht. Die Spende ruht, "
-                    + "bis Sie eine andere Karte eingeben und sie fortsetzen.\n\n{causes}"
+                "Ihre regelmäßige Spende von {amount} braucht Ihre Bestätigung",
+                "Ihre Bank erlaubt keine weitere Belastung ohne Sie. Es wurde kein Geld abgebucht. Die Spende ruht, "
+                    + "bis Sie diese Karte bestätigen oder eine andere eingeben und die Spende fortsetzen.\n\n{causes}"
             ),
             .spanish: .init(
-                "Su donación periódica de {amount} necesita otra tarjeta",
-                "Su banco no permite más cargos en su tarjeta. No se ha cobrado nada. La donación queda en pausa hasta "
-                    + "que introduzca otra tarjeta y la reanude.\n\n{causes}"
+                "Su donación periódica de {amount} requiere su atención",
+                "Su banco no permite más cargos sin usted. No se ha cobrado nada. La donación queda en pausa hasta "
+                    + "que confirme esta tarjeta o introduzca otra y la reanude.\n\n{causes}"
             ),
             .french: .init(
-                "Votre don régulier de {amount} nécessite une nouvelle carte",
-                "Votre banque n'autorise plus de débit sur votre carte. Rien n'a été débité. Le don est suspendu "
-                    + "jusqu'à ce que vous saisissiez une autre carte et le repreniez.\n\n{causes}"
+                "Votre don régulier de {amount} demande votre attention",
+                "Votre banque n'autorise plus de débit sans vous. Rien n'a été débité. Le don est suspendu "
+                    + "jusqu'à ce que vous confirmiez cette carte ou une autre et le repreniez.\n\n{causes}"
             ),
         ]
     )
@@ -92,8 +92,9 @@ extension Notices {
         .receipts,
         [
             .english: .init(
-                "Your recurring donation of {amount} is paused",
-                "Your bank has taken one of its payments back. No more money is taken until you resume it.\n\n{causes}"
+                "Your recurring gift of {amount} is paused",
+                "Your bank has reversed one of the payments. You will not be charged again until you resume "
+                    + "it.\n\n{causes}"
             ),
             .german: .init(
                 "Ihre regelmäßige Spende von {amount} ruht",

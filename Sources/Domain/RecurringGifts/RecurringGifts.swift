@@ -47,11 +47,7 @@ public struct RecurringGifts: Sendable {
         let now = snapshot.timestamp.instant
         try await snapshot.requireNotOver(draft.gift, at: now, unlessSeen: key)
         guard let card = draft.card else { return try await make(id, draft, at: now, once: key, answer) }
-        var order = try await donations.order(
-            draft.gift,
-            by: card.cardSource,
-            title: "Recurring donation (\(draft.interval.name))"
-        )
+        var order = try await donations.order(draft.gift, by: card.cardSource, title: draft.interval.checkoutItem)
         (order.order.keepsCard, order.order.begun) = (true, now)
         (order.donation.recurringGift, order.donation.date) = (id, now)
         let made = RecurringGift(id, draft, first: order.donation, made: now, .processing)

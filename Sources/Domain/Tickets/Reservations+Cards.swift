@@ -61,7 +61,7 @@ extension Reservations {
             payer: user,
             money: found.charge,
             source: source,
-            item: source.isCheckout ? try await itemName(of: found) : "Tickets",
+            item: try await context.payments.text(for: user, by: source) { try await item(of: found, $0) },
             for: .init(.reservation, id)
         )
         order.guest = guest
@@ -104,18 +104,13 @@ extension Reservations {
         }
     }
 
-    private func itemName(of reservation: Reservation) async throws(TransactionError) -> String {
-        let event = try await services.database.snapshot().storedEvent(reservation.event)
-        let tickets = reservation.places == 1 ? "1 ticket" : "\(reservation.places) tickets"
-        let name = event.map { "\(tickets) for \($0.record.details.name)" } ?? tickets
-        guard let gift = reservation.addedGift else { return name }
-        // The gateway's page shows at most 250 characters of this text.
-        let (start, amount) = (
-            String(name.unicodeScalars.prefix(140)), Money(gift, reservation.currency).text(in: .english)
-        )
-        if reservation.includesGift { return "\(start), and a gift of \(amount)" }
-        return start + " (\(reservation.total(withGift: gift).text(in: .english)) in all:"
-            + " your gift of \(amount) is a second charge)"
+    private func item(of reservation: Reservation, _ snapshot: Snapshot) async throws -> CheckoutItem {
+        let event = try await snapshot.event(reservation.event)
+        let tickets = CheckoutItem.tickets(reservation.places, for: event?.details.name ?? "")
+        guard let amount = reservation.addedGift else { return tickets }
+        let gift = Money(amount, reservation.currency)
+        if reservation.includesGift { return tickets.including(gift: gift) }
+        return tickets.followed(byGift: gift, total: reservation.total(withGift: amount))
     }
 
     /// Closes the gateway's page of a reservation that its holder wants to release. Nothing else is cancelled: a charge

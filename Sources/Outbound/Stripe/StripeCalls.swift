@@ -5,13 +5,21 @@ internal import NIOPosix
 
 /// One request to Stripe's API.
 struct StripeRequest: Sendable {
-    var isPost = true
+    enum Method: String {
+        case get = "GET"
+        case post = "POST"
+        case delete = "DELETE"
+    }
+
+    var method = Method.post
     /// Relative to the base URL, such as `/v1/payment_intents`.
     var path: String
     /// Form fields, in order.
     var fields: [(name: String, value: String)] = []
     /// The `Idempotency-Key`.
     var key: String?
+
+    var isPost: Bool { method == .post }
 
     /// Adds a field unless its value is nil or empty, which Stripe would take as a request to unset it.
     ///
@@ -43,7 +51,8 @@ struct StripeRequest: Sendable {
 }
 
 enum StripeReply: Sendable {
-    case response(status: Int, body: [UInt8], wasResent: Bool)
+    /// `shouldRetry` is the header `Stripe-Should-Retry`.
+    case response(status: Int, body: [UInt8], wasResent: Bool, shouldRetry: Bool?)
     /// The request would have had to wait too long.
     case notSent(reason: String)
     /// No response; the request may or may not have taken effect.
@@ -64,6 +73,7 @@ final class StripeCalls: Sendable {
 
     private let url: String
     private let apiKey: String
+    private let proxy: OutboundProxy?
     private let pool: NIOThreadPool
     private let shutdown = ShutdownSignal()
     private let pacer: NIOLockedValueBox<RequestPacer>
@@ -74,7 +84,8 @@ final class StripeCalls: Sendable {
     /// An unused handle, which may move between threads.
     private struct IdleHandle: @unchecked Sendable { let handle: CurlHandle }
 
-    init(url: String, apiKey: String, pacer: RequestPacer) {
+    init(url: String, apiKey: String, pacer: RequestPacer, proxy: OutboundProxy? = nil) {
+        self.proxy = proxy
         self.pacer = NIOLockedValueBox(pacer)
         self.url = url
         self.apiKey = apiKey
@@ -107,7 +118,7 @@ final class StripeCalls: Sendable {
                 gala_prepare_thread()
                 return perform(request, until: deadline)
             }
-            if case .response(429, _, _) = reply { pacer.withLockedValue { $0.backOff(at: .now) } }
+            if case .response(429, _, _, _) = reply { pacer.withLockedValue { $0.backOff(at: .now) } }
             return reply
         } catch {
             return .noResponse(reason: "the request did not begin: the node is ending")
@@ -121,7 +132,7 @@ final class StripeCalls: Sendable {
         do throws(InvalidRequest) {
             var fields = [
                 OutgoingPost.Header("Authorization", "Bearer \(apiKey)"),
-                OutgoingPost.Header("Stripe-Version", "2024-06-20"),
+                OutgoingPost.Header("Stripe-Version", StripeGateway.apiVersion),
             ]
             if request.isPost { fields.append(.init("Content-Type", "application/x-www-form-urlencoded")) }
             if let key = request.key { fields.append(.init("Idempotency-Key", key)) }
@@ -130,10 +141,12 @@ final class StripeCalls: Sendable {
             return .noResponse(reason: error.reason)
         }
         let handle = idle.withLockedValue { $0.popLast() }?.handle ?? CurlHandle()
+        handle.use(proxy)
         let exchange = Exchange(limit: Self.maxResponseBytes, shutdown)
         handle.set(CURLOPT_PROTOCOLS_STR, "http,https")
         handle.set(CURLOPT_TIMEOUT_MS, left)
         handle.check(gala_curl_set_pointer(handle.raw, CURLOPT_HTTPHEADER, headers.raw))
+        handle.set(CURLOPT_CUSTOMREQUEST, request.method.rawValue)
         let form = request.form
         if request.isPost {
             handle.set(CURLOPT_URL, url + request.path)
@@ -150,8 +163,16 @@ final class StripeCalls: Sendable {
         guard code == CURLE_OK else { return .noResponse(reason: handle.reason(code)) }
         var status = 0
         handle.check(gala_curl_get_number(handle.raw, CURLINFO_RESPONSE_CODE, &status))
+        var header: UnsafeMutablePointer<curl_header>?
+        let found = curl_easy_header(handle.raw, "Stripe-Should-Retry", 0, UInt32(CURLH_HEADER), -1, &header)
+        let shouldRetry = found == CURLHE_OK ? header.flatMap { Bool(String(cString: $0.pointee.value)) } : nil
         idle.withLockedValue { $0.append(IdleHandle(handle: handle)) }
-        return .response(status: status, body: exchange.body, wasResent: request.isPost && exchange.transmissions > 1)
+        return .response(
+            status: status,
+            body: exchange.body,
+            wasResent: request.isPost && exchange.transmissions > 1,
+            shouldRetry: shouldRetry
+        )
     }
 }
 

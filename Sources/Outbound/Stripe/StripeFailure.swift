@@ -4,6 +4,8 @@ internal import FoundationEssentials
 /// A failed request, with the parts of Stripe's error object that only this client needs.
 struct StripeFailure: Error {
     let error: GatewayError
+    /// Nil without a response.
+    var status: Int?
     /// The name of the refused parameter.
     var parameter: String?
     /// The intent, if the error is about one.
@@ -11,8 +13,9 @@ struct StripeFailure: Error {
 
     init(_ error: GatewayError) { self.error = error }
 
-    /// - Parameter wasResent: Whether libcurl sent the request more than once.
+    /// - Parameter wasResent: Whether the request was sent before, with an unknown outcome.
     init(status: Int, body: [UInt8], wasResent: Bool) {
+        self.status = status
         let found = try? JSONDecoder().decode(Response.self, from: Data(body)).error
         // A proxy's error page says nothing about what the gateway did, unless it refuses the key or the rate.
         guard found != nil || [401, 403, 429].contains(status) else {

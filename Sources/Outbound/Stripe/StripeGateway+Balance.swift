@@ -4,7 +4,7 @@ internal import FoundationEssentials
 extension StripeGateway {
     /// `GET /v1/balance`
     package func account(timeout: Duration) async -> GatewayResponse<GatewayAccount> {
-        await call(StripeRequest(isPost: false, path: "/v1/balance"), for: StripeBalance.self, timeout)
+        await call(StripeRequest(method: .get, path: "/v1/balance"), for: StripeBalance.self, timeout)
             .map(\.account).mapError(\.error)
     }
 
@@ -44,7 +44,7 @@ extension StripeGateway {
 
     private static var transactionList: StripeRequest {
         var request = StripeRequest(
-            isPost: false,
+            method: .get,
             path: "/v1/balance_transactions",
             fields: Self.expand(["data.source", "data.source.payment_intent"])
         )

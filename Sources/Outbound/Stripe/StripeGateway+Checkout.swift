@@ -5,9 +5,11 @@ extension StripeGateway {
     private static let sessionPaths = ["payment_intent.\(feePath)", "setup_intent"]
     /// Stripe's range is 30 minutes to 24 hours by its own clock. The margins allow for latency and a small skew.
     private static let lifetimes: ClosedRange<Int64> = (31 * 60)...(24 * 3_600 - 60)
-    /// Fields that are not worth a failed payment: Stripe refuses them if this node's clock is wrong, or if its address
+    /// Fields that are not worth a failed payment: Stripe refuses them if this node's clock is wrong, or if its
     /// syntax is stricter than Gala's.
-    private static let dispensableFields = ["expires_at", "customer_email"]
+    private static let dispensableFields = ["expires_at", "customer_email", suffixField]
+    private static let suffixField = "payment_intent_data[statement_descriptor_suffix]"
+    private static let methodField = "payment_method_types[]"
     /// Some accounts make Stripe the merchant of record unless a session opts out, and then refuse this API version.
     private static let managedPayments = "managed_payments[enabled]"
     private static let locales: Set = [
@@ -25,16 +27,38 @@ extension StripeGateway {
         attempt: UInt64,
         timeout: Duration
     ) async -> GatewayResponse<CheckoutSession> {
+        await openSession(request(for: order, attempt: attempt), timeout).mapError(\.error)
+    }
+
+    func openSession(_ first: StripeRequest, _ timeout: Duration) async -> Result<CheckoutSession, StripeFailure> {
         let end = ContinuousClock.now + timeout
-        var request = Self.request(for: order, now: Int64(Date().timeIntervalSince1970))
-        request.key = Self.key(attempt, order.ledger)
+        var request = first
+        var methodsRefusal: String?
         while true {
-            let response = await call(request, for: StripeSession.self, end - .now)
-            guard case .failure(let failure) = response, let name = Self.fieldToOmit(after: failure),
+            let failure: StripeFailure
+            switch await call(request, for: StripeSession.self, end - .now) {
+            case .failure(let found): failure = found
+            case .success(let found):
+                var session = found.session
+                session.methodsRefusal = methodsRefusal
+                return .success(session)
+            }
+            if let name = Self.fieldToOmit(after: failure),
                 let index = request.fields.firstIndex(where: { $0.name == name })
-            else { return response.map(\.session).mapError(\.error) }
-            request.fields.remove(at: index)
-            request.key?.append("-\(index)")
+            {
+                request.fields.remove(at: index)
+                request.key?.append("-\(index)")
+                continue
+            }
+            // A method that is not activated, or cannot pay this amount, must not keep cards from paying.
+            let cardsOnly = request.fields.filter { $0.name != Self.methodField || $0.value == "card" }
+            let isRejection = failure.error.kind == .rejected
+            guard cardsOnly.count < request.fields.count, isRejection || failure.error.party == .payer else {
+                return .failure(failure)
+            }
+            if isRejection { methodsRefusal = failure.error.message }
+            request.fields = cardsOnly
+            request.key?.append("-card")
         }
     }
 
@@ -45,9 +69,10 @@ extension StripeGateway {
         return failure.error.code == "parameter_unknown" && name.hasPrefix("managed_payments") ? managedPayments : nil
     }
 
-    /// - Parameter now: Seconds since 1970.
-    private static func request(for order: CheckoutRequest, now: Int64) -> StripeRequest {
-        var request = StripeRequest(path: "/v1/checkout/sessions")
+    func request(for order: CheckoutRequest, attempt: UInt64) -> StripeRequest {
+        var request = StripeRequest(path: "/v1/checkout/sessions", key: Self.key(attempt, order.ledger))
+        // Only cards are charged again later.
+        var offered = [StripeMethod.card]
         var metadata = [(StripeMetadata.ledger, order.ledger)]
         let intentData: String
         var savesCard = true
@@ -62,6 +87,8 @@ extension StripeGateway {
             request.add("line_items[0][price_data][unit_amount]", String(StripeAmount.number(of: money)))
             request.add("line_items[0][price_data][product_data][name]", item.isEmpty ? "Payment" : item, limit: 250)
             request.add("payment_intent_data[setup_future_usage]", savesCard ? "off_session" : nil)
+            request.add(Self.suffixField, StatementSuffix.text(for: order.statementName))
+            if !savesCard { offered = methods.filter { $0.supports(money.currency) } }
         case .setup(let reference, let currency):
             intentData = "setup_intent_data"
             metadata.append((StripeMetadata.reference, reference))
@@ -73,20 +100,20 @@ extension StripeGateway {
             request.add("\(intentData)[metadata][\(name)]", value)
         }
         request.add("\(intentData)[description]", order.description, limit: StripeMetadata.maxLength)
-        request.add("payment_method_types[]", "card")
-        request.add(managedPayments, "false")
+        for method in offered { request.add(Self.methodField, method.rawValue) }
+        request.add(Self.managedPayments, "false")
         request.add("success_url", order.successURL)
         request.add("cancel_url", order.cancelURL)
         let tags = [order.locale, order.locale.map { String($0.prefix { $0 != "-" }) }].compactMap { $0 }
-        request.add("locale", tags.first(where: locales.contains) ?? "auto")
+        request.add("locale", tags.first(where: Self.locales.contains) ?? "auto")
         if let customer = order.customer {
             request.add("customer", customer)
         } else {
             request.add("customer_email", order.customerEmail)
             request.add("customer_creation", savesCard ? "always" : nil)
         }
-        let lifetime = min(max(order.lifetime.components.seconds, lifetimes.lowerBound), lifetimes.upperBound)
-        request.add("expires_at", String(now + lifetime))
+        let lifetime = min(max(order.lifetime.components.seconds, Self.lifetimes.lowerBound), Self.lifetimes.upperBound)
+        request.add("expires_at", String(Int64(Date().timeIntervalSince1970) + lifetime))
         return request
     }
 

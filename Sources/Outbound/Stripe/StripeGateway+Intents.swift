@@ -18,6 +18,7 @@ extension StripeGateway {
         request.add("metadata[\(StripeMetadata.payment)]", charge.payment.description)
         request.add("metadata[\(StripeMetadata.ledger)]", charge.ledger)
         request.add("description", charge.description, limit: StripeMetadata.maxLength)
+        request.add("statement_descriptor_suffix", StatementSuffix.text(for: charge.statementName))
         if charge.source.hasPrefix("tok_") {
             request.add("payment_method_data[type]", "card")
             request.add("payment_method_data[card][token]", charge.source)
@@ -34,12 +35,13 @@ extension StripeGateway {
             }
         }
         let response = await changeIntent(request, end - .now)
-        guard case .failure(let error) = response, error.kind == .rejected, error.message.contains("description"),
-            charge.description != nil
+        guard case .failure(let error) = response, error.kind == .rejected,
+            error.message.contains("description") || error.message.contains("descriptor"),
+            charge.description != nil || charge.statementName != nil
         else { return response }
-        // Some implementations of Stripe's API, such as localstripe, lack this field. A payment does not need it.
+        // Some implementations of Stripe's API, such as localstripe, lack these fields. A payment needs neither.
         var plain = StripeRequest(path: "/v1/payment_intents", key: Self.key(attempt, charge.ledger) + "-plain")
-        plain.fields = request.fields.filter { $0.0 != "description" }
+        plain.fields = request.fields.filter { $0.name != "description" && $0.name != "statement_descriptor_suffix" }
         return await changeIntent(plain, end - .now)
     }
 
@@ -85,7 +87,7 @@ extension StripeGateway {
         await call(request, for: StripeIntent.self, timeout).map(\.intent).flatMapError { failure in
             // A declined card and an unexpected state come with the intent. Other errors leave it as it was.
             guard let intent = failure.intent?.intent, intent.status != .requiresConfirmation,
-                !failure.error.isOperatorError
+                failure.error.party != .account
             else { return .failure(failure.error) }
             return .success(intent)
         }

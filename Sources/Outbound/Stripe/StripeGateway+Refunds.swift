@@ -1,7 +1,7 @@
 package import Domain
 
 extension StripeGateway {
-    /// The maximum number of list requests for one intent.
+    /// The maximum number of list requests for one list.
     private static let maxPages = 10
 
     /// `POST /v1/refunds`. A retry first calls `GET /v1/refunds`, because idempotency keys expire after a day.
@@ -15,17 +15,21 @@ extension StripeGateway {
             return .failure(GatewayError(.rejected, code: fault.code, fault.detail))
         }
         let end = ContinuousClock.now + timeout
+        var known: [GatewayRefund] = []
         if isRepeated {
             switch await refunds(ofIntent: refund.intent, timeout: timeout) {
-            case .success(let known):
-                if let found = known.first(where: { $0.refund == refund.refund }) { return .success(found) }
-            case .failure(let error) where error.kind == .keyRefused || error.kind == .rateLimited:
+            case .success(let found): known = found
+            case .failure(let error) where error.party == .account || error.party == .throttle:
                 return .failure(error)
             // A refused lookup is not a refused refund.
             case .failure(let error): return .failure(GatewayError(.unknown, error.message))
             }
         }
-        var request = StripeRequest(path: "/v1/refunds", key: "gala-refund-\(refund.refund)")
+        var request = StripeRequest(path: "/v1/refunds")
+        switch refund.step(after: known) {
+        case .found(let found): return .success(found)
+        case .request(let key): request.key = key
+        }
         request.add("payment_intent", refund.intent)
         request.add("amount", String(StripeAmount.number(of: refund.money)))
         request.add("metadata[\(StripeMetadata.refund)]", refund.refund.description)
@@ -63,17 +67,17 @@ extension StripeGateway {
     }
 
     /// Reads all pages, and returns the items oldest first.
-    private func list<Item: Decodable & Sendable & Identifiable<String>>(
+    func list<Item: Decodable & Sendable & Identifiable<String>>(
         _ type: Item.Type,
         _ collection: String,
-        ofIntent intent: String,
+        ofIntent intent: String?,
         expanding paths: [String] = [],
         _ timeout: Duration
     ) async -> GatewayResponse<[Item]> {
         let end = ContinuousClock.now + timeout
         var items: [Item] = []
         for _ in 0..<Self.maxPages {
-            var request = StripeRequest(isPost: false, path: "/v1/\(collection)", fields: Self.expand(paths))
+            var request = StripeRequest(method: .get, path: "/v1/\(collection)", fields: Self.expand(paths))
             request.add("payment_intent", intent)
             request.add("limit", "100")
             request.add("starting_after", items.last?.id)
@@ -84,6 +88,6 @@ extension StripeGateway {
             case .failure(let failure): return .failure(failure.error)
             }
         }
-        return .failure(GatewayError(.unknown, "the payment has too many \(collection) to list"))
+        return .failure(GatewayError(.unknown, "there are too many \(collection) to list"))
     }
 }

@@ -10,8 +10,12 @@ internal import FoundationEssentials
 ///     401, 403, 429   not processed: a refused key or a rate limit
 ///     all others      unknown
 public final class StripeGateway: PaymentGateway, ExtendedGateway {
+    static let apiVersion = "2024-06-20"
+
     private let calls: StripeCalls
-    private let currencies: Set<Currency>?
+    let currencies: Set<Currency>?
+    /// The methods of one-time payments on the hosted page. They include cards.
+    let methods: [StripeMethod]
     private let isLive: Bool
     /// False for a test server, which charges a card token any amount.
     private let hasAmountLimits: Bool
@@ -22,12 +26,28 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
     ///   - url: The base URL without a trailing slash, such as `https://api.stripe.com`.
     ///   - apiKey: The secret key, `sk_…`.
     ///   - currencies: The accepted currencies; nil for all.
-    public init(url: String, apiKey: String, currencies: Set<Currency>? = nil) {
+    public convenience init(url: String, apiKey: String, currencies: Set<Currency>? = nil) {
+        self.init(url: url, apiKey: apiKey, currencies: currencies, methods: [.card])
+    }
+
+    package init(
+        url: String,
+        apiKey: String,
+        currencies: Set<Currency>? = nil,
+        methods: [StripeMethod],
+        proxy: OutboundProxy? = nil
+    ) {
         let isStripe = URL(string: url)?.host()?.lowercased() == "api.stripe.com"
         isLive = apiKey.hasPrefix("sk_live_") || apiKey.hasPrefix("rk_live_")
         hasAmountLimits = isStripe || isLive
-        calls = StripeCalls(url: url, apiKey: apiKey, pacer: isStripe ? .stripe(isLive: isLive) : .unlimited)
+        calls = StripeCalls(
+            url: url,
+            apiKey: apiKey,
+            pacer: isStripe ? .stripe(isLive: isLive) : .unlimited,
+            proxy: proxy
+        )
         self.currencies = currencies
+        self.methods = methods
     }
 
     /// Stops all requests. The outcomes of their payments are reconciled later.
@@ -55,10 +75,10 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
         for type: Value.Type,
         _ timeout: Duration
     ) async -> Result<Value, StripeFailure> {
-        switch await calls.send(request, timeout: timeout) {
+        switch await calls.sendRetrying(request, timeout: timeout) {
         case .notSent(let reason): return .failure(StripeFailure(GatewayError(.rateLimited, reason)))
         case .noResponse(let reason): return .failure(StripeFailure(GatewayError(.unknown, reason)))
-        case .response(let status, let body, let wasResent):
+        case .response(let status, let body, let wasResent, _):
             guard 200..<300 ~= status else {
                 return .failure(StripeFailure(status: status, body: body, wasResent: wasResent))
             }
@@ -78,7 +98,7 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
         _ timeout: Duration
     ) async -> GatewayResponse<Value> {
         guard Self.isID(id) else { return .failure(Self.invalidID) }
-        let request = StripeRequest(isPost: false, path: "/v1/\(collection)/\(id)", fields: Self.expand(paths))
+        let request = StripeRequest(method: .get, path: "/v1/\(collection)/\(id)", fields: Self.expand(paths))
         return await call(request, for: type, timeout).mapError(\.error)
     }
 

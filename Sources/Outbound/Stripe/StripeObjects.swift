@@ -177,6 +177,8 @@ struct StripeSession: Decodable {
         case "expired": .expired
         case "complete" where mode == "setup" ? setup?.object?.status == "succeeded" : paymentStatus == "paid":
             .complete
+        // The payment has failed after the payer left the page, which cannot be used again.
+        case "complete" where ["requires_payment_method", "canceled"].contains(intent?.object?.status): .expired
         default: .processing
         }
     }
@@ -189,11 +191,13 @@ struct StripeRefund: Decodable, Identifiable {
     let status: String?
     let metadata: [String: String]?
     let failureReason: String?
+    let pendingReason: String?
     let intent: Expandable<StripeOwner>?
 
     private enum CodingKeys: String, CodingKey {
         case id, amount, currency, status, metadata
         case failureReason = "failure_reason"
+        case pendingReason = "pending_reason"
         case intent = "payment_intent"
     }
 
@@ -210,6 +214,7 @@ struct StripeRefund: Decodable, Identifiable {
         refund.money = StripeAmount.money(amount, currency)
         refund.ledger = metadata?[StripeMetadata.ledger]
         refund.failureCode = failureReason
+        refund.awaitsFunds = progress == .pending && pendingReason == "insufficient_funds"
         refund.isCanceled = status == "canceled"
         return refund
     }
@@ -222,11 +227,19 @@ struct StripeDispute: Decodable, Identifiable {
     let status: String?
     let intent: Expandable<StripeOwner>?
     let transactions: [StripeSettlement]?
+    let evidence: Evidence?
+
+    struct Evidence: Decodable {
+        let dueBy: Int64?
+
+        private enum CodingKeys: String, CodingKey { case dueBy = "due_by" }
+    }
 
     private enum CodingKeys: String, CodingKey {
         case id, amount, currency, status
         case intent = "payment_intent"
         case transactions = "balance_transactions"
+        case evidence = "evidence_details"
     }
 
     var dispute: GatewayDispute {
@@ -235,6 +248,9 @@ struct StripeDispute: Decodable, Identifiable {
         dispute.intent = intent?.id
         dispute.ledger = intent?.object?.ledger
         dispute.money = StripeAmount.money(amount, currency)
+        if status == "needs_response" || status == "warning_needs_response" {
+            dispute.respondBy = evidence?.dueBy.map { min(Instant(stripeTime: $0), .latest) }
+        }
         guard let disputed = dispute.money else { return dispute }
         // Stripe documents no order. Within one second, the withdrawal is the earlier one.
         let ordered = (transactions ?? []).sorted { ($0.created ?? 0, $0.amount) < ($1.created ?? 0, $1.amount) }

@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import Outbound
 
 extension Configuration {
     /// Payment gateway settings.
@@ -14,6 +15,8 @@ extension Configuration {
         let answerSeconds: Int
         /// The URL of the card entry page, if any.
         let cardPage: String?
+        /// The payment methods of one-time payments.
+        var methods = [StripeMethod.card]
     }
 }
 
@@ -32,6 +35,7 @@ extension SettingsValidator {
     /// Validates the gateway settings; nil if no gateway is configured.
     mutating func gateway() -> Configuration.Gateway? {
         let currencies = gatewayCurrencies()
+        let methods = gatewayMethods() ?? [.card]
         let seconds = int(.gatewayAnswerSeconds, in: 1...20, or: 3) ?? 0
         let secrets = text(.gatewaySecrets)
         let cardPage = provider(.gatewayCardPage)
@@ -48,8 +52,28 @@ extension SettingsValidator {
             secretsFile: secrets,
             currencies: currencies,
             answerSeconds: seconds,
-            cardPage: cardPage
+            cardPage: cardPage,
+            methods: methods
         )
+    }
+
+    private mutating func gatewayMethods() -> [StripeMethod]? {
+        guard let text = text(.gatewayMethods) else { return nil }
+        var methods: [StripeMethod] = []
+        for part in text.split(separator: ",", omittingEmptySubsequences: false) {
+            let name = part.filter { $0 != " " }.lowercased()
+            guard let method = StripeMethod(rawValue: name) else {
+                let rule =
+                    StripeMethod.delayed.contains(name)
+                    ? "must not include \(name): it is confirmed only days later, and tickets and receipts cannot wait"
+                    : "must be a list of: " + StripeMethod.allCases.map(\.rawValue).joined(separator: ", ")
+                reject(.gatewayMethods, rule)
+                return nil
+            }
+            if !methods.contains(method) { methods.append(method) }
+        }
+        if !methods.contains(.card) { reject(.gatewayMethods, "must include card, which recurring gifts use") }
+        return methods
     }
 
     private mutating func gatewayCurrencies() -> Set<Currency>? {

@@ -27,11 +27,11 @@ struct Sandbox: AsyncParsableCommand {
             With --directory and --secrets, acts as a test payment gateway with a subset of Stripe's API. The card \
             token determines the outcome: tok_ok, tok_declined, tok_late, tok_late_declined, tok_timeout, tok_twice, \
             tok_early, tok_reordered, tok_action, tok_refund_late, tok_refund_fails, tok_dispute_won, \
-            tok_dispute_lost, tok_chargeCustomerFail, tok_do_not_try_again, tok_wrong_mode.
+            tok_dispute_lost, tok_chargeCustomerFail, tok_do_not_try_again, tok_authentication_required, tok_wrong_mode.
 
             The gateway also serves the pages of Checkout Sessions, where 4242 4242 4242 4242 pays and \
             4000 0000 0000 0002 is declined. At http://HOST:PORT/dashboard you can refund or dispute a payment, pay \
-            out the balance, and let the API key expire.
+            out the balance, pause the account, and restrict the API key or let it expire.
 
             EXAMPLES
               gala sandbox --smtp 127.0.0.1:7202 --outbox var/outbox

@@ -78,7 +78,7 @@ import Testing
             let held = try await browser.send(form, Self.typed(["places1": "3"]))
             #expect(!held.html.contains(#"value="wallet""#))
             _ = try await browser.send(held.form())
-            #expect(try await scene.payByCard(browser).address == held.address)
+            #expect(try await scene.payByCard(browser).address == held.address + "?returned")
             #expect(scene.world.charges(at: scene.now).map(\.amount) == [3_600])
             let token = try await scene.token(of: scene.signInLink())
             #expect(try await scene.send(.get, "/v1/users/me/tickets", token).json["items"].array?.count == 3)

@@ -28,7 +28,7 @@ import Testing
             #expect(scene.world.pay(session: other.id))
             try await payments.heard(ofSession: other.id, payment: payment.id)
             #expect(try await scene.follow(made)["status"].string == "processing")
-            #expect(await payments.monitor.incident?.kind == .amountMismatch)
+            #expect(await payments.incidents.open().map(\.name) == ["amount-mismatch"])
         }
     }
 }

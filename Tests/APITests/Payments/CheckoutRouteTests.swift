@@ -16,7 +16,7 @@ import Testing
             #expect(try await scene.give(500).bytes == given.bytes)
             let session = try #require(scene.sessions.first)
             #expect(scene.sessions.count == 1 && session.intent == nil)
-            #expect(session.parameters.item == "Donation to A well" && session.parameters.submitType == "donate")
+            #expect(session.parameters.item == "Gift to A well" && session.parameters.submitType == "donate")
             #expect(session.parameters.customerEmail == "payer@example.org")
             #expect(session.parameters.metadata["payment"] == given.json["paymentId"].string)
             #expect(session.parameters.metadata["ledger"] != nil)

@@ -15,7 +15,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let payments = scene.server.platform.payments
             let logged = NIOLockedValueBox(0)
-            await payments.monitor.onIncident { _ in logged.withLockedValue { $0 += 1 } }
+            await payments.incidents.onRaise { _ in logged.withLockedValue { $0 += 1 } }
             let reservation = try await scene.hold()
             scene.world.expireKey()
             let token = source == CheckoutScene.checkout ? source : #""tok_ok""#

@@ -27,6 +27,8 @@ struct CardPlatform: Sendable {
     final class BehaviorQueue: Sendable {
         private let next = NIOLockedValueBox<[SandboxClient.Behavior]>([])
 
+        var remaining: Int { next.withLockedValue { $0.count } }
+
         func set(_ behaviors: [SandboxClient.Behavior]) { next.withLockedValue { $0 = behaviors } }
 
         func take() -> SandboxClient.Behavior {

@@ -237,6 +237,34 @@ extension CardPlatform {
         #expect(try await platform.reconciliation.runIfDue() != nil)
     }
 
+    @Test func anIdleRunMakesOneRequest() async throws {
+        let reconciliation = platform.reconciliation
+        func requests(after pause: Duration = Reconciliation.interval) async throws -> Int {
+            platform.model.advance(by: pause)
+            platform.behaviors.set(Array(repeating: .healthy, count: 10))
+            #expect(try await reconciliation.runIfDue() != nil)
+            return 10 - platform.behaviors.remaining
+        }
+        try await gift()
+        #expect(try await [requests(), requests(), requests(), requests(after: .seconds(6 * 3_600))] == [3, 1, 1, 3])
+        try await gift()
+        #expect(try await [requests(), requests()] == [3, 1])
+    }
+
+    @Test func topUpsContributionsAndAdjustmentsAreBooked() async throws {
+        try await gift()
+        world.perform(.topUp(currency: "USD", amount: 5_000))
+        world.perform(.contribute(currency: "USD", amount: 30))
+        world.perform(.adjust(currency: "USD", amount: -7))
+        let report = try await platform.reconcile()
+        #expect(report.differences.isEmpty && report.totals.foreignCount == 0)
+        #expect(try await platform.balance(.gatewayClearing) == -world.balance(usd))
+        #expect(try await platform.balance(.bank) == 5_000)
+        #expect(try await platform.balance(.gatewayFees) == -130)
+        #expect(try await platform.balance(.suspense) == -7)
+        #expect(await platform.payments.incidents.open().map(\.subject) == ["adjustment"])
+    }
+
     @Test func overlappingRunsOnAFailingStoreBookEachTransactionOnce() async throws {
         let event = try await gift(100_000).event
         for _ in 0..<40 {

@@ -11,9 +11,9 @@ def sandbox(own_host):
 
 @pytest.fixture
 def start_cluster(own_host, sandbox):
-    def start(gateway_url):
+    def start(gateway_url, **more):
         # The longest wait for the gateway, so that a slow machine does not turn a 201 into a 202.
-        gateway = sandbox.settings["gateway"] | {"url": gateway_url, "answerSeconds": 20}
+        gateway = sandbox.settings["gateway"] | {"url": gateway_url, "answerSeconds": 20, **more}
         return Cluster(own_host).configure({"gateway": gateway}).bootstrap()
 
     return start

@@ -17,16 +17,19 @@ import stripe
 
 Session = stripe.checkout.Session
 Intent = stripe.PaymentIntent
+Webhook = stripe.WebhookEndpoint
 
 # The parameters of each endpoint, and its response. A list stands for a page of that type.
 ENDPOINTS = {
     "GET /v1/balance": (stripe.Balance.RetrieveParams, stripe.Balance),
     "GET /v1/balance_transactions": (stripe.BalanceTransaction.ListParams, [stripe.BalanceTransaction]),
+    "GET /v1/charges/{id}": (stripe.Charge.RetrieveParams, stripe.Charge),
     "POST /v1/checkout/sessions": (Session.CreateParams, Session),
     "GET /v1/checkout/sessions": (Session.ListParams, [Session]),
     "GET /v1/checkout/sessions/{id}": (Session.RetrieveParams, Session),
     "POST /v1/checkout/sessions/{id}/expire": (Session.ExpireParams, Session),
     "POST /v1/customers": (stripe.Customer.CreateParams, stripe.Customer),
+    "POST /v1/customers/{id}": (stripe.Customer.ModifyParams, stripe.Customer),
     "GET /v1/disputes": (stripe.Dispute.ListParams, [stripe.Dispute]),
     "GET /v1/disputes/{id}": (stripe.Dispute.RetrieveParams, stripe.Dispute),
     "POST /v1/payment_intents": (Intent.CreateParams, Intent),
@@ -39,6 +42,15 @@ ENDPOINTS = {
     "POST /v1/refunds": (stripe.Refund.CreateParams, stripe.Refund),
     "GET /v1/refunds": (stripe.Refund.ListParams, [stripe.Refund]),
     "GET /v1/refunds/{id}": (stripe.Refund.RetrieveParams, stripe.Refund),
+    "GET /v1/setup_intents/{id}": (stripe.SetupIntent.RetrieveParams, stripe.SetupIntent),
+    "POST /v1/webhook_endpoints": (Webhook.CreateParams, Webhook),
+    "GET /v1/webhook_endpoints": (Webhook.ListParams, [Webhook]),
+    "POST /v1/webhook_endpoints/{id}": (Webhook.ModifyParams, Webhook),
+    "DELETE /v1/webhook_endpoints/{id}": (Webhook.DeleteParams, Webhook),
+}
+# Members that are newer than this package, as later releases of it declare them.
+LATER_MEMBERS = {
+    stripe.Refund: {"pending_reason": typing.Literal["charge_pending", "insufficient_funds", "processing"] | None},
 }
 EVENT_OBJECTS = {
     "payment_intent.": Intent, "checkout.session.": Session, "refund.": stripe.Refund, "charge.refund.": stripe.Refund,
@@ -79,6 +91,9 @@ def response_errors(name, status, body):
         # The package's type for the errors of responses has no literals; this one has the same members.
         return check(value["error"], Intent.LastPaymentError, Intent, "error")
     result = ENDPOINTS[name][1]
+    if name.startswith("DELETE "):
+        is_stub = value == {"id": value.get("id"), "object": result.OBJECT_NAME, "deleted": True}
+        return [] if is_stub else [f"{value} is not a deleted object"]
     if isinstance(result, list):
         return check_page(value, result[0], result[0], "")
     return check(value, result, result, "")
@@ -164,7 +179,7 @@ def is_object(kind):
 @functools.cache
 def members(kind):
     """Omits the client's own options, such as `api_key`, and its class variables."""
-    return {
+    return LATER_MEMBERS.get(kind, {}) | {
         name: annotation for name, annotation in kind.__annotations__.items()
         if name != "OBJECT_NAME" and not name.startswith("_")
         and (is_object(kind) or name not in stripe.RequestOptions.__annotations__)

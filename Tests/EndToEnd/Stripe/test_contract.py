@@ -7,6 +7,7 @@ import collections
 import contextlib
 from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler
+from pathlib import Path
 from urllib.parse import urlsplit
 
 import stripe
@@ -18,6 +19,7 @@ BAD_CARD = "4000 0000 0000 0002"
 CHECKOUT = {"type": "checkout", "returnUrl": "https://gala.example/back"}
 # The sandbox offers these lists to people. The nodes do not need them.
 UNUSED_BY_NODES = ("GET /v1/payment_intents", "GET /v1/checkout/sessions", "GET /v1/disputes")
+ONLY_PROBED = {"GET /v1/charges/{id}", "POST /v1/customers/{id}", "GET /v1/setup_intents/{id}"}
 
 Exchange = collections.namedtuple("Exchange", "method target headers request status response")
 
@@ -41,7 +43,7 @@ def proxy(host, upstream, log):
                 self.end_headers()
                 self.wfile.write(content)
 
-        do_GET = do_POST = forward
+        do_GET = do_POST = do_DELETE = forward
 
     return host.serve_http(Handler)
 
@@ -131,11 +133,60 @@ class Scenario:
         self.dashboard("reconcile-payout", payout=payout)
         eventually(lambda: is_requested(f"payout={payout}"), "then they are listed")
 
+    def finding(self, name):
+        """Returns what `doctor` objects to under a name, or an empty text."""
+        checks = self.user.call("GET", "/v1/cluster/checks")["checks"]
+        return " ".join(each["detail"] for each in checks if each["name"] == name and each["status"] != "ok")
+
+    def troubled_account(self):
+        self.dashboard("permissions", denied="refunds")
+        check("Refunds (write)" in self.finding("gateway-key"), "a missing permission is named")
+        self.dashboard("permissions", denied="")
+        self.dashboard("account", state="paused")
+        self.give("tok_ok", 503)
+        check("cannot currently" in self.finding("gateway-key"), "a paused account is found")
+        self.dashboard("account", state="active")
+        self.dashboard("methods", inactive="paypal")
+        self.enter_card(self.give(CHECKOUT, 202), GOOD_CARD)
+        check("paypal" in self.finding("gateway-methods"), "an inactive method is reported, and cards still pay")
+        self.dashboard("methods", inactive="")
+
+        gift = self.give("tok_ok", 201)
+        refunds = f"/v1/refunds?payment_intent={self.newest_intent()}"
+
+        def attempts():
+            return [each["status"] for each in self.sandbox.call("GET", refunds)["data"]]
+
+        self.dashboard("funds", state="empty")
+        self.post(f"/v1/donations/{gift['id']}/refunds", {}, 202)
+        self.dashboard("expire-refunds")
+        eventually(lambda: attempts() == ["pending", "failed"], "an unfunded refund is repeated")
+        check("Add funds" in self.finding("refund-funds"), "the operator is asked for funds")
+        self.dashboard("top-up", currency="usd", amount=10_000)
+        eventually(lambda: not self.finding("refund-funds"), "a top-up ends the incident")
+        self.dashboard("contribution", currency="usd", amount=30)
+        self.dashboard("adjustment", currency="usd", amount=-5)
+
+    def webhook_endpoint(self, gateway, headers, url, received):
+        """Sends the requests of `galactl setup`, which needs root. StripeAccountTests ties the file to the client."""
+        def send(line, endpoint=""):
+            method, target, *form = line.replace("ID", endpoint).replace("URL", url).split()
+            return request(method, gateway + target, form[0].encode() if form else None, headers).expect().json
+
+        create, *others = Path(__file__).with_name("webhook-requests.txt").read_text().splitlines()
+        made = send(create)
+        self.give("tok_ok", 201)
+        eventually(lambda: received, "a new endpoint gets events")
+        stripe.Webhook.construct_event(received[0].request, received[0].headers["Stripe-Signature"], made["secret"])
+        for line in others:
+            send(line, made["id"])
+
     def outside_gala(self):
         self.give("pm_card_visa", 201)
         intent = self.newest_intent()
         self.dashboard("fail-refund", refund=self.dashboard("refund", intent=intent, amount=500)["id"])
         dispute = self.dashboard("dispute", intent=intent)["id"]
+        eventually(lambda: "Deadline" in self.finding("dispute"), "a dispute is reported with its deadline")
         self.dashboard("close-dispute", dispute=dispute, outcome="lost", amount=3_000)
         self.dashboard("fee", currency="usd", amount=7)
         self.dashboard("fail-payout", payout=self.dashboard("payout", currency="usd", amount=100)["id"])
@@ -180,6 +231,7 @@ def check_the_check(requests):
         (session, "request", "expires_at=", "expires_at=x"), (session, "request", "%5Bcurrency%5D", "%5Bunit%5D"),
         (session, "response", '"payment_status"', '"paid_status"'), (session, "response", '"open"', '"opened"'),
         (session, "request", "%5Benabled%5D=false", "%5Benabled%5D=true"),
+        (session, "request", "=paypal", "=cheque"), (session, "request", "descriptor_suffix", "descriptor_end"),
         (page, "target", "data.source.payment_intent", "data.source.amount"),
         (page, "response", '"captured" : true', '"captured" : "yes"'),
     ]
@@ -193,14 +245,17 @@ def check_the_check(requests):
 def test_all_gateway_traffic_fits_the_official_types(own_host, sandbox, start_cluster):
     requests, callbacks = [], []
     gateway = proxy(own_host, sandbox.url, requests)
-    cluster = start_cluster(gateway)
+    cluster = start_cluster(gateway, methods="card,paypal,ideal")
     sandbox.callbacks = [proxy(own_host, cluster[2].url, callbacks) + "/v1/gateway/callbacks"]
     scenario = Scenario(cluster.operator, sandbox.start("--managed-payments", "on"), requests)
     for part in (
-        scenario.checkout, scenario.automatic_payout, scenario.recurring, scenario.tokens, scenario.outside_gala,
+        scenario.checkout, scenario.automatic_payout, scenario.recurring, scenario.tokens, scenario.troubled_account,
+        scenario.outside_gala,
     ):
         part()
     headers = {"Authorization": f"Bearer {sandbox.api_key}", "Stripe-Version": stripe.api_version}
+    received = []
+    scenario.webhook_endpoint(gateway, headers, proxy(own_host, sandbox.url, received) + "/hooks/new", received)
     for name in UNUSED_BY_NODES:
         query = f"?payment_intent={scenario.newest_intent()}" if "disputes" in name else ""
         request("GET", gateway + name.split()[1] + query, headers=headers)
@@ -210,7 +265,10 @@ def test_all_gateway_traffic_fits_the_official_types(own_host, sandbox, start_cl
     errors |= {f"callback: {error}" for each in callbacks for error in stripe_types.event_errors(each.request)}
     if errors:
         raise Failed(f"traffic does not fit stripe {stripe.VERSION}:\n  " + "\n  ".join(sorted(errors)[:40]))
-    unused = stripe_types.ENDPOINTS.keys() - {endpoint_of(each) for each in requests}
+    # The probe of permissions would make every endpoint look used.
+    used = {endpoint_of(each) for each in requests if "gala_probe" not in each.target + each.request}
+    used |= {endpoint_of(each) for each in requests} & ONLY_PROBED
+    unused = stripe_types.ENDPOINTS.keys() - used
     check(not unused, f"all {len(stripe_types.ENDPOINTS)} endpoints are used {sorted(unused) or ''}".rstrip())
     say(f"{len(requests)} requests, their responses and {len(callbacks)} callbacks fit stripe {stripe.VERSION}")
     check_the_check(requests)

@@ -71,6 +71,19 @@ package struct SandboxClient: ExtendedGateway {
         }
     }
 
+    /// Works on a copy of the book, so that it leaves no session behind.
+    package func probe(ledger: String?, timeout: Duration) async -> GatewayResponse<GatewayProbe> {
+        await read(timeout) { [mode = world.mode] book, now in
+            var (probe, copy) = (GatewayProbe(mode: mode), book)
+            probe.missing = book.conditions.denied.compactMap(GatewayPermission.init(rawValue:))
+            let session = SandboxSession.Parameters(amount: 100, currency: "USD", successURL: "", expiresAt: now)
+            if case .refused(_, let message) = copy.perform(.createSession(session), at: now) {
+                probe.checkoutRefusal = message
+            }
+            return probe
+        }
+    }
+
     package func balanceTransactions(after cursor: String?, timeout: Duration) async -> GatewayResponse<BalancePage> {
         let cursor = BalanceCursor(cursor)
         return await read(timeout) { book, now in
@@ -196,6 +209,7 @@ package struct SandboxClient: ExtendedGateway {
             parameters.metadata["payment"] = payment.description
             parameters.submitType = request.submitType.rawValue
             parameters.keepsCard = request.keepsCard
+            parameters.statementSuffix = request.statementName
         case .setup(let reference, let currency):
             parameters.currency = currency.code
             parameters.metadata["reference"] = reference
@@ -244,19 +258,24 @@ package struct SandboxClient: ExtendedGateway {
         isRepeated: Bool,
         timeout: Duration
     ) async -> GatewayResponse<GatewayRefund> {
+        var known: [GatewayRefund] = []
         if isRepeated {
             switch await refunds(ofIntent: refund.intent, timeout: timeout) {
-            case .success(let known):
-                if let found = known.first(where: { $0.refund == refund.refund }) { return .success(found) }
+            case .success(let found): known = found
             case .failure(let error): return .failure(error)
             }
+        }
+        let key: String
+        switch refund.step(after: known) {
+        case .found(let found): return .success(found)
+        case .request(let next): key = next
         }
         let command = SandboxCommand.refund(
             intent: refund.intent,
             amount: refund.money.amount,
             metadata: ["refund": refund.refund.description, "ledger": refund.ledger].compactMapValues { $0 }
         )
-        return await request(command, "refund-\(refund.refund)", timeout).flatMap { response in
+        return await request(command, key, timeout).flatMap { response in
             guard case .refund(let made) = response else { return .failure(Self.noResponse) }
             return .success(GatewayRefund(made))
         }
@@ -307,6 +326,21 @@ package struct SandboxClient: ExtendedGateway {
         return .failure(Self.noResponse)
     }
 
+    /// A denied permission leaves read access.
+    private func keyError(for command: SandboxCommand) -> GatewayError? {
+        if world.with({ $0.isKeyExpired }) { return Self.expiredKey }
+        let needed: GatewayPermission =
+            switch command {
+            case .createSession, .expireSession: .checkout
+            case .refund: .refunds
+            case .makeCustomer: .customers
+            case .detach: .methods
+            default: .intents
+            }
+        guard world.with({ $0.conditions.denied.contains(needed.rawValue) }) else { return nil }
+        return GatewayError(status: 403, code: nil, message: "The key needs \(needed.title).")
+    }
+
     private func request(
         _ command: SandboxCommand,
         _ key: String,
@@ -315,9 +349,9 @@ package struct SandboxClient: ExtendedGateway {
         let behavior = await behaviorAfterDelay(timeout)
         if case .refusing(let error) = behavior { return .failure(error) }
         if case .requestLost = behavior { return await noResponse(for: timeout) }
-        if world.with({ $0.isKeyExpired }) {
+        if let error = keyError(for: command) {
             guard case .healthy = behavior else { return await noResponse(for: timeout) }
-            return .failure(Self.expiredKey)
+            return .failure(error)
         }
         let response = world.with { $0.perform(command, key: key, at: now()) }
         if case .confirm = command, let payment = response.intent?.metadata["payment"] { world.use(payment) }
@@ -330,6 +364,7 @@ package struct SandboxClient: ExtendedGateway {
         switch response {
         case .refused(let code, let message):
             return .failure(GatewayError(status: 400, code: code.isEmpty ? nil : code, message: message))
+        case .serverError: return .failure(GatewayError(status: 500, code: nil, message: "HTTP 500"))
         case .missing: return .failure(Self.missing)
         default: return .success(response)
         }

@@ -83,6 +83,7 @@ extension GatewayRefund {
         money = Money(refund.amount, code: refund.currency)
         ledger = refund.metadata["ledger"]
         failureCode = refund.failure
+        awaitsFunds = refund.awaitsFunds
     }
 }
 
@@ -103,6 +104,7 @@ extension GatewayDispute {
         intent = dispute.intent.id
         ledger = dispute.intent.metadata["ledger"]
         self.money = money
+        if dispute.status == .needsResponse { respondBy = Instant(milliseconds: UInt64(dispute.dueBy)) }
     }
 }
 
@@ -130,6 +132,8 @@ extension BalanceTransaction {
             amount = dispute.movements.first { $0.id == transaction.id }?.amount
         case .payout(let id), .payoutFailure(let id): source = .payout(id: id)
         case .fee: source = .fee
+        case .topUp: source = .other(type: "topup")
+        case .contribution: source = .other(type: "contribution")
         case .adjustment: break
         }
         guard let charged = intent.flatMap({ book.intent($0, at: 0) }) else { return }

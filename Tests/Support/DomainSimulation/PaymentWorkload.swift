@@ -149,7 +149,7 @@ package final class PaymentWorkload: ServiceWorkload {
     }
 
     private func order(of user: UserID, _ causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) -> Order {
-        let cards = SandboxCard.allCases.filter { $0 != .action && $0 != .wrongMode }
+        let cards = SandboxCard.allCases.filter { ![.action, .wrongMode, .authenticationRequired].contains($0) }
         let card = cards[cluster.draw(cards.count)].rawValue
         let given = gifts(of: user)
         switch cluster.draw(10) {

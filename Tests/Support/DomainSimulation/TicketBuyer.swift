@@ -105,7 +105,7 @@ struct TicketBuyer: Sendable {
 
     /// A card; nil for the wallet.
     private func anySource() -> String? {
-        let cards = SandboxCard.allCases.filter { $0 != .wrongMode }
+        let cards = SandboxCard.allCases.filter { $0 != .wrongMode && $0 != .authenticationRequired }
         return cluster.draw(2) == 0 ? nil : cards[cluster.draw(cards.count)].rawValue
     }
 

@@ -60,6 +60,7 @@ struct GiftSubmission: Sendable {
 
     private func returnURL(_ call: PageCall) -> String {
         call.site(or: platform.site) + "/me/gifts/by/" + URLText.encoded(call.form.attempt)
+            + CheckoutReturn.query(for: call)
     }
 
     /// Makes a one-time gift, or starts a recurring one if the form has an interval.

@@ -30,7 +30,7 @@ extension ReservationPages {
             throw FormRejection(form: call.form.withNotice(fault + " " + tr("Please pay from your wallet")))
         }
         if platform.cardPage != nil { return .redirect("/reservations/\(id)/card") }
-        let back = call.site(or: platform.site) + "/reservations/\(id)"
+        let back = call.site(or: platform.site) + "/reservations/\(id)" + CheckoutReturn.query(for: call)
         let body = JSONInput.object([.init(name: "source", value: .checkout(returnURL: back))])
         let key = try call.key(for: .payReservation.with(id), choosing: body)
         return try await conclude(call, id, query: "?" + CheckoutView.forward) {

@@ -77,7 +77,11 @@ package struct LedgerMonitor: Service {
         let reconciliation = platform.reconciliation
         guard reconciliation.isSupported, platform.services.database.level >= .realMoney else { return }
         defer { state.rounds += 1 }
-        if state.rounds % Self.reportRounds == 0 { _ = try await reconciliation.report() }
+        if state.rounds % Self.reportRounds == 0 {
+            _ = try await reconciliation.report()
+            // Lets this node resolve incidents that were raised elsewhere, or before its restart.
+            await platform.notifications.incidents.open()
+        }
         // A copy of the data would book all of the original's new payments as unmatched.
         guard try await platform.effects.setting().record.mode == .run,
             let count = try await reconciliation.runIfDue()?.differences.count

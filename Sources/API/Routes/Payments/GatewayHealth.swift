@@ -3,39 +3,37 @@ internal import Domain
 
 /// Reports gateway errors that need an operator.
 extension Payments {
-    /// How long an error keeps `doctor` failing, unless a payment is accepted.
-    private static let incidentLifetime = Duration.seconds(15 * 60)
+    /// The incidents that the check `gateway-key` reports.
+    private static let keyIncidents = [
+        Incident.Kind.gatewayKey, .gatewayPermissions, .gatewayAccount, .gatewayMode, .amountMismatch,
+    ].map(\.name)
 
-    /// Checks the key with one request, and reports errors that only a payment reveals.
+    /// The check of the key, and one check for each other open incident.
+    func setupChecks() async -> [SetupCheck] {
+        let key = await checkKey()
+        let others = await incidents.open().filter { key == nil || !Self.keyIncidents.contains($0.name) }
+        return (key.map { [$0] } ?? [])
+            + others.map { SetupCheck($0.name, $0.severity == .failure ? .failed : .warning, $0.text) }
+    }
+
+    /// Probes the key and the account, and reports errors that only a payment reveals.
     func checkKey() async -> SetupCheck? {
         guard let gateway = gateway?.extended, gateway.isFullFeatured else { return nil }
         let name = "gateway-key"
-        if case .failure(let error) = await observed(gateway.account(timeout: .seconds(3))) {
+        var problems: [String]
+        switch await probe(gateway, timeout: .seconds(5)) {
+        case .success(let found): problems = found.problems
+        case .failure(let error):
             let advice =
-                error.isOperatorError
-                ? "Put a valid apiKey into the file of gateway.secrets, and restart the node."
-                : "Check gateway.url, and that this node can reach it."
-            return SetupCheck(
-                name,
-                .failed,
-                "The payment gateway does not accept requests (\(error.message)). \(advice)"
-            )
+                error.party == .account
+                ? Incident.Kind.gatewayKey.remedy : "Check gateway.url, and that this node can reach it."
+            problems = ["The payment gateway does not accept requests (\(error.message)). \(advice)"]
         }
-        guard let incident = await monitor.incident, services.now.duration(since: incident.at) < Self.incidentLifetime
-        else { return SetupCheck(name, .ok, "The payment gateway accepts the key.") }
-        if incident.kind == .amountMismatch {
-            return SetupCheck(name, .failed, "\(incident.message) Look the payment up in the gateway's dashboard.")
+        if problems.isEmpty {
+            problems = await incidents.open().filter { Self.keyIncidents.contains($0.name) }.map(\.text)
         }
-        let advice =
-            switch incident.kind {
-            case .wrongMode: "Clients need the publishable key of the same mode, and test cards need a test key."
-            default: "Check that the account is activated, and that the key may write payments and checkout sessions."
-            }
-        return SetupCheck(
-            name,
-            .failed,
-            "The payment gateway refused the last payment (\(incident.message)). \(advice)"
-        )
+        guard problems.isEmpty else { return SetupCheck(name, .failed, problems.joined(separator: " ")) }
+        return SetupCheck(name, .ok, "The payment gateway accepts the key.")
     }
 
     func errorMetrics() async -> [MetricFamily] {

@@ -34,7 +34,7 @@ struct PaymentRoutes: RouteGroup {
         self.platform = platform
     }
 
-    func setupChecks() async -> [SetupCheck] { await payments.checkKey().map { [$0] } ?? [] }
+    func setupChecks() async -> [SetupCheck] { await payments.setupChecks() }
 
     func metrics() async -> [MetricFamily] { await payments.errorMetrics() }
 
@@ -104,8 +104,10 @@ struct PaymentRoutes: RouteGroup {
             let body = call.body.buffer
             let signature = call.request.headers[.stripeSignature] ?? ""
             guard BodySignature.holds(signature, over: Array(body.readableBytesView), secrets: secrets) else {
+                await payments.recordRefusedCallback(ledger: Self.ledger(namedIn: body))
                 throw Problem.badSignature
             }
+            await payments.recordValidCallback()
             do {
                 try await take(try JSONParser.parse(body))
             } catch let error as GatewayUnavailable {
@@ -115,6 +117,11 @@ struct PaymentRoutes: RouteGroup {
                 throw Problem.overloaded("The store cannot process the callback now.")
             }
         }
+    }
+
+    private static func ledger(namedIn body: ByteBuffer) -> String? {
+        let metadata = (try? JSONParser.parse(body))?["data"]?["object"]?["metadata"]
+        return if case .string(let id) = metadata?["gala_ledger"] { id } else { nil }
     }
 
     private func take(_ event: JSONInput) async throws {

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainNotifications
 internal import KVStore
 
 /// The state of a charge, as reported by the gateway.
@@ -31,6 +32,8 @@ package struct ChargeReport: Hashable {
     var state: ChargeState
     /// Why the charge was declined.
     var cause: DeclineCause?
+    /// Who has caused an unknown state, if a request to the gateway has failed.
+    var party: FailureParty?
     /// Whether the decline holds only if no second confirmation has been claimed.
     var assumesOneConfirmation = false
     /// The checkout session that was created or read.
@@ -88,7 +91,8 @@ enum ChargeStep: Hashable {
     private static func cause(ofCancelled intent: PaymentIntent, _ payment: Payment, at now: Instant) -> DeclineCause {
         if intent.decline != nil || intent.reason != nil { return DeclineCause(intent.decline) }
         if payment.isAbandoned { return .cancelled }
-        guard payment.isTooOldToCharge(at: now) else { return .rejected }
+        // Nothing points to the card.
+        guard payment.isTooOldToCharge(at: now) else { return payment.isUnattended ? .unavailable : .cancelled }
         return payment.actionSince == nil ? .timedOut : .expired
     }
 }
@@ -113,7 +117,7 @@ extension Payments {
         if let id = payment.intent {
             switch await observed(gateway.fetchIntent(id, timeout: timeout)) {
             case .success(let found): return await advance(found, of: payment, .afterClaim, at: gateway, until: end)
-            case .failure(let error): return ChargeReport(id, .unknown(reason: error.message))
+            case .failure(let error): return ChargeReport(id, failed: error)
             }
         }
         // Only an intent stored in the payment is ever confirmed, so no money was taken.
@@ -121,7 +125,7 @@ extension Payments {
         if payment.isTooOldToCharge(at: services.now) { return ChargeReport(nil, declined: .timedOut) }
         switch await createIntent(for: payment, at: gateway, timeout: timeout) {
         case .failure(let error):
-            guard let cause = DeclineCause(error) else { return ChargeReport(nil, .unknown(reason: error.message)) }
+            guard let cause = await cause(of: error, charging: payment) else { return ChargeReport(nil, failed: error) }
             return ChargeReport(nil, declined: cause, error.message)
         case .success(let made):
             guard await attach(made, of: payment) else {
@@ -139,6 +143,7 @@ extension Payments {
         var charge = CardCharge(payment: payment.id, money: payment.money, source: payment.source)
         (charge.keepsCard, charge.keptCard) = (payment.keepsCard, payment.keptCard)
         charge.description = payment.dashboardText
+        if payment.isUnattended { charge.statementName = await statementName(of: payment) }
         do { charge.ledger = try await ledger.id() } catch {
             return .failure(GatewayError(.unknown, "The store cannot be read now."))
         }
@@ -183,20 +188,23 @@ extension Payments {
             }
             switch response {
             case .success(let next):
-                await monitor.recordAcceptedPayment()
+                await recordAcceptedPayment()
+                if payment.isUnattended { await incidents.resolve(.renewalRefused) }
                 intent = next
             case .failure(let error):
-                guard let cause = DeclineCause(error) else { return ChargeReport(id, .unknown(reason: error.message)) }
+                guard let cause = await cause(of: error, charging: payment) else {
+                    return ChargeReport(id, failed: error)
+                }
                 var decline = ChargeReport(id, declined: cause, error.message)
                 if error.kind == .keyRefused {
                     // The intent can be neither read nor cancelled. It is safe only if nothing else was sent.
-                    guard right == .first, round == 0 else { return ChargeReport(id, .unknown(reason: error.message)) }
+                    guard right == .first, round == 0 else { return ChargeReport(id, failed: error) }
                     decline.assumesOneConfirmation = true
                     return decline
                 }
                 // An earlier confirmation may have arrived after all. Otherwise the request itself was rejected.
                 guard case .success(let next) = await observed(gateway.fetchIntent(id, timeout: left)) else {
-                    return ChargeReport(id, .unknown(reason: error.message))
+                    return ChargeReport(id, failed: error)
                 }
                 if next.status == .requiresConfirmation || next.status == .requiresPaymentMethod && cause != .rejected {
                     return await cancel(decline, id, at: gateway, timeout: left)
@@ -216,7 +224,7 @@ extension Payments {
     ) async -> ChargeReport {
         switch await send({ await gateway.cancelIntent(intent, attempt: $0, timeout: timeout) }) {
         case .success(let ended): ended.status == .canceled ? decline : ChargeReport(intent, .wait)
-        case .failure(let error): ChargeReport(intent, .unknown(reason: error.message))
+        case .failure(let error): ChargeReport(intent, failed: error)
         }
     }
 

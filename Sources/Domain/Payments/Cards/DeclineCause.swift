@@ -1,3 +1,5 @@
+internal import DomainNotifications
+
 /// Why a payment ended without a charge. It selects the message to the payer. The raw values are persisted.
 package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
     /// The payer's bank declined the card.
@@ -24,7 +26,7 @@ package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
         switch error.kind {
         case .card(let decline): self.init(decline)
         case .amountTooSmall, .amountTooLarge: self = .amount
-        case .keyRefused, .unsupported: self = .unavailable
+        case .keyRefused, .accountRefused, .unsupported: self = .unavailable
         case .wrongMode: self = .wrongMode
         case .notFound, .rejected: self = .rejected
         case .rateLimited, .unknown: return nil
@@ -68,6 +70,12 @@ package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
 }
 
 extension ChargeReport {
+    /// Reports that a request has failed, and the charge's state is unknown.
+    init(_ intent: String?, failed error: GatewayError) {
+        self.init(intent, .unknown(reason: error.message))
+        party = error.party
+    }
+
     /// Reports that no money was taken, and none will be.
     ///
     /// - Parameter message: The gateway's explanation.

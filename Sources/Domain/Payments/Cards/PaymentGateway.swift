@@ -72,6 +72,8 @@ public struct CardCharge: Hashable, Sendable {
     package var ledger: String?
     /// A text by which staff find the payment in the gateway's dashboard.
     package var description: String?
+    /// The name of the cause, for the card statement.
+    package var statementName: String?
 
     public init(payment: PaymentID, money: Money, source: String) {
         self.payment = payment
@@ -152,6 +154,8 @@ public struct CardRefund: Hashable, Sendable {
     package var ledger: String?
     /// A text by which staff find the refund in the gateway's dashboard.
     package var description: String?
+    /// Whether to request it again after it has failed for lack of funds.
+    package var repeatsUnfunded = false
 
     public init(refund: RefundID, intent: String, money: Money) {
         self.refund = refund
@@ -177,6 +181,11 @@ public struct GatewayRefund: Hashable, Sendable {
     package var failureCode: String?
     /// Whether the refund failed because staff cancelled it.
     package var isCanceled = false
+    /// Whether the refund is pending because the account's balance is too low.
+    package var awaitsFunds = false
+
+    /// Whether the refund failed because the account's balance stayed too low.
+    package var isUnfunded: Bool { failureCode == "insufficient_funds" }
 
     /// Whether the refund failed because the payer already has the money, by a chargeback.
     package var isAlreadyRepaid: Bool { GatewayError.meansAlreadyRepaid(failureCode) }
@@ -214,6 +223,8 @@ public struct GatewayDispute: Hashable, Sendable {
     package var ledger: String?
     /// The disputed amount, in the payment's currency.
     package var money: Money?
+    /// When evidence is due. Nil unless the bank is waiting for it.
+    package var respondBy: Instant?
 
     /// A debit or credit of the platform's gateway account.
     public struct Movement: Hashable, Sendable {

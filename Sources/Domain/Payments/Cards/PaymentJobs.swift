@@ -12,6 +12,8 @@ struct PaymentJob: Job {
     private static let fastFeePollPeriod = Duration.seconds(30)
     /// A fee that is still unknown at this age is assumed to be zero.
     private static let feeTimeout = Duration.seconds(86_400)
+    /// The pause between polls of an open checkout page, on a node that has received a callback in the last hour.
+    private static let relaxedPollDelay = Duration.seconds(60)
 
     let payment: PaymentID
     let payer: UserID
@@ -44,6 +46,12 @@ struct PaymentJob: Job {
         age > .seconds(86_400) ? .seconds(600) : .seconds(min(max(age.components.seconds / 6, 5), 30))
     }
 
+    /// Whether the payment waits for its payer, and a callback can be expected to report the outcome.
+    private static func expectsCallback(_ payment: Payment, _ payments: Payments) async -> Bool {
+        guard payment.awaitsCheckout, payment.checkout?.session != nil else { return false }
+        return await payments.monitor.hasCallback(within: .seconds(3_600), of: payments.services.now)
+    }
+
     static func handler(_ payments: Payments) -> JobHandler {
         let gateway = CircuitBreaker(pause: .seconds(10))
         return JobHandler.call(
@@ -61,10 +69,11 @@ struct PaymentJob: Job {
                 guard let payment = try await run.snapshot.record(Payment.self, at: key)?.record, payment.isOpen else {
                     return .done
                 }
+                if job.revision == 1, await expectsCallback(payment, payments) { return .done }
                 let report = await payments.advanceCharge(of: payment, timeout: .seconds(10))
                 var result = CallResult.done
                 if case .unknown(let reason) = report.state { result = .refusedForNow(reason: reason) }
-                await gateway.recordResult(0, result, run.now)
+                await gateway.recordResult(0, result, run.now, party: report.party)
                 if !report.state.isInconclusive { _ = try await payments.settle(payment, report) { _, _ in } }
                 return result
             },
@@ -84,10 +93,11 @@ struct PaymentJob: Job {
                     if released != payment { try await txn.save(released, replacing: payment) }
                     return .over
                 }
-                let pause: Duration =
+                var pause: Duration =
                     if payment.status == .processing { pollDelay(at: age) } else {
                         .seconds(age < fastFeePollPeriod ? 5 : 600)
                     }
+                if await expectsCallback(payment, payments) { pause = max(pause, relaxedPollDelay) }
                 let next = PaymentJob(payment, poll: job.revision + 1)
                 try txn.schedule(next, at: run.home, due: now.advanced(by: pause))
                 return .over

@@ -39,7 +39,7 @@ struct PaymentDeclined: Job {
                     NoticeArgument("amount", .money(payment.money)),
                     NoticeArgument("payment", .text(payment.id.description)),
                     NoticeArgument("time", .instant(payment.begun)),
-                ],
+                ] + (payment.cause?.isAboutCard == false ? [.variant("incomplete")] : []),
                 cause: .visitor
             )
             return try await notifier.notify(message, run)
@@ -100,21 +100,35 @@ extension Notices {
         [
             .english: .init(
                 "Your payment of {amount} was declined",
-                "Your card was not charged. You can pay again with another card.\n\nPayment {payment}, {time}"
+                "You were not charged. You can try again with another card."
             ),
             .german: .init(
                 "Ihre Zahlung von {amount} wurde abgelehnt",
-                "Ihre Karte wurde nicht belastet. Sie können mit einer anderen Karte noch einmal zahlen.\n\n"
-                    + "Zahlung {payment}, {time}"
+                "Ihre Karte wurde nicht belastet. Sie können mit einer anderen Karte noch einmal zahlen."
             ),
             .spanish: .init(
                 "Se ha rechazado su pago de {amount}",
-                "No se ha cargado nada en la tarjeta. Puede pagar de nuevo con otra.\n\nPago {payment}, {time}"
+                "No se ha cargado nada en la tarjeta. Puede pagar de nuevo con otra."
             ),
             .french: .init(
                 "Votre paiement de {amount} a été refusé",
-                "Votre carte n'a pas été débitée. Vous pouvez payer avec une autre carte.\n\nPaiement {payment}, {time}"
+                "Votre carte n'a pas été débitée. Vous pouvez payer avec une autre carte."
             ),
+        ]
+    )
+    .adding(
+        variant: "incomplete",
+        [
+            .english: .init("Your payment of {amount} was not completed", "You were not charged. You can try again."),
+            .german: .init(
+                "Ihre Zahlung von {amount} wurde nicht abgeschlossen",
+                "Es wurde nichts abgebucht. Sie können es noch einmal versuchen."
+            ),
+            .spanish: .init(
+                "Su pago de {amount} no se ha completado",
+                "No se ha cobrado nada. Puede intentarlo de nuevo."
+            ),
+            .french: .init("Votre paiement de {amount} n'a pas abouti", "Rien n'a été débité. Vous pouvez réessayer."),
         ]
     )
 
@@ -124,41 +138,38 @@ extension Notices {
         .receipts,
         [
             .english: .init(
-                "You get {amount} back",
-                "The money goes back to where it came from. With a card this can take some days.\n\nRefund {refund}, {time}"
+                "Your refund of {amount}",
+                "The refund goes back to your original payment method. It can take a few days to arrive."
             ),
             .german: .init(
                 "Sie bekommen {amount} zurück",
-                "Das Geld geht dorthin zurück, woher es kam. Bei einer Karte kann das einige Tage dauern.\n\n"
-                    + "Erstattung {refund}, {time}"
+                "Der Betrag wird auf Ihr ursprüngliches Zahlungsmittel erstattet. Das kann einige Tage dauern."
             ),
             .spanish: .init(
                 "Se le devuelven {amount}",
-                "El dinero vuelve al lugar de donde vino. Con una tarjeta puede tardar unos días.\n\n"
-                    + "Devolución {refund}, {time}"
+                "El importe se devuelve a su medio de pago original. Puede tardar unos días."
             ),
             .french: .init(
                 "{amount} vous sont remboursés",
-                "L'argent retourne d'où il est venu. Avec une carte, cela peut prendre quelques jours.\n\n"
-                    + "Remboursement {refund}, {time}"
+                "Le montant est remboursé sur votre moyen de paiement initial. Cela peut prendre quelques jours."
             ),
         ]
     )
     .adding(
         variant: "wallet",
         [
-            .english: .init("You get {amount} back", "The money is in your wallet.\n\nRefund {refund}, {time}"),
+            .english: .init("Your refund of {amount}", "The money is in your wallet."),
             .german: .init(
                 "Sie bekommen {amount} zurück",
-                "Der Betrag wurde Ihrem Guthaben gutgeschrieben.\n\nErstattung {refund}, {time}"
+                "Der Betrag wurde Ihrem Guthaben gutgeschrieben."
             ),
             .spanish: .init(
                 "Se le devuelven {amount}",
-                "El dinero está en su monedero.\n\nDevolución {refund}, {time}"
+                "El dinero está en su monedero."
             ),
             .french: .init(
                 "{amount} vous sont remboursés",
-                "L'argent est sur votre porte-monnaie.\n\nRemboursement {refund}, {time}"
+                "L'argent est sur votre porte-monnaie."
             ),
         ]
     )

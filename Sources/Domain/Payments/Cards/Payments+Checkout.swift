@@ -47,7 +47,7 @@ extension Payments {
         }
         var report = ChargeReport(nil, .wait)
         switch response {
-        case .failure(let error): report.state = .unknown(reason: error.message)
+        case .failure(let error): report = ChargeReport(nil, failed: error)
         case .success(let session) where session.status == .expired:
             report = ChargeReport(nil, declined: payment.isAbandoned ? .cancelled : .expired)
         case .success(let session):
@@ -55,7 +55,7 @@ extension Payments {
             guard session.money == payment.money, intent.money ?? payment.money == payment.money else {
                 // Money was taken, so the payment must not be declined either.
                 let message = "Session \(id) was not paid with the \(payment.money) of payment \(payment.id)."
-                await monitor.record(.amountMismatch, message, at: services.now)
+                await record(.amountMismatch, .amountMismatch, message)
                 break
             }
             report = ChargeReport(intent.id, .succeeded(fee: intent.fee))
@@ -72,6 +72,7 @@ extension Payments {
         guard let url = payment.returnURL else { return ChargeReport(nil, declined: .rejected, "No returnUrl is set.") }
         var request = CheckoutRequest(.payment(payment.id, payment.money, item: checkout.item), successURL: url)
         request.description = payment.dashboardText
+        request.statementName = await statementName(of: payment)
         request.keepsCard = payment.keepsCard
         request.submitType =
             switch payment.purpose.kind {
@@ -81,7 +82,7 @@ extension Payments {
             }
         switch await createSession(request, for: payment.payer, timeout: timeout) {
         case .failure(let error):
-            guard let cause = DeclineCause(error) else { return ChargeReport(nil, .unknown(reason: error.message)) }
+            guard let cause = DeclineCause(error) else { return ChargeReport(nil, failed: error) }
             return ChargeReport(nil, declined: cause, error.message)
         case .success(let opened):
             var report = ChargeReport(nil, .action(opened.url))
@@ -119,10 +120,13 @@ extension Payments {
         switch response {
         case .success(let session):
             guard let url = session.url else { return .failure(GatewayError(.unknown, "The session has no page.")) }
-            await monitor.recordAcceptedPayment()
+            await recordAcceptedPayment()
+            if case .payment(_, let money, _) = request.mode, !request.keepsCard {
+                await recordMethods(refusal: session.methodsRefusal, in: money.currency)
+            }
             return .success((session.id, url))
         case .failure(let error) where DeclineCause(error) == .rejected && error.code != "url_invalid":
-            await monitor.record(.checkoutRefused, error.message, at: services.now)
+            await record(.checkoutRefused, .gatewayAccount, error.message)
             return .failure(GatewayError(.unsupported, code: error.code, error.message))
         case .failure(let error): return .failure(error)
         }

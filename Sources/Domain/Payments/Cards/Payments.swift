@@ -1,4 +1,5 @@
 public import DomainCore
+package import DomainNotifications
 public import KVStore
 
 /// Charges cards. ``PaymentPurpose`` describes how a capability accepts card payments.
@@ -28,6 +29,7 @@ public struct Payments: Sendable {
     @Adjustable package var answerTime: Duration
     @Adjustable var recipientsBearFees = false
     package let monitor = GatewayMonitor()
+    package var incidents: Incidents
 
     /// Creates the service.
     ///
@@ -47,6 +49,7 @@ public struct Payments: Sendable {
         self.gateway = gateway
         ledger = LedgerIdentity(services, gateway: gateway)
         cardTesting = CardTesting(services, mode: ledger.gatewayMode)
+        incidents = Incidents(services)
         self.purposes = purposes
         self.answerTime = answerTime
         self.limits = limits

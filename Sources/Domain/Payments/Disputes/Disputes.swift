@@ -6,8 +6,8 @@ package import KVStore
 /// The original recipients fund a chargeback, and go into debt if they no longer have the money. See
 /// ``Dispute/shares(totalling:of:_:_:hasOthers:)``.
 public struct Disputes: Sendable {
-    private let services: Services
-    private let payments: Payments
+    let services: Services
+    let payments: Payments
 
     public init(_ services: Services, payments: Payments) {
         self.services = services
@@ -20,7 +20,7 @@ public struct Disputes: Sendable {
     public func heard(ofDispute id: String) async throws {
         let gateway = try await payments.matchingGateway()
         let found: GatewayDispute
-        switch await gateway.dispute(id, patience: .seconds(5)) {
+        switch await GatewayResult(payments.observed(gateway.fetchDispute(id, timeout: .seconds(5)))) {
         case .done(let dispute): found = dispute
         case .refused: return
         case .unknown(let reason): throw GatewayUnavailable(reason: reason)
@@ -42,6 +42,7 @@ public struct Disputes: Sendable {
         }
         if found.isLost { try await end(found.id, of: payment) }
         if services.database.level >= .realMoney { try await watch(found.id, of: payment) }
+        try await announce(found, of: payment)
     }
 
     /// Schedules the ``DisputeWatch`` of an open dispute that has none.

@@ -11,6 +11,8 @@ package struct CheckoutRequest: Hashable, Sendable {
     package var ledger: String?
     /// A text by which staff find the payment in the gateway's dashboard.
     package var description: String?
+    /// The name of the cause, for the card statement.
+    package var statementName: String?
     package var submitType = SubmitType.pay
     /// A language tag such as `de`. If the gateway lacks the language, the browser's is used.
     package var locale: String?
@@ -64,6 +66,8 @@ package struct CheckoutSession: Hashable, Sendable {
     /// The saved card, once the session is complete.
     package var keptCard: KeptCard?
     package var mode: GatewayMode?
+    /// Why a new session offers only cards, if the gateway has refused the other payment methods.
+    package var methodsRefusal: String?
 
     package enum Status: Hashable, Sendable {
         case open

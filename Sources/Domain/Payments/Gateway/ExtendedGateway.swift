@@ -21,6 +21,11 @@ package protocol ExtendedGateway: PaymentGateway {
     /// Checks the key with one read, and returns the account's mode and balance.
     func account(timeout: Duration) async -> GatewayResponse<GatewayAccount>
 
+    /// Tries each permission, and opens and expires a session. Fails if the key is invalid or a response is missing.
+    ///
+    /// - Parameter ledger: Stored with the session, so that its callback also tests the signing secret.
+    func probe(ledger: String?, timeout: Duration) async -> GatewayResponse<GatewayProbe>
+
     // MARK: Intents
 
     func createIntent(_ charge: CardCharge, attempt: UInt64, timeout: Duration) async -> GatewayResponse<PaymentIntent>
@@ -57,7 +62,8 @@ package protocol ExtendedGateway: PaymentGateway {
 
     /// Refunds money once per refund, however often it is called.
     ///
-    /// - Parameter isRepeated: Whether the refund may have been requested before. If so, it is looked up first.
+    /// - Parameter isRepeated: Whether the refund may have been requested before. If so, it is looked up first:
+    ///   see ``CardRefund/step(after:)``.
     func createRefund(_ refund: CardRefund, isRepeated: Bool, timeout: Duration) async -> GatewayResponse<GatewayRefund>
 
     func fetchRefund(_ id: String, timeout: Duration) async -> GatewayResponse<GatewayRefund>

@@ -1,3 +1,5 @@
+package import DomainNotifications
+
 /// Why a gateway request failed.
 package struct GatewayError: Error, Hashable, Sendable {
     package var kind: Kind
@@ -5,14 +7,18 @@ package struct GatewayError: Error, Hashable, Sendable {
     package var code: String?
     /// For the payer if the kind is `card` or an amount limit; otherwise for the operator.
     package var message: String
+    /// Whether a refused key is valid, but not for this request.
+    package private(set) var lacksPermission = false
 
     package enum Kind: Hashable, Sendable {
         /// The card cannot be used.
         case card(CardDecline)
         case amountTooSmall
         case amountTooLarge
-        /// The key is wrong, has expired or lacks a permission, or the account cannot take payments.
+        /// The key is wrong, has expired or lacks a permission, or the account is not activated.
         case keyRefused
+        /// The gateway has paused or closed the account. Its objects can still be read.
+        case accountRefused
         /// A test card or test object was used with a live key, or the reverse.
         case wrongMode
         /// The request was not processed because of a rate limit or a full queue. It can be retried.
@@ -36,8 +42,26 @@ package struct GatewayError: Error, Hashable, Sendable {
     /// Whether this request certainly had no effect. It says nothing about earlier attempts.
     package var hadNoEffect: Bool { kind != .unknown }
 
-    /// Whether only the operator can remove the cause.
-    package var isOperatorError: Bool { kind == .keyRefused || kind == .wrongMode }
+    /// Nil if that depends on the request.
+    package var party: FailureParty? {
+        switch kind {
+        case .card, .amountTooSmall, .amountTooLarge: .payer
+        case .keyRefused, .accountRefused, .wrongMode: .account
+        case .rateLimited: .throttle
+        case .unknown: .outage
+        case .rejected: lacksFunds ? .account : nil
+        case .notFound, .unsupported: nil
+        }
+    }
+
+    /// Whether the account's balance does not cover the request.
+    var lacksFunds: Bool { code == "balance_insufficient" }
+
+    /// Whether the gateway has rejected a request without objecting to its card or to the state of its object.
+    var isUnexplained: Bool {
+        guard kind == .rejected, code?.hasPrefix("parameter") ?? true else { return false }
+        return !message.contains("PaymentMethod")
+    }
 
     /// Whether a refund was refused because the payer already has all or part of the money, by a refund or a chargeback.
     package var isAlreadyRepaid: Bool { kind == .amountTooLarge || Self.meansAlreadyRepaid(code) }
@@ -68,11 +92,14 @@ extension GatewayError {
         case (_, "livemode_mismatch"): kind = .wrongMode
         case (_, "amount_too_small"): kind = .amountTooSmall
         case (_, "amount_too_large"): kind = .amountTooLarge
-        // Stripe has no code for this case.
+        case (400, "account_invalid"), (400, "account_closed"): kind = .accountRefused
+        // Stripe has no codes for these cases.
+        case (400, nil) where message.contains("account cannot currently"): kind = .accountRefused
         case _ where message.contains("a similar object exists in"): kind = .wrongMode
         default: kind = decline.map { .card($0) } ?? (status == 404 ? .notFound : .rejected)
         }
         self.init(kind, code: code, message)
+        lacksPermission = status == 403
     }
 }
 
@@ -92,11 +119,14 @@ package struct CardDecline: Hashable, Sendable {
     }
 
     /// Whether the card must not be charged again without its owner.
-    package var forbidsRetry: Bool { advice == "do_not_try_again" || declineCode.map(Self.finalCodes.contains) == true }
+    package var forbidsRetry: Bool {
+        !Self.finalCodes.isDisjoint(with: [advice, declineCode, code].compactMap(\.self))
+    }
 
     private static let finalCodes: Set = [
         "do_not_try_again", "lost_card", "stolen_card", "pickup_card", "revocation_of_authorization",
-        "revocation_of_all_authorizations", "stop_payment_order",
+        "revocation_of_all_authorizations", "stop_payment_order", "authentication_required", "incorrect_number",
+        "transaction_not_allowed", "highest_risk_level",
     ]
 }
 
@@ -107,7 +137,7 @@ extension GatewayResult {
         case .success(let value): self = .done(value)
         case .failure(let error):
             switch error.kind {
-            case .keyRefused, .rateLimited, .unknown: self = .unknown(reason: error.message)
+            case .keyRefused, .accountRefused, .rateLimited, .unknown: self = .unknown(reason: error.message)
             case .card, .amountTooSmall, .amountTooLarge, .wrongMode, .notFound, .rejected, .unsupported:
                 self = .refused(reason: error.message)
             }

@@ -15,6 +15,8 @@ struct PlainGatewayAdapter: ExtendedGateway {
 
     func account(timeout: Duration) async -> GatewayResponse<GatewayAccount> { .failure(Self.unsupported) }
 
+    func probe(ledger: String?, timeout: Duration) async -> GatewayResponse<GatewayProbe> { .failure(Self.unsupported) }
+
     func createIntent(_ charge: CardCharge, attempt: UInt64, timeout: Duration) async -> GatewayResponse<PaymentIntent>
     {
         await base.create(charge, attempt: attempt, patience: timeout).response(refusal: .rejected)

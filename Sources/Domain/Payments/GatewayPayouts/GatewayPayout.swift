@@ -118,7 +118,7 @@ package struct GatewayPayoutLine: Record, Hashable {
     package var net: Int64 { gross - fee }
 
     init(_ entry: BalanceEntry, _ part: PaymentPart, gross: Int64, fee: Int64) {
-        (kind, created) = (entry.kind, entry.created)
+        (kind, created) = (entry.kind == .refundFailure ? .refund : entry.kind, entry.created)
         (event, fund, subject) = (part.event, part.fund, part.subject)
         intent = part.isAnonymous ? nil : entry.intent
         self.gross = gross

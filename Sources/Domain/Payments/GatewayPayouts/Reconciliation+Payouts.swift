@@ -125,6 +125,9 @@ extension Reconciliation {
     ) async throws -> [Int64] {
         switch transaction.source {
         case .charge: return parts.map(\.amount)
+        case .refundFailure(let found) where found.isUnfunded && found.refund != nil:
+            // The next attempt is debited to the same events again.
+            fallthrough
         case .refund(let found):
             let shares = try await booked(found, of: payment, snapshot).flatMap(\.shares)
             return parts.map { part in

@@ -6,6 +6,8 @@ internal import KVStore
 struct BalanceBooking {
     private(set) var entry: BalanceEntry
     private var fee = Fee.due
+    /// The other side of an entry of the kind `other`.
+    private var account: LedgerAccount.Platform?
 
     /// Whether the ledger has the transaction's fee already.
     enum Fee {
@@ -22,6 +24,11 @@ struct BalanceBooking {
         self.entry.outcome = outcome
         (self.entry.payment, self.entry.ledger, self.entry.obstacle) = (nil, nil, nil)
         self.fee = fee
+    }
+
+    init(_ entry: BalanceEntry, against account: LedgerAccount.Platform) {
+        self.init(entry, .booked)
+        self.account = account
     }
 
     init(_ entry: BalanceEntry, waitingFor obstacle: String?) {
@@ -73,7 +80,12 @@ struct BalanceBooking {
         case .fee: Transfer(id, gatewayGains: entry.settled, from: .gatewayFees, .gatewayFee, .gatewayAdjustment)
         case .refund, .refundFailure, .dispute:
             entry.outcome == .suspense ? Transfer(id, gatewayGains: entry.money, from: .suspense, .unmatched) : nil
-        case .charge, .other: nil
+        case .other:
+            account.flatMap {
+                let kind: Transfer.Kind = $0 == .gatewayFees ? .gatewayFee : .unmatched
+                return Transfer(id, gatewayGains: entry.settled, from: $0, kind, .gatewayAdjustment)
+            }
+        case .charge: nil
         }
     }
 

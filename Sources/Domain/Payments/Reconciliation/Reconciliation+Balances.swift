@@ -32,10 +32,22 @@ extension Reconciliation {
                 )
             }
             let after = try await books()
-            if after == before { return comparisons }
+            if after == before {
+                await latest.keep(comparedTotals: after.totals)
+                return comparisons
+            }
             before = after
         }
         return nil
+    }
+
+    /// Returns whether the balances agreed within `period`, and no transaction is new or waiting.
+    func hasComparison(within period: Duration) async throws -> Bool {
+        guard period > .zero, let compared = await latest.comparedTotals else { return false }
+        let report = try await report()
+        guard let time = report.comparedAt, services.now < time.advanced(by: period) else { return false }
+        return report.totals == compared && compared.waitingCount == 0
+            && report.balances.allSatisfy { $0.difference == 0 }
     }
 
     private func books() async throws -> Books {

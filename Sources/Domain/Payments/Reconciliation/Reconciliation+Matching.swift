@@ -1,4 +1,6 @@
 internal import DomainCore
+internal import DomainLedger
+internal import DomainNotifications
 internal import KVStore
 
 /// Finds out whose a balance transaction is, and has its payment, refund or dispute book it.
@@ -11,7 +13,7 @@ extension Reconciliation {
         do {
             switch entry.kind {
             case .payout, .fee: return BalanceBooking(entry, .booked)
-            case .other: return BalanceBooking(entry, .foreign)
+            case .other: return await matchOther(entry, source)
             case .charge, .refund, .refundFailure, .dispute: return try await matchPayment(entry, source)
             }
         } catch let error as GatewayError {
@@ -25,6 +27,21 @@ extension Reconciliation {
         } catch TransactionError.refused {
             return BalanceBooking(entry, waitingFor: "The ledger refused the booking.")
         }
+    }
+
+    /// Books the account's own transactions, and tells the operator of those that only they can explain.
+    private func matchOther(_ entry: BalanceEntry, _ source: BalanceTransaction.Source?) async -> BalanceBooking {
+        guard case .other(let type) = source, let money = entry.settled else { return BalanceBooking(entry, .foreign) }
+        if type == "topup" || type == "topup_reversal" { return BalanceBooking(entry, against: .bank) }
+        if type == "contribution" { return BalanceBooking(entry, against: .gatewayFees) }
+        // It concerns a charge that no Gala has made.
+        if entry.intent != nil, entry.payment == nil { return BalanceBooking(entry, .foreign) }
+        let isBooked = type == "adjustment" && entry.intent == nil
+        let detail =
+            "Transaction \(entry.id) (\(type), \(money.text(in: .english))) is "
+            + (isBooked ? "booked to suspense." : "not booked.")
+        await payments.incidents.raise(.gatewayAdjustment, subject: type, detail)
+        return isBooked ? BalanceBooking(entry, against: .suspense) : BalanceBooking(entry, .foreign)
     }
 
     private func matchPayment(

@@ -10,6 +10,9 @@ internal import KVStore
 /// be repeated, and overlap with runs on other nodes. It only reads from the gateway.
 package struct Reconciliation: Sendable {
     package static let interval = Duration.seconds(300)
+    /// Between comparisons, a scheduled run that finds no new transaction costs one request. Stripe allows a small
+    /// account 10,000 reads a month.
+    private static let idleComparisonInterval = Duration.seconds(6 * 3_600)
     static let requestTimeout = Duration.seconds(10)
     /// A run stops at whichever limit it reaches first, and the next one is then due at once.
     private static let timeLimit = Duration.seconds(20)
@@ -40,7 +43,9 @@ package struct Reconciliation: Sendable {
     /// Books missing transactions, compares the balances, and itemizes new payouts.
     ///
     /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
-    package func run() async throws -> ReconciliationReport {
+    package func run() async throws -> ReconciliationReport { try await run(comparisonLifetime: .zero) }
+
+    private func run(comparisonLifetime: Duration) async throws -> ReconciliationReport {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         guard let gateway = payments.gateway?.extended, gateway.isFullFeatured else {
             throw GatewayUnavailable(reason: "This node has no payment gateway to reconcile with: set gateway.url.")
@@ -53,7 +58,8 @@ package struct Reconciliation: Sendable {
         let deadline = services.now.advanced(by: Self.timeLimit)
         do {
             let isComplete = try await readToEnd(gateway, until: deadline)
-            let balances = isComplete ? try await compareBalances(gateway, until: deadline) : nil
+            let isCompared = try await hasComparison(within: comparisonLifetime)
+            let balances = isComplete && !isCompared ? try await compareBalances(gateway, until: deadline) : nil
             try await updateRun { run, now in
                 run.failure = nil
                 if isComplete { run.completedAt = now } else { run.dueAt = nil }
@@ -65,6 +71,7 @@ package struct Reconciliation: Sendable {
             report.hasMore = !isItemized
             return report
         } catch let error as GatewayError {
+            await payments.record(error)
             try await updateRun { run, _ in run.failure = String(error.message.prefix(500)) }
             throw GatewayUnavailable(reason: error.message)
         }
@@ -84,7 +91,7 @@ package struct Reconciliation: Sendable {
             run.dueAt = now.advanced(by: Self.interval)
             return true
         }
-        return isClaimed ? try await run() : nil
+        return isClaimed ? try await run(comparisonLifetime: Self.idleComparisonInterval) : nil
     }
 
     /// Makes the next run due now.

@@ -39,6 +39,10 @@ package struct ReconciliationReport: Hashable, Sendable {
 
 package actor LatestReport {
     package private(set) var report: ReconciliationReport?
+    /// The totals at this node's last comparison of the balances.
+    private(set) var comparedTotals: EntryTotals?
+
+    func keep(comparedTotals: EntryTotals) { self.comparedTotals = comparedTotals }
 
     fileprivate func keep(_ report: ReconciliationReport) { self.report = report }
 }

@@ -36,6 +36,9 @@ struct RefundResend: Job {
         resends == 0 ? .zero : .seconds(5 << (2 * Int(min(resends - 1, 7))))
     }
 
+    /// Leaves time to book a later refund by which staff have already repeated an unfunded one.
+    static let unfundedDelay = Duration.seconds(60)
+
     static func handler() -> JobHandler {
         JobHandler.commit(RefundResend.self) { job, run in
             let stored = try await run.snapshot.existingPayment(job.payment, of: job.payer)

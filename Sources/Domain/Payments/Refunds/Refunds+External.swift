@@ -21,14 +21,18 @@ extension Refunds {
         else { throw GatewayUnavailable(reason: "A refund of payment \(payment.id) has no valid amount.") }
         if found.isCanceled { try await skipExternal(id, of: payment) }
         try await services.commitPlan { try await planExternal(id, amount: money.amount, of: payment, $0) }
-        if case .failed = found.status { try await failExternal(id, RefundReport(found), of: payment) }
+        if found.awaitsFunds { await raiseFundsIncident(money) }
+        guard case .failed = found.status else { return }
+        try await failExternal(id, found.isUnfunded ? .unfunded : RefundReport(found), of: payment)
     }
 
     /// Returns whether the ledger has a refund and, if it has failed, also its failure.
     package func isBooked(_ found: GatewayRefund, of payment: Payment) async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         let hasFailed = if case .failed = found.status { true } else { false }
-        if let own = try await ownRefund(found, in: snapshot) { return !hasFailed || !own.awaitsCard }
+        if let own = try await ownRefund(found, in: snapshot) {
+            return !hasFailed || found.isUnfunded || !own.awaitsCard
+        }
         guard let id = found.id, let external = try await external(id, of: payment, in: snapshot) else { return false }
         return !hasFailed || external.hasFailed
     }

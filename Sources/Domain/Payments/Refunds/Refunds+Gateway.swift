@@ -1,6 +1,12 @@
 public import DomainCore
 internal import DomainLedger
+internal import DomainNotifications
 internal import KVStore
+
+extension FeatureLevel {
+    /// Repeating a refund that has failed for lack of funds. A node of an earlier level would also credit the wallet.
+    fileprivate static let repeatedRefunds: FeatureLevel = 4
+}
 
 /// The gateway's report on a refund.
 enum RefundReport: Hashable {
@@ -11,11 +17,14 @@ enum RefundReport: Hashable {
     case failed
     /// The payer already has the money, by a chargeback or another refund.
     case alreadyRepaid
+    /// A refund made at the gateway has failed for lack of funds. Its money is withheld, and sent to the card again.
+    case unfunded
 
     init(_ found: GatewayRefund) {
         switch found.status {
         case .pending: self = .pending("The gateway has not decided.")
         case .succeeded: self = .succeeded
+        case .failed where found.isUnfunded: self = .pending("The gateway's balance was too low.")
         case .failed: self = found.isAlreadyRepaid ? .alreadyRepaid : .failed
         }
     }
@@ -23,11 +32,9 @@ enum RefundReport: Hashable {
     init(_ error: GatewayError) {
         switch error.kind {
         case _ where error.isAlreadyRepaid, .amountTooLarge: self = .alreadyRepaid
-        // The platform's balance, its key or its account is the obstacle, not the card.
-        case .rejected where error.code == "balance_insufficient", .keyRefused, .wrongMode, .rateLimited, .notFound,
-            .unknown:
-            self = .pending(error.message)
-        case .card, .amountTooSmall, .rejected, .unsupported: self = .failed
+        case .card, .amountTooSmall, .unsupported: self = .failed
+        case .rejected where error.party == nil: self = .failed
+        default: self = .pending(error.message)
         }
     }
 }
@@ -45,9 +52,12 @@ extension Refunds {
         do { gateway = try await payments.matchingGateway() } catch { return .pending(error.reason) }
         guard let intent = refund.intent else { return .failed }
         // Without the ledger id, which an upgrade adds: a retry must repeat the request exactly. The intent has it.
-        let order = CardRefund(refund: refund.id, intent: intent, money: refund.money)
+        var order = CardRefund(refund: refund.id, intent: intent, money: refund.money)
+        order.repeatsUnfunded = refund.status == .processing && services.database.level >= .repeatedRefunds
+        let response = await payments.observed(gateway.createRefund(order, isRepeated: isRepeated, timeout: timeout))
+        await raiseIncident(for: refund, response)
         let report =
-            switch await gateway.createRefund(order, isRepeated: isRepeated, timeout: timeout) {
+            switch response {
             case .success(let found): RefundReport(found)
             case .failure(let error): RefundReport(error)
             }
@@ -81,7 +91,7 @@ extension Refunds {
                     switch report {
                     case .pending: break
                     case .succeeded: try await post(&refund, entries, in: txn)
-                    case .failed, .alreadyRepaid:
+                    case .failed, .alreadyRepaid, .unfunded:
                         guard refund.awaitsCard else { break }
                         try await post(&refund, entries, in: txn)
                         if let withholding {
@@ -119,11 +129,14 @@ extension Refunds {
     /// wallet is the right place for it.
     private func prepareWithholding(_ refund: Refund, _ report: RefundReport) async throws -> JobChanges? {
         // The refund of a top-up came out of the wallet, which also bears its chargeback.
-        guard report == .alreadyRepaid, let payment = refund.payment, refund.purpose.kind != .topUp else { return nil }
+        guard report == .alreadyRepaid || report == .unfunded, let payment = refund.payment,
+            refund.purpose.kind != .topUp
+        else { return nil }
         let ids = try await PaymentBooking.mintIDs(for: payment, services)
         return { txn in
             var booking = try await PaymentBooking(payment, of: refund.payer, ids, at: services.now, in: txn)
-            let delay = RefundResend.delay(after: booking.payment.repayment.resends)
+            let resends = booking.payment.repayment.resends
+            let delay = report == .unfunded ? RefundResend.unfundedDelay : RefundResend.delay(after: resends)
             try await booking.giveToPayer(refund.money.amount, .refund, resendAfter: delay)
             try await booking.finish()
         }
@@ -158,7 +171,7 @@ extension Refunds {
     public func heard(ofRefund id: String) async throws {
         let gateway = try await payments.matchingGateway()
         let found: GatewayRefund
-        switch await gateway.refund(id, patience: .seconds(5)) {
+        switch await GatewayResult(payments.observed(gateway.fetchRefund(id, timeout: .seconds(5)))) {
         case .done(let refund): found = refund
         case .refused: return
         case .unknown(let reason): throw GatewayUnavailable(reason: reason)
@@ -187,11 +200,14 @@ extension Refunds {
 
     /// Applies the gateway's state to a refund that this cluster has requested.
     func update(_ refund: Refund, from found: GatewayRefund) async throws {
-        guard refund.awaitsCard, found.status != .pending else { return }
+        await raiseIncident(for: refund, .success(found))
+        // The refund's job replaces an attempt that has failed for lack of funds.
+        guard refund.awaitsCard, found.status != .pending, !found.isUnfunded else { return }
         guard refund.status == .processing || found.status != .succeeded else { return }
         let report = RefundReport(found)
         guard isBookable(report) else { throw GatewayUnavailable(reason: DomainError.upgradeNotFinished.detail) }
         _ = try await settle(refund, report) { _, _ in }
+        if refund.status == .processing { await resolveIncidents(after: refund, report) }
     }
 }
 
@@ -237,6 +253,7 @@ struct RefundJob: Job {
                 let report = await refunds.submit(refund, isRepeated: true, timeout: .seconds(10))
                 if case .pending(let reason) = report { return .refusedForNow(reason: reason) }
                 _ = try await refunds.settle(refund, report) { _, _ in }
+                if run.attempt > 1 { await refunds.resolveIncidents(after: refund, report) }
                 return .done
             },
             conclude: { job, result, run, _ in

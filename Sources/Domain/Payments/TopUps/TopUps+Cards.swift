@@ -40,7 +40,7 @@ extension TopUps {
             payer: user,
             money: money,
             source: source,
-            item: "Money for your wallet",
+            item: try await payments.text(for: user, by: source) { _ in .topUp },
             for: .init(.topUp, id)
         )
         return try await payments.take(order, once: key) { payment, txn in

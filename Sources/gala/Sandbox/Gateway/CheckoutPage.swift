@@ -13,6 +13,7 @@ struct CheckoutPage: Sendable {
         ("4000 0000 0000 0259", "succeeds, and is charged back"),
         ("4000 0000 0000 7726", "succeeds; refunds are pending at first"),
         ("4000 0000 0000 5126", "succeeds; refunds fail"),
+        ("4000 0027 6000 3184", "succeeds, but later charges need the payer"),
     ]
 
     func add(to router: Router<BasicRequestContext>) {
@@ -60,12 +61,15 @@ struct CheckoutPage: Sendable {
             parameters.amount == nil
             ? "Save card" : ["donate": "Donate", "book": "Book"][parameters.submitType ?? ""] ?? "Pay"
         let rows = Self.cards.map { "<tr><td><code>\($0)</code></td><td>\($1)</td></tr>" }.joined()
+        let others = (parameters.methods ?? []).filter { $0 != "card" }.map {
+            "<form method=\"post\"><button name=\"number\" value=\"\(Self.cards[0].0)\">Use \($0.htmlEscaped)</button></form>"
+        }
         let body = """
             \(total)\(address)\(SandboxHTML.alert(error))<form method="post">
             <label>Card number<input name="number" inputmode="numeric" autocomplete="off" required></label>
             <div class="row"><label>Expiry<input name="expiry" placeholder="MM / YY" autocomplete="off"></label>
             <label>CVC<input name="cvc" inputmode="numeric" autocomplete="off"></label></div>
-            \(consent)<button type="submit">\(button)</button></form>\(back)
+            \(consent)<button type="submit">\(button)</button></form>\(others.joined())\(back)
             <section><h2>Test cards</h2><p class="note">Expiry and CVC are ignored.</p><table>\(rows)</table></section>
             """
         return SandboxHTML.page(parameters.item ?? "Save a card", body)

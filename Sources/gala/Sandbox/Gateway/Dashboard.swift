@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import Hummingbird
+import Outbound
 import PaymentSandbox
 
 /// Actions of staff and banks outside Gala: refunds, disputes, payouts, and changes to the account.
@@ -43,6 +44,13 @@ struct Dashboard: Sendable {
             }
             return form[name] == yes
         }
+        func names(_ field: String, of known: [String]) throws -> [String] {
+            let names = (form[field] ?? "").split { $0 == "," || $0 == " " }.map(String.init)
+            guard names.allSatisfy(known.contains) else {
+                throw StripeError.invalid(field, "\(field) must be a list of: \(known.joined(separator: ", ")).")
+            }
+            return names
+        }
         let amount = try form.integer("amount")
         switch action {
         case "refund": return .refund(intent: try form.required("intent"), amount: amount, metadata: [:])
@@ -68,6 +76,17 @@ struct Dashboard: Sendable {
             }
             let millionths = Int64((rate * 1_000_000).rounded())
             return .convert(currency: try form.currency("currency"), to: try form.currency("to"), rate: millionths)
+        case "top-up": return .topUp(currency: try form.currency("currency"), amount: amount ?? 0)
+        case "contribution": return .contribute(currency: try form.currency("currency"), amount: amount ?? 0)
+        case "adjustment": return .adjust(currency: try form.currency("currency"), amount: amount ?? 0)
+        case "account": return .set(.paused(try choice("state", "paused", "active")))
+        case "permissions":
+            return .set(.denied(try names("denied", of: Set(GatewayRoutes.permissions.values).sorted())))
+        case "methods": return .set(.inactiveMethods(try names("inactive", of: StripeMethod.allCases.map(\.rawValue))))
+        case "funds": return .set(.lacksFunds(try choice("state", "empty", "available")))
+        case "expire-refunds": return .expireRefunds
+        case "refunds": return .set(.refundsFailing(try choice("state", "failing", "working")))
+        case "expire-errors": return .expireErrors
         case "key": return .setKey(isExpired: try choice("state", "expired", "valid"))
         case "callbacks": return .setCallbacks(areLost: try choice("state", "lost", "sent"))
         default: throw StripeError(status: .notFound, code: "", message: "The dashboard has no action \(action).")
@@ -79,6 +98,7 @@ struct Dashboard: Sendable {
     private func page(error: String? = nil) async throws -> Response {
         let body = try await journal.read { book, now in
             Self.account(&book, now) + Self.sessions(&book, now) + Self.payments(&book, now)
+                + Self.conditions(book.conditions)
         }
         let note = "<p class=\"note\">Enter amounts in minor units, such as cents. An empty amount means all of it.</p>"
         return SandboxHTML.page(
@@ -124,6 +144,28 @@ struct Dashboard: Sendable {
             ? form("callbacks", "Send callbacks again", [("state", "sent")])
             : form("callbacks", "Lose callbacks", [("state", "lost")])
         return html + "</section>"
+    }
+
+    private static func conditions(_ now: SandboxConditions) -> String {
+        func button(_ action: String, _ choice: (text: String, state: String)) -> String {
+            form(action, choice.text, [("state", choice.state)])
+        }
+        func list(_ names: [String]) -> String { names.isEmpty ? "none" : names.joined(separator: ", ") }
+        let money = [("amount", "Sum"), ("currency", "In")]
+        let forms = [
+            button("account", now.isPaused ? ("Resume the account", "active") : ("Pause the account", "paused")),
+            form("permissions", "Deny", [], inputs: [("denied", "Denied permissions: \(list(now.denied))")]),
+            form("methods", "Deactivate", [], inputs: [("inactive", "Inactive methods: \(list(now.inactiveMethods))")]),
+            button("funds", now.lacksFunds ? ("Provide funds", "available") : ("Run out of funds", "empty")),
+            form("expire-refunds", "Stop waiting for funds", []),
+            button(
+                "refunds",
+                now.areRefundsFailing ? ("End server errors", "working") : ("Start server errors", "failing")
+            ),
+            form("expire-errors", "Forget stored errors", []), form("top-up", "Top up", [], inputs: money),
+            form("contribution", "Contribute", [], inputs: money), form("adjustment", "Adjust", [], inputs: money),
+        ]
+        return "<section><h2>Conditions</h2>\(forms.joined())</section>"
     }
 
     private static func sessions(_ book: inout SandboxBook, _ now: Int64) -> String {

@@ -5,7 +5,8 @@ import Outbound
 import PaymentSandbox
 import ServiceLifecycle
 
-/// Delivers sandbox gateway events to the first URL that accepts them, retrying after 1, 2, 4 … 60 s.
+/// Delivers sandbox gateway events to each webhook endpoint and to the first configured URL that accepts them,
+/// retrying after 1, 2, 4 … 60 s.
 final class GatewayCallbacks: Service {
     private static let maxBackoffSeconds = 60
 
@@ -59,20 +60,25 @@ final class GatewayCallbacks: Service {
         _ = inFlight.withLockedValue { $0.remove(event.id) }
     }
 
-    /// - Returns: True if a URL accepted the event or none is configured.
+    /// - Returns: True if all receivers have accepted the event. Otherwise, all will get it again.
     private func send(_ event: SandboxEvent) async -> Bool {
+        guard let endpoints = try? await journal.read({ book, _ in book.endpoints }) else { return false }
         let body = renderer.event(event).json
         var isDone = urls.isEmpty
-        for url in urls where !isDone {
-            let signature = BodySignature.value(for: body, secret: secret, at: GatewayJournal.now / 1_000)
-            let headers = [
-                OutgoingPost.Header("Content-Type", "application/json; charset=utf-8"),
-                OutgoingPost.Header("Stripe-Signature", signature),
-            ]
-            let post = OutgoingPost(url: url, headers: headers, body: body, author: .operator)
-            isDone = await outside.post(post) == .done
+        for url in urls where !isDone { isDone = await post(body, to: url, secret: secret) }
+        for endpoint in endpoints where endpoint.receives(event) {
+            if await !post(body, to: endpoint.url, secret: endpoint.secret) { isDone = false }
         }
         if isDone { _ = try? await journal.perform(.delivered(event: event.id)) }
         return isDone
+    }
+
+    private func post(_ body: [UInt8], to url: String, secret: String) async -> Bool {
+        let signature = BodySignature.value(for: body, secret: secret, at: GatewayJournal.now / 1_000)
+        let headers = [
+            OutgoingPost.Header("Content-Type", "application/json; charset=utf-8"),
+            OutgoingPost.Header("Stripe-Signature", signature),
+        ]
+        return await outside.post(OutgoingPost(url: url, headers: headers, body: body, author: .operator)) == .done
     }
 }

@@ -89,6 +89,7 @@ final class GatewayJournal: Sendable {
     static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
 
     var isKeyExpired: Bool { state.withLockedValue { $0.book.isKeyExpired } }
+    var conditions: SandboxConditions { state.withLockedValue { $0.book.conditions } }
 
     /// Applies a command and returns once it is durable.
     func perform(_ command: SandboxCommand, key: String? = nil) async throws -> SandboxResponse {

@@ -34,6 +34,11 @@ extension GatewayRoutes {
                 query.page(of: book.allSessions(at: now).reversed(), id: \.id) { renderer.session($0) }
             }
         }
+        router.get("/v1/webhook_endpoints") { request, _ in
+            try await list(request) { query, book, _ in
+                query.page(of: book.endpoints.reversed(), id: \.id) { renderer.endpoint($0) }
+            }
+        }
         router.get("/v1/refunds") { request, _ in
             try await list(request, requiring: "payment_intent") { query, book, now in
                 query.page(of: book.refunds(of: query.form["payment_intent"] ?? "", at: now), id: \.id) {

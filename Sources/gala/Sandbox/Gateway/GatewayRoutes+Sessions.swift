@@ -55,10 +55,7 @@ extension GatewayRoutes {
         if let address = form["customer_email"], address.split(separator: "@").count != 2 {
             throw StripeError.invalid("customer_email", code: "email_invalid", "The email address is invalid.")
         }
-        for name in ["success_url", "cancel_url"] {
-            guard let url = form[name], !url.hasPrefix("http://"), !url.hasPrefix("https://") else { continue }
-            throw StripeError.invalid(name, code: "url_invalid", "Not a valid URL.")
-        }
+        for name in ["success_url", "cancel_url"] { _ = try form.url(name) }
         let now = GatewayJournal.now / 1_000
         let expiresAt = try form.integer("expires_at") ?? now + lifetimes.upperBound
         guard lifetimes.contains(expiresAt &- now) else {
@@ -86,7 +83,23 @@ extension GatewayRoutes {
         parameters.customerEmail = form["customer_email"]
         parameters.createsCustomer = form["customer_creation"] == "always"
         parameters.keepsCard = form["payment_intent_data[setup_future_usage]"] != nil
+        parameters.statementSuffix = form["payment_intent_data[statement_descriptor_suffix]"]
+        parameters.methods = try methods(form, parameters.currency)
         return parameters
+    }
+
+    private static func methods(_ form: StripeForm, _ code: String) throws -> [String]? {
+        let names = form.list("payment_method_types")
+        for name in names where name != "card" {
+            guard let currency = Currency(code.uppercased()), StripeMethod(rawValue: name)?.supports(currency) == true
+            else {
+                throw StripeError.invalid(
+                    "payment_method_types",
+                    "The payment method \(name) does not support \(code)."
+                )
+            }
+        }
+        return names.isEmpty ? nil : names
     }
 
     private static func amount(_ form: StripeForm, _ currency: String) throws -> Int64 {

@@ -9,6 +9,12 @@ import ServiceLifecycle
 struct GatewayRoutes: Sendable {
     /// How long a simulated timeout withholds the response.
     private static let silence = Duration.seconds(60)
+    /// The permission that each collection of the API needs.
+    static let permissions = [
+        "checkout": "checkout", "payment_intents": "intents", "refunds": "refunds", "customers": "customers",
+        "payment_methods": "methods", "setup_intents": "setups", "charges": "charges", "disputes": "disputes",
+        "balance": "balance", "balance_transactions": "balance", "payouts": "payouts", "webhook_endpoints": "webhooks",
+    ]
 
     let journal: GatewayJournal
     let callbacks: GatewayCallbacks
@@ -26,6 +32,8 @@ struct GatewayRoutes: Sendable {
         addIntents(to: router)
         addSessions(to: router)
         addLists(to: router)
+        addEndpoints(to: router)
+        addProbedRoutes(to: router)
         CheckoutPage(journal: journal).add(to: router)
         Dashboard(journal: journal, renderer: renderer).add(to: router)
         router.post("/v1/customers") { request, _ in
@@ -55,6 +63,27 @@ struct GatewayRoutes: Sendable {
         router.get("/v1/balance") { request, _ in
             try authorize(request)
             return try await journal.read { book, now in renderer.balance(book.balance(at: now)) }.response()
+        }
+    }
+
+    /// Routes that nodes use only to find out the key's permissions.
+    private func addProbedRoutes(to router: Router<BasicRequestContext>) {
+        router.post("/v1/customers/{id}") { request, context in
+            _ = try await form(request, [])
+            return try await retrieve(request, context) { id, book, now in
+                book.customers.contains(id) ? renderer.customer(id, created: now) : nil
+            }
+        }
+        router.get("/v1/charges/{id}") { request, context in
+            try await retrieve(request, context) { id, book, now in
+                let transaction = book.intent(String(id.dropFirst("ch_".count)), at: now)?.transaction
+                return transaction.flatMap { renderer.source(of: $0, expandsIntent: false, in: &book) }
+            }
+        }
+        router.get("/v1/setup_intents/{id}") { request, context in
+            try await retrieve(request, context) { id, book, now in
+                book.session(String(id.dropFirst("seti_".count)), at: now).map { renderer.setupIntent($0) }
+            }
         }
     }
 
@@ -90,6 +119,12 @@ struct GatewayRoutes: Sendable {
         let basic = "Basic " + Data("\(apiKey):".utf8).base64EncodedString()
         guard given == "Bearer \(apiKey)" || given == basic else { throw StripeError.unauthorized }
         if journal.isKeyExpired { throw StripeError.expiredKey }
+        let collection = request.uri.path.split(separator: "/").dropFirst().first ?? ""
+        guard let needed = Self.permissions[String(collection)], journal.conditions.denied.contains(needed) else {
+            return
+        }
+        let message = "The provided key does not have the required permissions for this endpoint: \(needed)."
+        throw StripeError(status: .forbidden, code: "", message: message)
     }
 
     /// Authorizes the request and parses its form. Like Stripe, rejects unknown fields.
@@ -116,7 +151,7 @@ struct GatewayRoutes: Sendable {
     private func create(_ request: Request) async throws -> Response {
         let known = [
             "amount", "currency", "payment_method", "payment_method_data", "payment_method_types", "metadata",
-            "description", "expand", "customer", "setup_future_usage",
+            "description", "expand", "customer", "setup_future_usage", "statement_descriptor_suffix",
         ]
         let form = try await form(request, known)
         guard let amount = try form.integer("amount") else { throw StripeError.missingParameter("amount") }
@@ -186,6 +221,11 @@ extension StripeRenderer {
         case .session(let found): return session(found).response()
         case .dispute(let found): return dispute(found).response()
         case .payout(let found): return payout(found).response()
+        case .endpoint(let found, let isNew): return endpoint(found, secret: isNew ? found.secret : nil).response()
+        case .deleted(let id):
+            return StripeView.object(["id": .text(id), "object": "webhook_endpoint", "deleted": .flag(true)]).response()
+        case .serverError:
+            return StripeView.error("api_error", "", "An unknown error occurred.").response(.internalServerError)
         case .customer(let id): return customer(id, created: GatewayJournal.now).response()
         case .detached(let method): return detachedMethod(method, created: GatewayJournal.now).response()
         case .refused("idempotency_error", let message):

@@ -45,6 +45,14 @@ struct StripeForm {
         return text
     }
 
+    func url(_ name: String) throws(StripeError) -> String? {
+        guard let url = self[name] else { return nil }
+        guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
+            throw .invalid(name, code: "url_invalid", "Not a valid URL.")
+        }
+        return url
+    }
+
     func currency(_ name: String) throws(StripeError) -> String {
         guard let code = self[name]?.lowercased(), code.utf8.count == 3 else { throw .missingParameter(name) }
         return code

@@ -60,12 +60,14 @@ struct StripeRenderer: Sendable {
             "metadata": .metadata(refund.metadata),
             "payment_intent": intent ?? .text(refund.intent), "status": .text(refund.status.rawValue),
             "failure_reason": .optional(refund.failure),
+            "pending_reason": .optional(refund.awaitsFunds ? "insufficient_funds" : nil),
         ]
     }
 
     func dispute(_ dispute: SandboxDispute) -> StripeView {
         let details: StripeView = [
             "has_evidence": .flag(false), "past_due": .flag(false), "submission_count": .number(0),
+            "due_by": .time(dispute.dueBy),
         ]
         return [
             "id": .text(dispute.id), "object": "dispute", "amount": .number(dispute.amount),
@@ -105,6 +107,7 @@ struct StripeRenderer: Sendable {
         let amount: StripeView = parameters.amount.map { .number($0) } ?? .null
         let intent: StripeView = expanded.map { self.intent($0) } ?? .optional(session.intent)
         let setup: StripeView = !isSetup ? .null : expandsSetup ? setupIntent(session) : .text("seti_\(session.id)")
+        let methods: StripeView = parameters.methods.map { .list($0.map(StripeView.text)) } ?? Self.cardOnly
         let url: String? = session.status == .open ? "\(site)/checkout/\(session.id)" : nil
         return [
             "id": .text(session.id), "object": "checkout.session", "amount_subtotal": amount, "amount_total": amount,
@@ -115,14 +118,14 @@ struct StripeRenderer: Sendable {
             "livemode": .flag(isLive), "locale": .optional(parameters.locale),
             "metadata": .metadata(parameters.metadata),
             "mode": .text(isSetup ? "setup" : "payment"), "payment_intent": intent,
-            "payment_method_types": Self.cardOnly,
+            "payment_method_types": methods,
             "payment_status": .text(paymentStatus), "setup_intent": setup, "shipping_options": .list([]),
             "status": .text(session.status.rawValue), "submit_type": .optional(parameters.submitType),
             "success_url": .text(parameters.successURL), "url": .optional(url),
         ]
     }
 
-    private func setupIntent(_ session: SandboxSession) -> StripeView {
+    func setupIntent(_ session: SandboxSession) -> StripeView {
         let status =
             switch session.status {
             case .open: "requires_payment_method"
@@ -157,6 +160,8 @@ struct StripeRenderer: Sendable {
             case .payoutFailure(let id): ("payout_failure", "payout_reversal", id)
             case .fee: ("stripe_fee", "fee", nil)
             case .adjustment: ("adjustment", "other_adjustment", nil)
+            case .topUp: ("topup", "topup", nil)
+            case .contribution: ("contribution", "contribution", nil)
             }
         let fee: StripeView = [
             "amount": .number(transaction.fee), "currency": .text(transaction.currency), "type": "stripe_fee",
@@ -185,7 +190,7 @@ struct StripeRenderer: Sendable {
             return refund(found, intent: expandsIntent ? book.intent(found.intent, at: 0).map { intent($0) } : nil)
         case .dispute(let id): return book.dispute(id, at: 0).map { dispute($0) }
         case .payout(let id), .payoutFailure(let id): return book.payout(id, at: 0).map { payout($0) }
-        case .fee, .adjustment: return nil
+        case .fee, .adjustment, .topUp, .contribution: return nil
         }
     }
 
@@ -199,6 +204,15 @@ struct StripeRenderer: Sendable {
         [
             "id": .text(id), "object": "payment_method", "billing_details": [:], "created": .time(created),
             "customer": .null, "livemode": .flag(isLive), "type": "card",
+        ]
+    }
+
+    func endpoint(_ endpoint: SandboxEndpoint, secret: String? = nil) -> StripeView {
+        [
+            "id": .text(endpoint.id), "object": "webhook_endpoint", "api_version": "2024-06-20",
+            "created": .time(endpoint.created), "enabled_events": .list(endpoint.events.map(StripeView.text)),
+            "livemode": .flag(isLive), "metadata": [:], "secret": .optional(secret),
+            "status": .text(endpoint.isEnabled ? "enabled" : "disabled"), "url": .text(endpoint.url),
         ]
     }
 

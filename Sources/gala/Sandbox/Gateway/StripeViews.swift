@@ -53,11 +53,10 @@ indirect enum StripeView: Encodable, Sendable {
     }
 
     func response(_ status: HTTPResponse.Status = .ok) -> Response {
-        Response(
-            status: status,
-            headers: [.contentType: "application/json", .cacheControl: "no-store"],
-            body: .init(byteBuffer: ByteBuffer(bytes: json))
-        )
+        var headers: HTTPFields = [.contentType: "application/json", .cacheControl: "no-store"]
+        // The error is stored under the request's idempotency key.
+        if status == .internalServerError, let name = HTTPField.Name("Stripe-Should-Retry") { headers[name] = "false" }
+        return Response(status: status, headers: headers, body: .init(byteBuffer: ByteBuffer(bytes: json)))
     }
 }
 

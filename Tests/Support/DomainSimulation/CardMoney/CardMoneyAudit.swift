@@ -12,6 +12,8 @@ struct CardMoneyAudit: Sendable {
     let users: [UserID]
     let events: [EventID]
     let mix: CardMoneyMix
+    /// False if other scenarios pay with cards of their own.
+    let checksBlame: Bool
 
     enum Result: Sendable {
         /// The figures are for coverage.
@@ -70,12 +72,15 @@ struct CardMoneyAudit: Sendable {
                 return .failed("reconciliation reports: \(difference.detail)")
             }
             try await checkPayers(books, node)
+            if checksBlame { try await checkBlame(books, node) }
             let debts = try await checkDebts(books, node)
             let payouts = try checkPayouts(books)
             let parts = mix == .plain ? [] : try await PartsAudit(books: books, sandbox: sandbox, node: node).run()
+            let refunds = books.charges.flatMap { charge in sandbox.with { $0.refunds(of: charge.intent.id, at: 0) } }
             return .passed(
                 parts + [
                     ("balance transactions", books.transactions.count), ("payouts paid", payouts), ("debts", debts),
+                    ("unfunded refunds", refunds.count { $0.failure == "insufficient_funds" }),
                     ("converted transactions", books.transactions.count { $0.rate != nil }),
                     ("withheld refunds", books.transfers.count { $0.record.label == .withheld }),
                     ("reclaimed refunds", books.transfers.count { $0.record.label == .reclaimed }),
@@ -86,7 +91,7 @@ struct CardMoneyAudit: Sendable {
         }
     }
 
-    private func require(_ holds: Bool, _ reason: @autoclosure () -> String) throws {
+    func require(_ holds: Bool, _ reason: @autoclosure () -> String) throws {
         if !holds { throw Violation(reason: reason()) }
     }
 
@@ -136,7 +141,7 @@ struct CardMoneyAudit: Sendable {
                 case .charge(let id): id
                 case .refund(let id), .refundFailure(let id): book.refund(id, at: 0)?.intent
                 case .dispute(let id): book.dispute(id, at: 0)?.intent.id
-                case .payout, .payoutFailure, .fee, .adjustment: nil
+                case .payout, .payoutFailure, .fee, .adjustment, .topUp, .contribution: nil
                 }
             }
             let isForeign = intent != nil && !books.charges.contains { $0.intent.id == intent }

@@ -15,6 +15,7 @@ package import Simulation
 ///     audit     ``CardMoneyAudit`` compares the ledger with the gateway's own records
 ///
 /// If the seed is a multiple of four, events bear the fees, and buyers add gifts to their tickets: see ``PartsAudit``.
+/// The other seeds add ``AccountTrouble``.
 package final class CardMoneyWorkload: ServiceWorkload {
     /// How long after the last fault the audit may still fail. A withheld refund is sent again after growing delays.
     private static let bound = Duration.seconds(900)
@@ -76,10 +77,15 @@ package final class CardMoneyWorkload: ServiceWorkload {
         ]
         for payer in payers { actors += [(300, payer.act), (500, { _ in try await payer.visitHostedPages() })] }
         if mix == .feesAndParts { actors.append((1_500, staff.payOutAtOnce)) }
+        var trouble: AccountTrouble?
+        if others == nil, mix == .plain {
+            trouble = AccountTrouble(sandbox: sandbox, client: client, donor: users[0], cause: sales[0].event)
+        }
+        if let trouble { actors += [(1_000, trouble.act), (3_000, trouble.subscribe)] }
         actors += otherActors
         try await client.run(actors, while: isRunning)
         gateway.calm()
-        try await close(client, staff, outside, sales)
+        try await close(client, staff, outside, trouble, sales)
         if let others, let world { try await others.close(world) }
     }
 
@@ -119,14 +125,22 @@ package final class CardMoneyWorkload: ServiceWorkload {
         _ client: CardMoneyClient,
         _ staff: EventStaff,
         _ outside: GatewayActors,
+        _ trouble: AccountTrouble?,
         _ sales: [CardMoneySale]
     ) async throws {
         let cluster = client.cluster
-        let audit = CardMoneyAudit(sandbox: sandbox, users: users, events: sales.map(\.event), mix: mix)
+        let audit = CardMoneyAudit(
+            sandbox: sandbox,
+            users: users,
+            events: sales.map(\.event),
+            mix: mix,
+            checksBlame: others == nil
+        )
         let began = cluster.elapsed
         var pause = Duration.seconds(2)
         while true {
             outside.finish()
+            try await trouble?.finish()
             try await staff.finishPayouts()
             try await outside.deliverCallbacks()
             try await cluster.sleep(pause)

@@ -1,0 +1,73 @@
+internal import DomainAccounts
+internal import DomainCore
+internal import KVStore
+
+/// Notifies every admin of a new incident, and deletes obsolete ones. These jobs share a serial queue.
+struct IncidentRaised: Job {
+    static let kind = JobKind(77, "incident")
+    private static let maxDeletions = 20
+
+    private let incident: Incident
+    var subject: UInt64 { UInt64(Bucket(of: incident.name + incident.subject).rawValue) }
+    var revision: UInt64 { incident.since.milliseconds }
+    var unknownFields = UnknownFields()
+
+    init(_ incident: Incident) { self.incident = incident }
+
+    init(from reader: inout RecordReader) throws(RecordError) { incident = try reader.record(1) }
+
+    func write(to writer: inout RecordWriter) { writer.record(1, incident) }
+
+    private var facts: [NoticeArgument] {
+        let texts = [("title", incident.title), ("detail", incident.detail), ("remedy", incident.remedy)]
+        let facts = texts.map { NoticeArgument($0, .text($1)) }
+        guard let deadline = incident.deadline else { return facts }
+        return facts + [.variant("deadline"), NoticeArgument("time", .instant(deadline))]
+    }
+
+    static func handler() -> JobHandler {
+        JobHandler.commit(IncidentRaised.self) { job, run in
+            let admins = try await admins(in: run.snapshot)
+            let obsolete = try await run.snapshot.allRecords(Incident.self, under: Incident.keys).map(\.record)
+                .filter { $0.isObsolete(at: run.now) }.prefix(maxDeletions)
+            let id = try await run.mint(1)[0]
+            return { txn in
+                let subject = NoticeSubject("incident", id)
+                try txn.notify(admins, Notices.incident, about: subject, facts: job.facts, revision: id, at: run.now)
+                for old in obsolete where try await txn.record(at: old.key)?.record == old { txn.delete(old.key) }
+            }
+        }
+    }
+
+    private static func admins(in snapshot: Snapshot) async throws -> [UserID] {
+        var admins: [UserID] = []
+        for id in try await ListCursor({ try await snapshot.agents($0) }).collect() {
+            if try await snapshot.user(id)?.roles.contains(.admin) == true { admins.append(id) }
+        }
+        return try await snapshot.unblocked(admins)
+    }
+}
+
+extension Notices {
+    /// The arguments are in English, like the console.
+    static let incident = Notice(
+        77,
+        "incident",
+        .account,
+        [
+            .english: .init("Action needed: {title}", "{detail}\n\nWhat to do: {remedy}"),
+            .german: .init("Handlungsbedarf: {title}", "{detail}\n\nWas zu tun ist: {remedy}"),
+            .spanish: .init("Acción necesaria: {title}", "{detail}\n\nQué hacer: {remedy}"),
+            .french: .init("Action requise : {title}", "{detail}\n\nQue faire : {remedy}"),
+        ]
+    )
+    .adding(
+        variant: "deadline",
+        [
+            .english: .init("Action needed: {title}", "{detail}\n\nWhat to do: {remedy}\n\nDeadline: {time}"),
+            .german: .init("Handlungsbedarf: {title}", "{detail}\n\nWas zu tun ist: {remedy}\n\nFrist: {time}"),
+            .spanish: .init("Acción necesaria: {title}", "{detail}\n\nQué hacer: {remedy}\n\nPlazo: {time}"),
+            .french: .init("Action requise : {title}", "{detail}\n\nQue faire : {remedy}\n\nDate limite : {time}"),
+        ]
+    )
+}

@@ -1,0 +1,58 @@
+package import DomainCore
+internal import DomainNotifications
+
+/// What the gateway's key and account can do, found without moving money.
+package struct GatewayProbe: Hashable, Sendable {
+    package var mode: GatewayMode
+    package var missing: [GatewayPermission] = []
+    /// Why the gateway would not open a checkout page.
+    package var checkoutRefusal: String?
+    /// The currency of the session, if one was opened.
+    package var currency: Currency?
+    /// See ``CheckoutSession/methodsRefusal``.
+    package var methodsRefusal: String?
+
+    package init(mode: GatewayMode) { self.mode = mode }
+
+    var missingText: String? {
+        missing.isEmpty ? nil : "The key lacks these permissions: \(missing.map(\.title).joined(separator: ", "))."
+    }
+
+    /// What keeps payments or refunds from working, each with its remedy.
+    package var problems: [String] {
+        [
+            missingText.map { "\($0) \(Incident.Kind.gatewayPermissions.remedy)" },
+            checkoutRefusal.map { "The gateway refuses payments (\($0)). \(Incident.Kind.gatewayAccount.remedy)" },
+        ].compactMap(\.self)
+    }
+}
+
+/// A permission that a node needs of a restricted key.
+package enum GatewayPermission: String, CaseIterable, Sendable {
+    case checkout
+    case intents
+    case refunds
+    case customers
+    case methods
+    case setups
+    case charges
+    case disputes
+    case balance
+    case payouts
+
+    /// The name in Stripe's dashboard, and the access needed.
+    package var title: String {
+        switch self {
+        case .checkout: "Checkout Sessions (write)"
+        case .intents: "PaymentIntents (write)"
+        case .refunds: "Refunds (write)"
+        case .customers: "Customers (write)"
+        case .methods: "PaymentMethods (write)"
+        case .setups: "SetupIntents (read)"
+        case .charges: "Charges (read)"
+        case .disputes: "Disputes (read)"
+        case .balance: "Balance and Balance transaction sources (read)"
+        case .payouts: "Payouts (read)"
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package import DomainNotifications
+
+/// The lifetime of an incident that a job raises is longer than the pause between that job's attempts.
+extension Incident.Kind {
+    package static let gatewayKey = Self(
+        "gateway-key",
+        .failure,
+        title: "The payment gateway refuses the key",
+        remedy: "Put a valid apiKey of an activated account into the file of gateway.secrets, and restart the"
+            + " node."
+    )
+
+    package static let gatewayPermissions = Self(
+        "gateway-permissions",
+        .failure,
+        title: "The payment gateway's key lacks a permission",
+        remedy: "Edit the key in the gateway's dashboard, then run galactl doctor."
+    )
+
+    package static let gatewayAccount = Self(
+        "gateway-account",
+        .failure,
+        title: "The payment gateway refuses payments",
+        remedy: "Open the gateway's dashboard, and see whether the account is paused or not yet activated."
+    )
+
+    package static let gatewayMode = Self(
+        "gateway-mode",
+        .failure,
+        title: "Test and live payments were mixed",
+        remedy: "Clients need the publishable key of the same mode, and test cards need a test key.",
+        lifetime: .seconds(15 * 60)
+    )
+
+    package static let amountMismatch = Self(
+        "amount-mismatch",
+        .failure,
+        title: "A payment arrived with the wrong amount",
+        remedy: "Look the payment up in the gateway's dashboard.",
+        lifetime: .seconds(15 * 60)
+    )
+
+    package static let gatewayMethods = Self(
+        "gateway-methods",
+        .warning,
+        title: "A checkout could offer only cards",
+        remedy: "Activate the payment method in the gateway's dashboard, or remove it from gateway.methods."
+    )
+
+    package static let gatewaySignature = Self(
+        "gateway-signature",
+        .warning,
+        title: "The payment gateway's callbacks are refused",
+        remedy: "Put the webhook endpoint's signing secret into callbackSecrets in the file of "
+            + "gateway.secrets, and restart the nodes. If it is there, check their clocks."
+    )
+
+    package static let renewalRefused = Self(
+        "renewal-refused",
+        .failure,
+        title: "The payment gateway refuses to charge a saved card",
+        remedy: "Look at the request in the gateway's dashboard. Recurring gifts are tried again each day.",
+        lifetime: .seconds(25 * 3_600)
+    )
+
+    package static let refundFunds = Self(
+        "refund-funds",
+        .failure,
+        title: "Refunds are waiting for funds",
+        remedy: "Add funds to the balance in the gateway's dashboard. The refunds then continue on their own.",
+        lifetime: .seconds(2 * 3_600)
+    )
+
+    package static let refundDelayed = Self(
+        "refund-delayed",
+        .failure,
+        title: "A refund is delayed",
+        remedy: "Do not refund it by hand: it is tried again at least once an hour. The gateway can repeat a "
+            + "stored error for a day. If it lasts longer, ask the gateway's support.",
+        lifetime: .seconds(2 * 3_600)
+    )
+
+    package static let dispute = Self(
+        "dispute",
+        .warning,
+        title: "A payment is disputed",
+        remedy: "Submit evidence in the gateway's dashboard, or accept the dispute there."
+    )
+
+    package static let gatewayAdjustment = Self(
+        "gateway-adjustment",
+        .warning,
+        title: "The gateway's balance has changed without a payment",
+        remedy: "Look the transaction up in the gateway's dashboard, and tell whoever keeps the books."
+    )
+}

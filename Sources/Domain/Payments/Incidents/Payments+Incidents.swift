@@ -1,0 +1,93 @@
+internal import DomainCore
+internal import DomainNotifications
+
+/// Turns the gateway's responses into metrics and incidents.
+extension Payments {
+    /// Sends a gateway request with a fresh attempt number, and records its error.
+    package func send<Value>(_ request: (UInt64) async -> GatewayResponse<Value>) async -> GatewayResponse<Value> {
+        guard let number = try? await services.ids.mint(1)[0] else {
+            return .failure(GatewayError(.rateLimited, "No ids are currently available."))
+        }
+        return await observed(request(number))
+    }
+
+    /// Records the error of a gateway response.
+    package func observed<Value>(_ response: GatewayResponse<Value>) async -> GatewayResponse<Value> {
+        if case .failure(let error) = response { await record(error) }
+        return response
+    }
+
+    func record(_ error: GatewayError) async {
+        switch error.kind {
+        case .keyRefused:
+            await record(.keyRefused, error.lacksPermission ? .gatewayPermissions : .gatewayKey, error.message)
+        case .accountRefused: await record(.accountRefused, .gatewayAccount, error.message)
+        case .wrongMode: await record(.wrongMode, .gatewayMode, error.message)
+        case .rateLimited: await monitor.record(.rateLimited)
+        case .unknown: await monitor.record(.noResponse)
+        case .card, .amountTooSmall, .amountTooLarge, .notFound, .rejected, .unsupported: break
+        }
+    }
+
+    func record(_ error: GatewayMonitor.ErrorClass, _ kind: Incident.Kind, _ detail: String) async {
+        await monitor.record(error)
+        await incidents.raise(kind, detail)
+    }
+
+    func recordAcceptedPayment() async {
+        for kind in [Incident.Kind.gatewayKey, .gatewayAccount, .gatewayMode] { await incidents.resolve(kind) }
+    }
+
+    /// Returns why an error ends a charge, or nil if a retry may remove it.
+    ///
+    /// A payer who is absent has contributed nothing but the card, so any other rejection is the operator's.
+    func cause(of error: GatewayError, charging payment: Payment) async -> DeclineCause? {
+        guard payment.isUnattended, error.isUnexplained, gateway?.extended.isFullFeatured == true else {
+            return DeclineCause(error)
+        }
+        await record(.accountRefused, .renewalRefused, error.message)
+        return .unavailable
+    }
+
+    // MARK: Probing
+
+    /// Probes the gateway, and raises or resolves the incidents that the result decides.
+    package func probe(_ gateway: any ExtendedGateway, timeout: Duration) async -> GatewayResponse<GatewayProbe> {
+        await incidents.open()
+        let response = await observed(gateway.probe(ledger: try? ledger.id(), timeout: timeout))
+        guard case .success(let probe) = response else { return response }
+        let findings: [(Incident.Kind, String?)] = [
+            (.gatewayKey, nil), (.gatewayPermissions, probe.missingText), (.gatewayAccount, probe.checkoutRefusal),
+        ]
+        for (kind, detail) in findings {
+            if let detail { await incidents.raise(kind, detail) } else { await incidents.resolve(kind) }
+        }
+        if let currency = probe.currency { await recordMethods(refusal: probe.methodsRefusal, in: currency) }
+        return response
+    }
+
+    func recordMethods(refusal: String?, in currency: Currency) async {
+        guard let refusal else { return await incidents.resolve(.gatewayMethods, subject: currency.code) }
+        await incidents.raise(.gatewayMethods, subject: currency.code, refusal)
+    }
+
+    // MARK: Callbacks
+
+    package func recordValidCallback() async {
+        await monitor.recordCallback(at: services.now)
+        await incidents.resolve(.gatewaySignature)
+    }
+
+    /// Records a callback with a bad signature.
+    ///
+    /// Anybody can send one, so it is an incident only if it names the ledger's id, which only the gateway knows. While
+    /// valid ones arrive too, it comes from a second endpoint and does no harm.
+    package func recordRefusedCallback(ledger named: String?) async {
+        await monitor.record(.badSignature)
+        guard await !monitor.hasCallback(within: .seconds(60), of: services.now),
+            (try? await ledger.owns(named)) == true
+        else { return }
+        let detail = "Their signature is invalid. Payments settle late, and declines on the card page are not limited."
+        await incidents.raise(.gatewaySignature, detail)
+    }
+}

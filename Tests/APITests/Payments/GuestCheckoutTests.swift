@@ -1,0 +1,33 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import PaymentSandbox
+import Testing
+
+@testable import API
+
+@Suite struct GuestCheckoutTests {
+    @Test(arguments: [("de", "Monatliche Spende für A well"), ("fr", "Don mensuel pour A well")])
+    func theCardPageNamesTheGiftInThePayersLanguage(language: String, item: String) async throws {
+        try await GuestScene.run { scene in
+            let token = try await scene.visit(more: #", "language": "\#(language)""#)
+            let body = scene.gift(500, CheckoutScene.checkout, more: #", "interval": "monthly""#)
+            _ = try await scene.send(.post, "/v1/recurring-gifts", token, body)
+            let page = try #require(scene.world.sessions().first).parameters
+            #expect(page.item == item && page.locale == language && page.statementSuffix == "A well")
+        }
+    }
+
+    @Test(arguments: [false, true]) func returningInAnotherBrowserPointsToTheEmail(buysTickets: Bool) async throws {
+        try await GuestScene.run { scene in
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open((buysTickets ? "/events/" : "/causes/") + scene.event).form()
+            let typed = ["name": "Vera Verity", "email": GuestScene.address, buysTickets ? "places1" : "amount": "3"]
+            let sent = try await browser.send(form, typed)
+            if buysTickets { _ = try await browser.send(sent.form()) }
+            let page = try await scene.payByCard(Browser(scene.client.client))
+            #expect(page.status == 200 && page.text.contains("Your receipt comes by email"), "\(page.text)")
+            #expect(!page.html.contains("Vera") && !page.html.contains("A well"))
+        }
+    }
+}

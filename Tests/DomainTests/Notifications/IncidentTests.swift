@@ -1,0 +1,49 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import Testing
+
+@Suite struct IncidentTests {
+    private static let kind = Incident.Kind(
+        "leak",
+        .failure,
+        title: "A leak",
+        remedy: "Fix it.",
+        lifetime: .seconds(600)
+    )
+    private let platform = TestPlatform()
+
+    @Test func anyNodeSeesAndResolvesAnIncident() async {
+        let (first, second) = (Incidents(platform.services), Incidents(platform.services))
+        await first.raise(Self.kind, "It drips")
+        #expect(await second.open().map(\.text) == ["A leak. It drips. Fix it."])
+        await second.resolve(Self.kind)
+        #expect(await first.open().isEmpty)
+    }
+
+    @Test func aRepeatedErrorWritesOnceAMinuteAndExtendsTheIncident() async {
+        let incidents = Incidents(platform.services)
+        await incidents.raise(Self.kind, "First")
+        let stored = platform.model.contents
+        await incidents.raise(Self.kind, "Second")
+        #expect(platform.model.contents == stored)
+        platform.model.advance(by: .seconds(400))
+        await incidents.raise(Self.kind, "Third")
+        platform.model.advance(by: .seconds(400))
+        #expect(await incidents.open().map(\.detail) == ["Third."])
+        platform.model.advance(by: .seconds(400))
+        #expect(await incidents.open().isEmpty)
+    }
+
+    @Test func duringAnUpgradeOnlyItsOwnNodeKnowsAnIncident() async {
+        platform.model.level = .realMoney
+        let (incidents, stored) = (Incidents(platform.services), platform.model.contents)
+        await incidents.raise(Self.kind, "It drips")
+        #expect(await incidents.open().count == 1)
+        #expect(platform.model.contents == stored)
+        platform.model.level = .incidents
+        await incidents.raise(Self.kind, "It drips")
+        #expect(await Incidents(platform.services).open().count == 1)
+    }
+}

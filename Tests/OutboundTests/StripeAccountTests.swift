@@ -1,0 +1,160 @@
+import Domain
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import NIOConcurrencyHelpers
+import NIOCore
+import PaymentSandbox
+import Testing
+
+@testable import Outbound
+@testable import gala
+
+/// The client against the sandbox's account: its permissions, standing, funds, methods and webhook endpoints.
+@Suite(.timeLimit(.minutes(2))) struct StripeAccountTests {
+    private static let timeout = SandboxServer.timeout
+
+    @Test func theProbeFindsEachMissingPermissionAndLeavesNothingOpen() async throws {
+        try await SandboxServer.run(managedPayments: .on) { server in
+            #expect(try await server.gateway.probe(timeout: Self.timeout).get().problems == [])
+            for permission in GatewayPermission.allCases {
+                try await server.post("/dashboard/permissions", "denied=\(permission.rawValue)")
+                let probe = try await server.gateway.probe(timeout: Self.timeout).get()
+                #expect(probe.missing == [permission] && probe.problems.count == 1)
+            }
+            let sessions = try await server.journal.read { book, now in book.allSessions(at: now) }
+            #expect(Set(sessions.map(\.status)) == [.expired] && sessions.allSatisfy { $0.parameters.metadata.isEmpty })
+        }
+    }
+
+    @Test func theProbeFindsAPausedAccountAndAnExpiredKey() async throws {
+        try await SandboxServer.run { server in
+            try await server.post("/dashboard/account", "state=paused")
+            #expect(
+                try await server.gateway.probe(timeout: Self.timeout).get().checkoutRefusal?.contains("charges") == true
+            )
+            let error = await #expect(throws: GatewayError.self) { try await server.charge(Money(900, "USD")) }
+            #expect(error?.kind == .accountRefused)
+            try await server.post("/dashboard/key", "state=expired")
+            #expect(await server.gateway.probe(timeout: Self.timeout).error?.kind == .keyRefused)
+        }
+    }
+
+    @Test func aSessionOffersTheMethodsThatCanPayIt() async throws {
+        try await SandboxServer.run(methods: [.card, .paypal, .ideal]) { server in
+            func offered(_ code: String, keepsCard: Bool = false, isRefused: Bool = false) async throws -> [String]? {
+                let mode = CheckoutRequest.Mode.payment(PaymentID(7), Money(900, code), item: "Gift")
+                var request = CheckoutRequest(mode, successURL: "https://gala.example/")
+                (request.keepsCard, request.statementName) = (keepsCard, "A well")
+                let attempt = UInt64.random(in: 0 ... .max)
+                let made = try await server.gateway.createSession(request, attempt: attempt, timeout: Self.timeout)
+                    .get()
+                let stored = try await server.journal.read { book, now in book.session(made.id, at: now)?.parameters }
+                #expect((made.methodsRefusal != nil) == isRefused && stored?.statementSuffix == "A WELL")
+                return stored?.methods
+            }
+            #expect(try await offered("EUR") == ["card", "paypal", "ideal"])
+            #expect(try await offered("USD") == ["card", "paypal"])
+            #expect(try await offered("EUR", keepsCard: true) == ["card"])
+            try await server.post("/dashboard/methods", "inactive=ideal")
+            #expect(try await offered("EUR", isRefused: true) == ["card"])
+        }
+    }
+
+    @Test(
+        arguments: [
+            ("Zoë’s <well>*", "ZOES WELL"), ("Childrens hospital", "CHILDRENS"), ("2027", nil), ("井戸", nil),
+        ] as [(String, String?)]
+    )
+    func aStatementSuffixFollowsStripesRules(name: String, suffix: String?) {
+        #expect(StatementSuffix.text(for: name) == suffix)
+    }
+
+    @Test func anUnfundedRefundIsRepeatedOnceAndADisputeHasADeadline() async throws {
+        try await SandboxServer.run { server in
+            let intent = try await server.charge(Money(1_000, "USD")).id
+            func refund() async throws -> GatewayRefund {
+                var order = CardRefund(refund: RefundID(1), intent: intent, money: Money(100, "USD"))
+                order.repeatsUnfunded = true
+                return try await server.gateway.createRefund(order, isRepeated: true, timeout: Self.timeout).get()
+            }
+            try await server.post("/dashboard/funds", "state=empty")
+            #expect(try await refund().awaitsFunds)
+            try await server.post("/dashboard/expire-refunds", "")
+            try await server.post("/dashboard/top-up", "currency=usd&amount=500")
+            for _ in 0..<2 { #expect(try await refund().status == .succeeded) }
+            let all = try await server.gateway.refunds(ofIntent: intent, timeout: Self.timeout).get()
+            #expect(all.map(\.isUnfunded) == [true, false])
+            try await server.post("/dashboard/dispute", "intent=\(intent)")
+            #expect(
+                try await server.gateway.disputes(ofIntent: intent, timeout: Self.timeout).get().first?.respondBy != nil
+            )
+        }
+    }
+
+    /// The contract test checks that file against Stripe's types.
+    @Test func webhookRequestsAreThoseOfTheContractTest() async throws {
+        let lines = NIOLockedValueBox("")
+        let router = Router()
+        for method in [HTTPRequest.Method.get, .post, .delete] {
+            router.on("/v1/**", method: method) { request, _ in
+                let body = String(buffer: try await request.body.collect(upTo: 10_000))
+                lines.withLockedValue { $0 += "\(method) \(request.uri)\(body.isEmpty ? "" : " ")\(body)\n" }
+                return HTTPResponse.Status.notFound
+            }
+        }
+        try await SandboxServer.serve(router) { gateway, _ in
+            _ = await gateway.createWebhookEndpoint(url: "URL", timeout: Self.timeout)
+            _ = await gateway.webhookEndpoints(timeout: Self.timeout)
+            _ = await gateway.updateWebhookEndpoint("ID", url: "URL", timeout: Self.timeout)
+            _ = await gateway.deleteWebhookEndpoint("ID", timeout: Self.timeout)
+        }
+        let tests = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        let file = try Data(contentsOf: tests.appending(path: "EndToEnd/Stripe/webhook-requests.txt"))
+        #expect(lines.withLockedValue { $0 } == String(decoding: file, as: UTF8.self))
+    }
+
+    @Test func anEndpointRevealsItsSecretOnlyWhenItIsCreated() async throws {
+        try await SandboxServer.run { server in
+            let (gateway, timeout) = (server.gateway, Self.timeout)
+            #expect(await gateway.createWebhookEndpoint(url: "nowhere", timeout: timeout).error?.code == "url_invalid")
+            let made = try await gateway.createWebhookEndpoint(url: "https://a.example/", timeout: timeout).get()
+            #expect(made.secret?.hasPrefix("whsec_") == true && made.events == StripeWebhookEndpoint.events)
+            _ = try await server.journal.perform(.updateEndpoint(made.id, url: nil, events: ["*"], isEnabled: false))
+            let moved = try await gateway.updateWebhookEndpoint(made.id, url: "https://b.example/", timeout: timeout)
+                .get()
+            #expect(moved.isEnabled && moved.events == made.events && moved.secret == nil)
+            #expect(try await gateway.webhookEndpoints(timeout: timeout).get().map(\.url) == ["https://b.example/"])
+            try await gateway.deleteWebhookEndpoint(made.id, timeout: timeout).get()
+            #expect(try await gateway.webhookEndpoints(timeout: timeout).get().isEmpty)
+        }
+    }
+
+    @Test(
+        arguments: [
+            ([503, 503, 503], nil, .unknown), ([500], "false", .unknown), ([400], nil, .rejected),
+            ([429, 429, 429], "true", .rateLimited), ([409, 400], nil, .rejected), ([502, 401], nil, .unknown),
+        ] as [([Int], String?, GatewayError.Kind)]
+    )
+    func requestsAreRepeatedAsByStripesLibraries(statuses: [Int], advice: String?, kind: GatewayError.Kind) async throws
+    {
+        let keys = NIOLockedValueBox<[String?]>([])
+        let key = try #require(HTTPField.Name("Idempotency-Key"))
+        let shouldRetry = try #require(HTTPField.Name("Stripe-Should-Retry"))
+        let router = Router()
+        router.post("/v1/payment_intents/pi_1/cancel") { request, _ in
+            let count = keys.withLockedValue { keys in
+                keys.append(request.headers[key])
+                return keys.count
+            }
+            let status = statuses[min(count, statuses.count) - 1]
+            var response = StripeView.error("api_error", "", "No.").response(.init(code: status))
+            response.headers[shouldRetry] = advice
+            return response
+        }
+        try await SandboxServer.serve(router) { gateway, _ in
+            #expect(await gateway.cancelIntent("pi_1", attempt: 1, timeout: Self.timeout).error?.kind == kind)
+        }
+        #expect(keys.withLockedValue { $0 } == statuses.map { _ in "gala-pi_1-1" })
+    }
+}
