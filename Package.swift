@@ -284,7 +284,8 @@ let tests: [Target] = [
     .tests(
         "Galactl",
         [
-            "BackupFormat", "Domain", "DomainHarness", "GalaCertificates", "KVStore", "ModelStore", "galactl",
+            "BackupFormat", "Domain", "DomainHarness", "GalaCertificates", "KVStore", "ModelStore", "Outbound",
+            "galactl",
             .argumentParser, .httpClient, .nio("Core"), .nio("HTTP1"),
         ]
     ),

@@ -20,7 +20,7 @@ struct Galactl: AsyncParsableCommand {
             """,
         version: BuildInfo.summary(of: "galactl"),
         subcommands: [
-            Status.self, Top.self, NodeCommands.self, PartitionCommands.self, LeaderCommands.self,
+            Setup.self, Status.self, Top.self, NodeCommands.self, PartitionCommands.self, LeaderCommands.self,
             KeyValueCommands.self,
             UserCommands.self, JobCommands.self, ConfigCommands.self, CertificateCommands.self, UpgradeCommands.self,
             Doctor.self, Verify.self, LedgerCommands.self, PayoutCommands.self, DebtCommands.self, EventCommands.self,

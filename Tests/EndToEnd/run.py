@@ -19,7 +19,7 @@ import time
 
 from harness import catalog, dependencies
 
-ONLY_BY_NAME = ("smoke", "conformance", "package")
+ONLY_BY_NAME = ("smoke", "conformance", "package", "setup")
 
 
 def refuse(reason):

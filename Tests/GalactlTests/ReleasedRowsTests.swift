@@ -1,4 +1,3 @@
-import BackupFormat
 import Domain
 import DomainHarness
 import Foundation
@@ -20,26 +19,9 @@ import Testing
     private let catalog = TableCatalog(Capabilities.all)
 
     init() throws {
-        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: folder) }
-        let archive = URL(fileURLWithPath: #filePath + "/../../Releases/a32339c/backup.tar.xz").standardized.path
-        try Process.run(URL(fileURLWithPath: "/bin/tar"), arguments: ["-xf", archive, "-C", folder]).waitUntilExit()
-        let key = try BackupCipher.key(inFile: folder + "/backup.key")
-        var reader = ChainReader(
-            try BackupChain(FolderStorage(folder + "/backups/incremental"), key: key) { FolderStorage($0) }
-        )
-        var rows: [BackupRow] = []
-        while let row = try reader.next() { rows.append(row) }
-        model = ModelBackend(seed: 1, startMilliseconds: Timestamp(rows.map(\.version).max() ?? 0).milliseconds + 1)
-        for row in rows where row.key.first == DomainKey.space {
-            let (key, version) = (Array(row.key), Timestamp(row.version))
-            switch row.content {
-            case .bytes(let value): model.restore(key, StoredEntry(.bytes(Array(value)), version: version))
-            case .counter(let value): model.restore(key, StoredEntry(.counter(value), version: version))
-            case .deleted: break
-            }
-        }
+        let backup = try ReleasedBackup()
+        defer { backup.remove() }
+        model = try .restored(from: backup.chain)
     }
 
     @Test func everyRowIsDeclaredAndBackfillsOnlyAddConsent() async throws {

@@ -19,9 +19,9 @@ struct TicketSales: Record, Hashable {
     /// The number of ticket types.
     var typeCount: UInt64 = 0
     /// The 32-byte key that signs the event's ticket codes.
-    let secret: [UInt8]
+    var secret: [UInt8]
     /// The key with which scanners verify the codes.
-    let publicKey: [UInt8]
+    var publicKey: [UInt8]
     /// Whether the event has a waitlist. If so, returned places are set aside for it.
     var hasWaitlist = false
     /// Whether the event is hidden. It then accepts no new reservations.

@@ -6,7 +6,7 @@ struct BackupCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
         abstract: "Back up a cluster, verify a backup, and restore one into a new cluster.",
-        subcommands: [BackupCreate.self, BackupVerify.self, BackupRestore.self]
+        subcommands: [BackupCreate.self, BackupVerify.self, BackupRestore.self, BackupCarryOver.self]
     )
 
     /// The response timeout in seconds. A request may wait for several commits.
@@ -126,39 +126,43 @@ struct BackupRestore: AsyncParsableCommand {
 
     func run() async throws {
         let chain = try backup.chain(at: backup.directory)
-        let manifest = chain.manifest
         try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in
-            let client = BackupClient(cluster)
-            try await client.checkAccess()
-            // A cluster that has begun with a damaged backup could take no other.
-            try chain.verify(progress: BackupProgress("Verified", of: manifest.keys).report)
-            let loaded = try await client.beginRestore(manifest).loaded
-            if loaded < manifest.keys {
-                try await client.load(
-                    chain,
-                    after: loaded,
-                    progress: BackupProgress("Loaded", of: manifest.keys).report
-                )
-            }
-            var state = try await client.finishRestore()
-            if state.phase != "complete" {
-                printError(
-                    "All keys are loaded. The cluster opens at \(state.opensAt ?? "once"), so that no id repeats."
-                )
-            }
-            while state.phase != "complete" {
-                try await Task.sleep(for: .seconds(1))
-                state = try await client.finishRestore()
-            }
-            try await client.awaitReadiness()
+            try await Self.restore(chain, into: cluster)
         }
-        try BackupSummary(manifest).write("Restored", connection.output)
+        try BackupSummary(chain.manifest).write("Restored", connection.output)
         printError("Once the old cluster is off for good, run: galactl config set effects run")
+    }
+
+    static func restore(_ chain: BackupChain, into cluster: ClusterConnection) async throws {
+        let manifest = chain.manifest
+        let client = BackupClient(cluster)
+        try await client.checkAccess()
+        // A cluster that has begun with a damaged backup could take no other.
+        try chain.verify(progress: BackupProgress("Verified", of: manifest.keys).report)
+        let loaded = try await client.beginRestore(manifest).loaded
+        if loaded < manifest.keys {
+            try await client.load(
+                chain,
+                after: loaded,
+                progress: BackupProgress("Loaded", of: manifest.keys).report
+            )
+        }
+        var state = try await client.finishRestore()
+        if state.phase != "complete" {
+            printError(
+                "All keys are loaded. The cluster opens at \(state.opensAt ?? "once"), so that no id repeats."
+            )
+        }
+        while state.phase != "complete" {
+            try await Task.sleep(for: .seconds(1))
+            state = try await client.finishRestore()
+        }
+        try await client.awaitReadiness()
     }
 }
 
 /// The result of each command.
-private struct BackupSummary: Encodable {
+struct BackupSummary: Encodable {
     let timestamp: String
     let time: String
     let keys: Int

@@ -84,7 +84,7 @@ struct LedgerMode: Codable, Equatable {
             return "the gateway is in \(gatewayMode) mode; \(moment) fixes the ledger's mode for good\n"
         }
         guard mode == "live" else {
-            return "the ledger is in test mode; real payments need a new cluster on empty data directories\n"
+            return "the ledger is in test mode; real payments need a new cluster: run galactl setup\n"
         }
         guard let testMoney, testMoney.count > 0 else { return "the ledger is live, and holds no test money\n" }
         let sum = testMoney.total.map(\.text).joined(separator: ", ")

@@ -46,3 +46,20 @@ struct SettingsFile: Codable, Equatable {
         set { sections[section, default: [:]][name] = newValue }
     }
 }
+
+extension SettingsFile.Value {
+    /// A text, number or list as it is written on a command line.
+    var argument: String? {
+        switch self {
+        case .text(let text): text
+        case .number(let number): String(number)
+        case .list(let items): items.compactMap(\.argument).joined(separator: ",")
+        case .flag, .object: nil
+        }
+    }
+
+    var members: [String: Self] {
+        guard case .object(let members) = self else { return [:] }
+        return members
+    }
+}

@@ -93,9 +93,9 @@ struct ConnectionOptions: ParsableArguments {
     /// - Parameter usualTimeout: The timeout in seconds if `--timeout` is not given.
     func withCluster<Value>(
         defaultTimeout: Int = Self.defaultTimeout,
+        credentials: Credentials? = Credentials.find(),
         _ body: (ClusterConnection) async throws -> Value
     ) async throws -> Value {
-        let credentials = Credentials.find()
         if givenToken == nil, credentials == nil, let file = Credentials.hidden() {
             throw Failure.failed("no permission to read the token in \(file): use sudo or --token")
         }

@@ -2,7 +2,7 @@
 """Checks the deployment files (systemd units, containers, Kubernetes, monitoring, manuals) against the programs.
 
   - every option and setting that they use exists, and the manual documents every setting;
-  - the secret files of docs/operating/going-live.md reach each Kubernetes pod;
+  - the secret files of docs/operating/setup-by-hand.md reach each Kubernetes pod;
   - every metric in the rules, dashboard and manuals is exported by a running node, and the reference has all of its metrics;
   - every alert has a row in docs/operating/troubleshooting.md.
 
@@ -184,8 +184,8 @@ def files_in_pod(node, secrets):
 
 
 def check_secrets_reach_pods():
-    shared = set(re.findall(r"/etc/gala/([\w-]+\.json)", (ROOT / "docs/operating/going-live.md").read_text())) - {"node.json"}
-    expect("gateway.json" in shared, f"the secret files of docs/operating/going-live.md were not found: {shared}")
+    shared = set(re.findall(r"/etc/gala/([\w-]+\.json)", (ROOT / "docs/operating/setup-by-hand.md").read_text())) - {"node.json"}
+    expect("gateway.json" in shared, f"the secret files of docs/operating/setup-by-hand.md were not found: {shared}")
     for count, more in ((3, {}), (7, {"gala-shared": shared})):
         nodes = range(1, count + 1)
         secrets = {f"gala-{node}": ["node.json", "node.key"] for node in nodes} | more

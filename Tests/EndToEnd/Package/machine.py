@@ -2,13 +2,15 @@
 
 Each system has its own network namespace, so its ports cannot conflict with the host's.
 """
+import contextlib
+import ctypes
 import os
 import pathlib
 import shutil
 import subprocess
 import time
 
-from harness import Failed
+from harness import Failed, say
 
 
 def run(*command, **options):
@@ -115,10 +117,13 @@ class Machine:
             time.sleep(0.2)
         raise Failed(f"{self.name} did not boot; see {self.root.with_suffix('.console')}")
 
+    def inside(self, command):
+        return ["nsenter", "--target", self.leader, "--all", "--wdns=/root", "--", "/bin/sh", "-c", command]
+
     def call(self, command, text=None):
         """Runs a shell's command inside, as root."""
         return subprocess.run(
-            ["nsenter", "--target", self.leader, "--all", "--wdns=/root", "--", "/bin/sh", "-c", command],
+            self.inside(command),
             input=text or "", capture_output=True, text=True, timeout=300,
             env=ENVIRONMENT,
         )
@@ -169,7 +174,65 @@ class Network:
     def path(self, number):
         return f"/run/netns/{self.places[number - 1]}"
 
+    @contextlib.contextmanager
+    def entered(self, number):
+        """Moves this thread, and the processes that it starts, into a machine's network."""
+
+        def enter(file):
+            if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), 0) != 0:
+                raise OSError(ctypes.get_errno(), f"cannot enter {file.name}")
+
+        with open("/proc/thread-self/ns/net") as own, open(self.path(number)) as other:
+            enter(other)
+            try:
+                yield
+            finally:
+                enter(own)
+
     def remove(self):
         for place in (self.bridge, *self.places):
             if os.path.exists(f"/run/netns/{place}"):
                 run("ip", "netns", "delete", place)
+
+
+def base_system(cache, suite, *packages):
+    """Returns a bootable system that can install these packages without a network."""
+    say(f"preparing {suite}, which takes some minutes the first time")
+    base = make_base(cache / suite, suite, "systemd", "systemd-sysv", "dbus", "curl", "ca-certificates")
+    for package in packages:
+        fetch_dependencies(base, package)
+    return base
+
+
+def do(machine, command, text=None):
+    """A command that must succeed."""
+    result = machine.call(command, text)
+    assert result.returncode == 0, f"{machine.name}: {command}\n{result.stdout[-3000:]}{result.stderr[-3000:]}"
+    return result.stdout
+
+
+def install(machine, package):
+    shutil.copy(package, machine.root / "root/gala.deb")
+    return do(machine, "apt-get install --yes --no-install-recommends /root/gala.deb")
+
+
+def form_cluster(machines, bases, directory, network, names, package):
+    """Follows docs/operating/install.md. Each machine is added to `machines`, which the caller must end."""
+    network.make()
+    for number, base in enumerate(bases, 1):
+        machine = Machine(base, directory, network.places[number - 1], network.path(number))
+        machines.append(machine)
+        hosts = "".join(f"{address} {name}\n" for address, name in zip(network.addresses, names))
+        (machine.root / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
+        machine.start()
+        install(machine, package)
+    do(machines[0], f"/usr/share/gala/new-cluster {' '.join(names)}")
+    made = machines[0].root / "root/cluster"
+    for number, machine in enumerate(machines, 1):
+        do(machine, "systemctl stop gala && rm -r /etc/gala/* /var/lib/gala/*")
+        for file in (made / str(number)).iterdir():
+            shutil.copy(file, machine.root / "etc/gala")
+    shutil.copy(made / "admin.json", machines[0].root / "etc/gala")
+    # One after the other, as people do: the first one waits for the others.
+    for machine in machines:
+        do(machine, "systemctl start gala")

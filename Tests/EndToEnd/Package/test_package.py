@@ -11,14 +11,14 @@ Needs root and a Debian mirror.
 import email
 import email.policy
 import json
-import os
 import shutil
 
 import pytest
 
 import containers
-from harness import PASSWORD, ROOT, gift, profile, random_key, say, wait_for, write_json
-from machine import Machine, Network, fetch_dependencies, make_base, run
+from harness import ROOT, gift, random_key, say, wait_for, write_json
+from machine import Machine, Network, base_system, do, form_cluster, install, make_base, run
+from node_api import Site
 
 DEBIAN_12, DEBIAN_13 = "bookworm", "trixie"
 
@@ -30,79 +30,6 @@ def selection(request, options):
         pytest.skip(f"--only {options.only}")
     if options.short and not options.only and part == "three":
         pytest.skip("--short")
-
-
-@pytest.fixture(scope="session")
-def package(options):
-    path = options.package or ROOT / ".build/package/gala.deb"
-    assert path.is_file(), f"{path} does not exist; run `make package`"
-    assert os.geteuid() == 0, "this trial needs root"
-    return path
-
-
-@pytest.fixture(scope="session")
-def cache(options):
-    return options.directory or ROOT / ".build/package-trial"
-
-
-def base_system(cache, suite, *packages):
-    """Returns a bootable system that can install these packages without a network."""
-    say(f"preparing {suite}, which takes some minutes the first time")
-    base = make_base(cache / suite, suite, "systemd", "systemd-sysv", "dbus", "curl", "ca-certificates")
-    for package in packages:
-        fetch_dependencies(base, package)
-    return base
-
-
-def do(machine, command, text=None):
-    """A command that must succeed."""
-    result = machine.call(command, text)
-    assert result.returncode == 0, f"{machine.name}: {command}\n{result.stdout[-3000:]}{result.stderr[-3000:]}"
-    return result.stdout
-
-
-class Site:
-    """The API of a node, asked on its own machine."""
-
-    def __init__(self, machine, address="http://127.0.0.1:7001", options=""):
-        self.machine, self.address, self.options = machine, address, options
-
-    def ask(self, method, path, body=None, token=None, key=None):
-        headers = ["Content-Type: application/json"]
-        if token:
-            headers.append(f"Authorization: Bearer {token}")
-        if key:
-            headers.append(f"Idempotency-Key: {key}")
-        command = f"curl -sS --max-time 30 {self.options} -X {method} {' '.join(repr(f'-H{h}') for h in headers)}"
-        if body is not None:
-            command += " --data-binary @-"
-        answer = do(self.machine, f"{command} {self.address}{path}", json.dumps(body) if body is not None else None)
-        return json.loads(answer) if answer else None
-
-    def is_ready(self):
-        return self.machine.call(f"curl -sf --max-time 5 {self.options} {self.address}/readyz").returncode == 0
-
-    def sign_up(self, name):
-        """Returns a new user's token, and a cause of theirs."""
-        self.ask("POST", "/v1/users", profile(name))
-        token = self.ask("POST", "/v1/sessions", {"username": name, "password": PASSWORD})["accessToken"]
-        return token, self.ask("POST", "/v1/events", {"name": "A well for the village", "currency": "USD"}, token)["id"]
-
-    def give(self, name):
-        """Somebody signs up and gives 12.50 USD to a new cause."""
-        token, event = self.sign_up(name)
-        self.ask("POST", "/v1/wallet/top-ups", {"amount": 5000, "currency": "USD", "source": "tok_ok"}, token, f"{name}-1")
-        status = self.ask("POST", "/v1/donations", gift(event, 1250), token, f"{name}-2").get("status")
-        assert status == "succeeded", f"the donation is {status}"
-        return event
-
-    def raised(self, event):
-        return self.ask("GET", f"/v1/events/{event}/totals")["raised"]["amount"]
-
-
-def install(machine, package):
-    shutil.copy(package, machine.root / "root/gala.deb")
-    return do(machine, "apt-get install --yes --no-install-recommends /root/gala.deb")
 
 
 def traces(machine):
@@ -158,7 +85,7 @@ def check_bundled_libraries(machine):
 
 
 def check_card_gift(host, site):
-    """Adds secrets as docs/operating/going-live.md says. Gift and receipt use the system's curl, pango and cairo."""
+    """Adds secrets as docs/operating/setup-by-hand.md says. Gift and receipt use the system's curl, pango and cairo."""
     machine, etc = site.machine, site.machine.root / "etc/gala"
     sandbox = Site(machine, "http://127.0.0.1:7200")
     write_json(etc / "gateway.json", {"apiKey": "sk_test_trial", "callbackSecrets": ["whsec_trial"]})
@@ -259,24 +186,8 @@ def test_three_machines(own_host, cache, package):
     names = [f"node{number}.example.org" for number in (1, 2, 3)]
     machines = []
     try:
-        network.make()
-        for number, suite in enumerate((DEBIAN_13, DEBIAN_12, DEBIAN_13), 1):
-            machine = Machine(base_system(cache, suite, package), own_host.directory, f"gala-node{number}", network.path(number))
-            machines.append(machine)
-            hosts = "".join(f"{address} {name}\n" for address, name in zip(network.addresses, names))
-            (machine.root / "etc/hosts").write_text(f"127.0.0.1 localhost\n{hosts}")
-            machine.start()
-            install(machine, package)
-        do(machines[0], f"/usr/share/gala/new-cluster {' '.join(names)}")
-        made = machines[0].root / "root/cluster"
-        for number, machine in enumerate(machines, 1):
-            do(machine, "systemctl stop gala && rm -r /etc/gala/* /var/lib/gala/*")
-            for file in (made / str(number)).iterdir():
-                shutil.copy(file, machine.root / "etc/gala")
-        shutil.copy(made / "admin.json", machines[0].root / "etc/gala")
-        # One after the other, as people do: the first one waits for the others.
-        for machine in machines:
-            do(machine, "systemctl start gala")
+        bases = [base_system(cache, suite, package) for suite in (DEBIAN_13, DEBIAN_12, DEBIAN_13)]
+        form_cluster(machines, bases, own_host.directory, network, names, package)
         sites = [Site(machine, f"https://{name}:7001", "--cacert /etc/gala/ca.pem") for machine, name in zip(machines, names)]
         for site in sites:
             wait_for(site.is_ready, f"{site.machine.name} is ready", 30)

@@ -167,7 +167,7 @@ package struct TestModeRoutes: RouteGroup {
 extension SetupCheck {
     /// Compares the ledger's stored mode with that of this node's gateway.
     init(stored: GatewayMode?, _ ledger: LedgerIdentity) {
-        let restart = "start a new cluster on empty data directories with the live key; test money cannot become real"
+        let restart = "run galactl setup with the live key to start a new cluster; test money cannot become real"
         let (status, detail): (Status, String) =
             switch (stored, ledger.gatewayMode) {
             case (.live, .live), (nil, .live): (.ok, "live: payments move real money")

@@ -59,18 +59,28 @@ package struct MailDiagnostics: Sendable {
         guard settings.hasMail else {
             throw DomainError(.conflict, "no-mail-server", "This node has no mail server. Set mail.url and mail.from.")
         }
-        let mail = Mail(
-            id: try await services.ids.mint(),
+        let outgoing = Self.testMail(
+            try await services.ids.mint(),
             from: settings.sender,
             to: address,
-            date: try await services.database.snapshot().timestamp.instant,
-            subject: "Test message",
-            text: "An administrator of \(settings.siteURL) sent this message to test mail delivery."
+            site: settings.siteURL,
+            at: try await services.database.snapshot().timestamp.instant
         )
-        let outgoing = OutgoingMail(sender: settings.sender.address, recipient: address, message: mail.message)
         guard let tracing = outside as? any TracingMailTransport else {
             return MailTrace(result: await outside.send(outgoing), dialogue: [])
         }
         return await tracing.sendTracing(outgoing)
+    }
+
+    package static func testMail(
+        _ id: DeliveryID,
+        from sender: NotificationSettings.Sender,
+        to address: String,
+        site: String,
+        at date: Instant
+    ) -> OutgoingMail {
+        let text = "An administrator of \(site) sent this message to test mail delivery."
+        let mail = Mail(id: id, from: sender, to: address, date: date, subject: "Test message", text: text)
+        return OutgoingMail(sender: sender.address, recipient: address, message: mail.message)
     }
 }

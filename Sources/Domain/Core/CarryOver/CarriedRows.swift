@@ -1,0 +1,31 @@
+internal import KVStore
+
+/// The first rows of a live cluster, while ``CarryOver`` collects them.
+///
+/// Each has the version of the row that it comes from, because some records take their creation time from it.
+package struct CarriedRows {
+    /// An Ed25519 key pair.
+    package typealias SigningKey = (secret: [UInt8], publicKey: [UInt8])
+
+    package let newSigningKey: () -> SigningKey
+    let erasedUsers: Set<UserID>
+    var entries: [[UInt8]: StoredEntry] = [:]
+
+    /// Guest users exist only for their gifts and tickets. An unfinished erasure would lose its job.
+    package func keeps(_ user: UserID) -> Bool { !user.isGuest && !erasedUsers.contains(user) }
+
+    package mutating func keep(_ row: ScannedEntry) throws {
+        entries[row.keyBytes] = StoredEntry(.bytes(try row.bytes()), version: row.version)
+    }
+
+    /// - Parameter key: Nil for the row's own.
+    package mutating func put(_ record: some Record, at key: DomainKey? = nil, from row: ScannedEntry) {
+        entries[key?.bytes ?? row.keyBytes] = StoredEntry(.bytes(record.encoded), version: row.version)
+    }
+
+    package mutating func add(_ amount: Int64, to key: DomainKey, from row: ScannedEntry) {
+        var sum = amount
+        if case .counter(let earlier) = entries[key.bytes]?.content { sum += earlier }
+        entries[key.bytes] = StoredEntry(.counter(sum), version: row.version)
+    }
+}

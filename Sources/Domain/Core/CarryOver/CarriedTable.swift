@@ -1,0 +1,26 @@
+/// A capability with tables that are carried from a rehearsal into the live cluster.
+package protocol CarryOverProvider: Capability {
+    static var carriedTables: [CarriedTable] { get }
+}
+
+/// What ``CarryOver`` keeps of one table. Index entries follow their records, so a rule must not change indexed fields.
+package struct CarriedTable: Sendable {
+    let name: String
+    let carry: @Sendable (ScannedEntry, inout CarriedRows) throws -> Void
+
+    /// - Parameter name: That of the ``TableDeclaration``.
+    package init(_ name: String, carry: @escaping @Sendable (ScannedEntry, inout CarriedRows) throws -> Void) {
+        self.name = name
+        self.carry = carry
+    }
+
+    /// Keeps every row.
+    package static func unchanged(_ names: String...) -> [Self] {
+        names.map { Self($0) { row, live in try live.keep(row) } }
+    }
+
+    /// Keeps the rows whose key begins with a user who is kept.
+    package static func ofUsers(_ names: String...) -> [Self] {
+        names.map { Self($0) { row, live in if live.keeps(UserID(try row.number(at: 0))) { try live.keep(row) } } }
+    }
+}

@@ -1,0 +1,88 @@
+import ArgumentParser
+import BackupFormat
+import Crypto
+
+/// Makes a backup with the nightly service itself, whose permissions differ from this command's.
+struct BackupStep: ParsableArguments {
+    @Option(help: ArgumentHelp("The nightly backups' folder, or s3://BUCKET/PREFIX.", valueName: "destination"))
+    var backup: String?
+    @Option(name: .customLong("s3-endpoint"), help: ArgumentHelp("The S3 service.", valueName: "url"))
+    var s3Endpoint: String?
+    @Option(name: .customLong("s3-region"), help: ArgumentHelp("Its region.", valueName: "name"))
+    var s3Region: String?
+    @Option(name: .customLong("s3-key-id"), help: ArgumentHelp("The id of its access key.", valueName: "id"))
+    var s3KeyID: String?
+    @Option(name: .customLong("s3-secret-file"), help: ArgumentHelp("The secret of that key.", valueName: "file"))
+    var s3SecretFile: String?
+
+    private static let folder = "/etc/gala/backup"
+    private static let settingsFile = folder + "/settings"
+    private static let keyFile = folder + "/key"
+    private static let localDestination = "/var/backups/gala"
+    /// The service cannot write there, or its files would disappear.
+    private static let unusable = [
+        "/boot", "/dev", "/etc", "/home", "/root", "/run", "/tmp", "/usr", "/var/lib/gala", "/var/tmp",
+    ]
+
+    func run(_ dialogue: Dialogue, _ installation: Installation) throws {
+        let former = try installation.text(Self.settingsFile) ?? ""
+        var settings = EnvironmentFile(former)
+        let destination = try dialogue.ask(
+            "Folder or s3://BUCKET/PREFIX",
+            "--backup",
+            backup,
+            default: settings["BACKUP_DESTINATION"] ?? Self.localDestination,
+            rule: "s3://BUCKET/PREFIX, or an absolute path outside " + Self.unusable.joined(separator: ", "),
+            parse: Self.destination
+        )
+        settings.set("BACKUP_DESTINATION", destination)
+        try installation.createFolder(Self.folder)
+        if destination.hasPrefix(S3Storage.scheme) {
+            try askS3(&settings, dialogue)
+            if settings["BACKUP_KEY_FILE"] == nil { settings.set("BACKUP_KEY_FILE", try Self.makeKey(installation)) }
+        }
+        try installation.write(settings.text, to: Self.settingsFile)
+        do { try installation.restart("gala-backup") } catch {
+            try installation.write(former, to: Self.settingsFile)
+            throw Failure.failed("No backup could be made in \(destination). \(error)")
+        }
+        try installation.run("systemctl", "enable", "--now", "gala-backup.timer", "gala-verify.timer")
+        dialogue.say("ok A backup is in \(destination). Every night, another is made and the ledger is verified.")
+        if destination == Self.localDestination {
+            dialogue.say("That is this machine's disk: copy the backups elsewhere.")
+        }
+        if let key = settings["BACKUP_KEY_FILE"] {
+            dialogue.say("Keep a copy of \(key) elsewhere: without it, nobody can read the backups.")
+        }
+    }
+
+    static func destination(_ answer: String) -> String? {
+        if answer.hasPrefix(S3Storage.scheme) { return answer }
+        guard answer.hasPrefix("/"), !answer.split(separator: "/").contains("..") else { return nil }
+        let path = FolderStorage(answer).location
+        return path == "/" || unusable.contains { (path + "/").hasPrefix($0 + "/") } ? nil : path
+    }
+
+    private func askS3(_ settings: inout EnvironmentFile, _ dialogue: Dialogue) throws {
+        let questions: [(name: String, text: String, flag: String, given: String?, usual: String?)] = [
+            ("AWS_ENDPOINT_URL", "URL of the S3 service", "--s3-endpoint", s3Endpoint, nil),
+            ("AWS_REGION", "Region", "--s3-region", s3Region, "us-east-1"),
+            ("AWS_ACCESS_KEY_ID", "Access key id", "--s3-key-id", s3KeyID, nil),
+        ]
+        for (name, text, flag, given, usual) in questions {
+            settings.set(name, try dialogue.ask(text, flag, given, default: settings[name] ?? usual))
+        }
+        let name = "AWS_SECRET_ACCESS_KEY"
+        settings.set(
+            name,
+            try dialogue.secret("Secret access key", "--s3-secret-file", file: s3SecretFile, saved: settings[name])
+        )
+    }
+
+    /// An existing key stays, because earlier backups may need it.
+    private static func makeKey(_ installation: Installation) throws -> String {
+        guard !installation.exists(keyFile) else { return keyFile }
+        try installation.write(SymmetricKey(size: .bits256).withUnsafeBytes { $0.hexadecimal } + "\n", to: keyFile)
+        return keyFile
+    }
+}

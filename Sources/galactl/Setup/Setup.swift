@@ -1,0 +1,132 @@
+import ArgumentParser
+import FoundationEssentials
+import Glibc
+import NIOHTTP1
+
+struct Setup: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Turn the installed package into a site with HTTPS, mail, payments and backups.",
+        discussion: """
+            Asks for what the options leave open, tries each answer, writes the files, restarts the node, and prints \
+            a link to the first-run page. Repeat it to change an answer, or with a live key to end a rehearsal; saved \
+            answers are the defaults. Secrets come from the terminal, or from the first line of a file.
+
+            EXAMPLES
+              galactl setup
+              galactl setup --no-input --stripe-key-file live.key --go-live
+              galactl setup --from other-nodes.json
+            """
+    )
+
+    @OptionGroup(title: "Address") var address: AddressStep
+    @OptionGroup(title: "Mail") var mail: MailStep
+    @OptionGroup(title: "Stripe") var stripe: StripeStep
+    @OptionGroup(title: "First admin") var firstAdmin: AdminStep
+    @OptionGroup(title: "Backups") var backups: BackupStep
+    @Option(help: ArgumentHelp("Only apply the file that the set-up has written on another node.", valueName: "file"))
+    var from: String?
+    @Flag(help: "Ask nothing, as without a terminal: use the options and the saved answers.")
+    var noInput = false
+
+    func run() async throws {
+        guard geteuid() == 0 else { throw Failure.failed("the set-up changes this machine's services: use sudo") }
+        let installation = Installation()
+        _ = try installation.settings()
+        try installation.lock()
+        if let from {
+            guard let shared: SharedSettings = try installation.read(from) else {
+                throw Failure.usage("--from must name a file that exists")
+            }
+            try shared.apply(to: installation)
+            return Console.write("This node runs with the new settings. Delete \(from), which holds secrets.\n")
+        }
+        let terminal: Dialogue.Terminal = Dialogue.standardInput
+        try await run(Dialogue(terminal: noInput || isatty(STDIN_FILENO) == 0 ? nil : terminal), installation)
+    }
+
+    private func run(_ dialogue: Dialogue, _ installation: Installation) async throws {
+        if let move = try installation.state().move { try await goLive(move, dialogue, installation) }
+        let view = try await installation.withCluster { try ClusterView(await $0.request(.GET, "/v1/cluster")) }
+
+        let site = try await dialogue.step("1. Address") { try await address.run(dialogue, installation) }
+        let email = try await dialogue.step("2. Mail") { try await mail.run(site: site.url, dialogue, installation) }
+        let (access, endsRehearsal) = try await dialogue.step("3. Stripe") {
+            try await stripe.run(site: site.url, dialogue, installation)
+        }
+        if endsRehearsal {
+            try await goLive(LiveMove.prepare(access, installation), dialogue, installation)
+        } else {
+            try access.save(in: installation)
+            try installation.restart("gala")
+        }
+        // The node becomes public only now that the built-in test gateway is off.
+        try publish(site.caddy, installation)
+        let admin = try await dialogue.step("4. First admin") {
+            try await firstAdmin.run(email: email, dialogue, installation)
+        }
+        try await dialogue.step("5. Backups") { try backups.run(dialogue, installation) }
+
+        if view.nodes.count(where: { $0.state != "gone" }) > 1 { dialogue.say("\n" + (try share(installation))) }
+        dialogue.say(
+            access.isLive
+                ? "\nThe site takes real money. `sudo galactl doctor --strict` lists what is left to do."
+                : "\nThe site is a rehearsal: no real money moves. To go live, run this command again with a live key."
+        )
+        if try installation.settings()["security", "secondFactor"] == .text("admins") {
+            dialogue.say("Admins need an authenticator app, which they add when they sign in.")
+        }
+        dialogue.say(try await lastStep(at: site.url, for: admin, installation))
+    }
+
+    private func publish(_ site: Caddy.Site?, _ installation: Installation) throws {
+        let caddy = Caddy(installation: installation)
+        if try (site ?? installation.state().published) != nil, caddy.isInstalled { try caddy.serve(site) }
+        try installation.changeState { $0.published = site }
+    }
+
+    private func goLive(_ move: LiveMove, _ dialogue: Dialogue, _ installation: Installation) async throws {
+        dialogue.say("Going live. If this is interrupted, run the command again.")
+        try move.switchNode(installation)
+        try installation.restart("gala")
+        let missing = try await move.missingNodes(installation)
+        guard missing.isEmpty else {
+            dialogue.say(try share(installation))
+            throw Failure.failed("waiting for \(missing.joined(separator: ", ")); then run this command here again")
+        }
+        try await move.finish(installation)
+        dialogue.say("ok The ledger is new, and everybody must sign in again. The rehearsal is in \(move.archive).")
+    }
+
+    /// Writes the file for the other nodes, and returns the instructions.
+    private func share(_ installation: Installation) throws -> String {
+        try installation.write(json: SharedSettings(of: installation), to: SharedSettings.file)
+        return """
+            Copy \(SharedSettings.file), which holds secrets, to each other node. On one node at a time, run:
+              sudo galactl setup --from other-nodes.json
+            """
+    }
+
+    private func lastStep(at url: String, for admin: String, _ installation: Installation) async throws -> String {
+        struct Site: Decodable {
+            let kind: String
+            let organizationId: String?
+        }
+        struct Link: Decodable { let path: String }
+
+        let approval = "A platform that collects money for independent charities needs Stripe's approval."
+        return try await installation.withCluster { cluster in
+            let site = try await cluster.request(.GET, "/v1/site").decoded(Site.self)
+            guard site.organizationId == nil else {
+                return (site.kind == "charity" ? "" : approval + "\n") + "The site is at \(url)"
+            }
+            let link = try await cluster.request(.POST, "/v1/site/setup-link", isSafeToRetry: true).decoded(Link.self)
+            return """
+                \(approval)
+                To run one, go to \(url)/console/site instead of the link below.
+
+                Open this link within 24 hours, and sign in as \(admin) to name your charity and its first cause:
+                  \(url)\(link.path)
+                """
+        }
+    }
+}

@@ -1,0 +1,286 @@
+"""From the installed package to a live site, without editing a file.
+
+  one     at a terminal, each wrong answer is explained at once; the printed link leads to a listed cause, and a guest's
+          gift brings the charity's receipt; a repetition changes nothing; going live survives an interruption
+  three   a cluster goes live through options and the file for the other nodes
+
+The machines and the browser are in network namespaces without a route to the outside.
+"""
+
+import contextlib
+import json
+import re
+import types
+
+import pytest
+from harness import PASSWORD, check, eventually, say
+from harness.browser import Browser, launch_options
+from machine import Machine, Network, base_system, do, form_cluster, install
+from node_api import Site
+from Pages.steps import GOOD, enter_card
+from playwright.sync_api import sync_playwright
+from server import (
+    MAIL,
+    MAIL_PASSWORD,
+    SANDBOXES,
+    SITE,
+    URL,
+    fetch_services,
+    install_services,
+    mails,
+    start_sandbox,
+    trust_caddy,
+)
+from terminal import Terminal
+
+CHARITY, CAUSE, EMAIL = "Helping Hands", "A well for the village", "amelie@example.test"
+LIVE_KEY = f"--stripe-key-file live.key --stripe-url {SANDBOXES['live']}"
+
+
+@pytest.fixture(scope="session")
+def base(cache, package):
+    return fetch_services(base_system(cache, "bookworm", package))
+
+
+@contextlib.contextmanager
+def chromium_in(network):
+    """Yields a function that opens a window. Chromium does not know Caddy's authority; curl checks the certificate."""
+
+    def visitor():
+        window = browser.visitor(ignore_https_errors=True)
+        window.origins += [url + "/" for url in SANDBOXES.values()]
+        return window
+
+    rules = f"--host-resolver-rules=MAP {SITE} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
+    options = launch_options() | {"args": ["--disable-gpu", "--no-proxy-server", rules]}
+    with network.entered(1), sync_playwright() as playwright, playwright.chromium.launch(**options) as chromium:
+        browser = Browser(chromium, types.SimpleNamespace(url=URL, sandbox=None), expects_outage=False)
+        yield visitor
+
+
+def endpoints(machine, mode):
+    return Site(machine, SANDBOXES[mode]).ask("GET", "/v1/webhook_endpoints", token=f"sk_{mode}_trial")["data"]
+
+
+def files(machine):
+    return do(machine, "find /etc/gala /etc/caddy -type f -exec sha256sum {} + | sort")
+
+
+def answer_address(user):
+    user.answer("Address of the site", f"http://{SITE}/donate")
+    user.answer("Address of the site", "typo.example.test", after="without a path")
+    user.answer("HTTPS by", "local")
+    user.answer("Address of the site", SITE, after="typo.example.test has no address in the DNS")
+    user.answer("HTTPS by")
+
+
+def answer_mail(user):
+    user.answer("Your email address", "amelie")
+    for explanation, server, password in (
+        ("must be an email address", f"{MAIL}:2587", MAIL_PASSWORD),
+        (f"{MAIL}:2587 has not accepted", MAIL, "not the password"),
+        ("535", "", MAIL_PASSWORD),
+    ):
+        user.answer("Your email address", EMAIL, after=explanation)
+        user.answer("Mail server", server)
+        user.answer("Sender address", "gifts@example.test")
+        user.answer("User name at the mail server", "gala")
+        user.answer("Password at the mail server", password)
+
+
+def answer_stripe(user, machine):
+    def condition(name, form):
+        do(machine, f"curl -sSf {SANDBOXES['test']}/dashboard/{name} -d {form}")
+
+    user.answer("Secret key", "pk_test_trial")
+    user.answer("Secret key", "sk_test_typo", after="the publishable key")
+    condition("permissions", "denied=refunds")
+    user.answer("Secret key", "sk_test_trial", after="Stripe refuses the key")
+    user.expect("lacks these permissions")
+    condition("permissions", "denied=")
+    condition("account", "state=paused")
+    user.answer("Secret key", "sk_test_trial")
+    user.expect("refuses payments")
+    condition("account", "state=active")
+    user.answer("Secret key", "sk_test_trial")
+    user.answer("Currencies", "pounds")
+    user.answer("Currencies", "gbp", after="ISO 4217")
+
+
+def answer_admin(user):
+    user.answer("Your user name", "admin")
+    for explanation, password, again in (
+        ("the account that galactl uses", PASSWORD, "a slip of the finger"),
+        ("differ", "short", "short"),
+        ("password", PASSWORD, PASSWORD),
+    ):
+        user.answer("Your user name", "amelie", after=explanation)
+        user.answer("Your full name", "Amelie Ames")
+        user.answer("Your password", password)
+        user.answer("The same again", again)
+
+
+def set_up(machine):
+    """Returns the link to the first-run page."""
+    user = Terminal(machine, f"galactl setup --stripe-url {SANDBOXES['test']}")
+    answer_address(user)
+    answer_mail(user)
+    trust_caddy(machine)
+    answer_stripe(user, machine)
+    answer_admin(user)
+    user.answer("Folder or s3", "/home/backups")
+    user.answer("Folder or s3", "/proc/backups", after="an absolute path outside")
+    user.answer("Folder or s3", "/srv/backups", after="No backup could be made")
+    user.expect("needs Stripe's approval")
+    screen = user.finish()
+    say(screen)
+    check(not any(text in screen for text in (PASSWORD, MAIL_PASSWORD, "sk_test_trial")), "no secret is shown")
+    readable = do(machine, "find /etc/gala -type f -perm /077").split()
+    check(readable == ["/etc/gala/node.json"], "secrets are private", readable)
+    eventually(
+        lambda: any(mail["Subject"] == "Test message" for mail in mails(machine, EMAIL)), "the test mail arrives"
+    )
+    do(machine, "ls /srv/backups/*/manifest.json && systemctl is-active gala-backup.timer")
+    check(machine.call(f"curl -sf {URL}/metrics").returncode == 22, "the metrics are not public")
+    return re.search(r"https://\S+token=\w+", screen)[0]
+
+
+def open_site(visitor, link):
+    with visitor() as owner:
+        owner.go(link)
+        owner.page.fill("#username", "amelie")
+        owner.page.fill("#password", PASSWORD)
+        owner.press("Sign in")
+        owner.fill("Charity name", CHARITY)
+        owner.page.select_option("#country", "GB")
+        owner.fill("Time zone", "Europe/London")
+        owner.fill("Email address for donors", "hello@example.test")
+        owner.fill("Cause name", CAUSE)
+        owner.press("Open the site")
+        owner.sees(CAUSE)
+        owner.go("/")
+        owner.sees(CAUSE)
+        check(len(owner.pages) <= 5, f"{len(owner.pages)} pages lead to a listed cause", owner.pages)
+    with visitor() as stranger:
+        check(stranger.go(link).status >= 400, "the link works once")
+
+
+def give(visitor, machine, host, address):
+    """A guest gives from the start page. Returns the text of the receipt's mail and PDF."""
+    with visitor() as guest:
+        guest.go("/")
+        guest.follow(CAUSE)
+        for field, text in (("#own", "40"), ("#name", "Gus Guest"), ("#email", address)):
+            guest.page.fill(field, text)
+        guest.page.locator("main button.give").first.click()
+        enter_card(guest, GOOD)
+        guest.page.get_by_role("heading", name="£40").first.wait_for()
+
+    def receipts():
+        parts = [(mail, part) for mail in mails(machine, address) for part in mail.walk()]
+        return [(mail, part.get_content()) for mail, part in parts if part.get_content_type() == "application/pdf"]
+
+    [(mail, pdf)] = eventually(receipts, "the receipt arrives")
+    (host.directory / "receipt.pdf").write_bytes(pdf)
+    text = host.run("pdftotext receipt.pdf -").stdout
+    check(CHARITY in mail["From"] and CHARITY in text and "40.00" in text, "it is the charity's", (mail["From"], text))
+    return mail.get_body(["plain"]).get_content() + text
+
+
+def expect_refusal(machine, options, explanation):
+    before = files(machine)
+    result = machine.call(f"galactl setup {options}")
+    check(result.returncode != 0 and explanation in result.stderr, f"{options} is refused", result)
+    check(files(machine) == before, "and changes no file")
+
+
+def go_live(machine):
+    expect_refusal(machine, LIVE_KEY, "--go-live")
+    user = Terminal(machine, f"galactl setup --no-input --go-live {LIVE_KEY}")
+    user.expect("All keys are loaded")
+    user.interrupt()
+    say(do(machine, "galactl setup"))
+    do(
+        machine,
+        "galactl backup verify /var/backups/gala-rehearsal-*/backup && ls /var/backups/gala-rehearsal-*/data/log",
+    )
+    check((len(endpoints(machine, "test")), len(endpoints(machine, "live"))) == (0, 1), "the endpoint has moved")
+
+
+def test_one_server(own_host, base, package):
+    network = Network("gala-setup", 1)
+    machine = Machine(base, own_host.directory, "gala-setup", network.path(1))
+    try:
+        network.make()
+        machine.start()
+        install_services(machine)
+        assert "sudo galactl setup" in install(machine, package)
+        for mode in SANDBOXES:
+            start_sandbox(machine, mode)
+        link, site = set_up(machine), Site(machine, URL)
+        with chromium_in(network) as visitor:
+            open_site(visitor, link)
+            check("TEST" in give(visitor, machine, own_host, "trial@example.test"), "and marked as a test")
+            [cause] = [event["id"] for event in site.ask("GET", "/v1/events")["items"]]
+
+            before = (files(machine), endpoints(machine, "test"))
+            assert "token=" not in do(machine, "galactl setup")
+            check((files(machine), endpoints(machine, "test")) == before, "a repetition changes nothing")
+            assert site.raised(cause) == 4000
+
+            go_live(machine)
+            check(site.raised(cause) == 0, "the cause is carried over without its money")
+            assert site.ask("POST", "/v1/sessions", {"username": "amelie", "password": PASSWORD})["secondFactorNeeded"]
+            check("TEST" not in give(visitor, machine, own_host, "real@example.test"), "and not marked as a test")
+        expect_refusal(machine, f"--stripe-key-file test.key --stripe-url {SANDBOXES['test']}", "holds real money")
+        do(machine, "galactl verify && galactl ledger reconcile")
+        findings = json.loads(do(machine, "galactl doctor --output json"))
+        warnings = [finding["text"] for finding in findings if finding["isWarning"]]
+        check([text.split(":")[0] for text in warnings] == ["site-owner"], "only the legal texts are left", warnings)
+        machine.stop()
+        machine.start()
+        eventually(site.is_ready, "the site is back after a reboot")
+        assert site.raised(cause) == 4000
+        do(machine, "apt-get purge --yes gala && systemctl restart caddy")
+    finally:
+        machine.end()
+        network.remove()
+
+
+def test_three_servers(own_host, options, base, package):
+    if options.short:
+        pytest.skip("--short")
+    network, machines = Network("gala-setup", 3), []
+    names = [f"node{number}.example.test" for number in (1, 2, 3)]
+
+    def copy_settings():
+        for other in machines[1:]:
+            do(other, "cat > other-nodes.json", do(machines[0], "cat /etc/gala/setup/other-nodes.json"))
+            do(other, "galactl setup --from other-nodes.json")
+
+    try:
+        form_cluster(machines, [base] * 3, own_host.directory, network, names, package)
+        first, third = machines[0], Site(machines[2], f"https://{names[2]}:7001", "--cacert /etc/gala/ca.pem")
+        install_services(first)
+        start_sandbox(first, "live")
+        eventually(third.is_ready, "the cluster is ready")
+        cause = third.give("olga")
+        command = (
+            f"galactl setup --site {SITE} --https local --email {EMAIL} --mail-server {MAIL} --mail-user gala"
+            f" --mail-password-file mail.password {LIVE_KEY} --go-live --currencies USD"
+            " --admin amelie --admin-name Amelie --admin-password-file admin.password"
+        )
+        result = first.call(command)
+        check("--from" in result.stdout and f"waiting for https://{names[1]}" in result.stderr, "it waits", result)
+        copy_settings()
+        say(do(first, command))
+        copy_settings()
+        trust_caddy(first)
+        check(Site(first, URL).raised(cause) == third.raised(cause) == 0, "the cause is carried over without its money")
+        secrets = {do(machine, "cat /etc/gala/gateway.json /etc/gala/notifications.json") for machine in machines}
+        check(len(secrets) == 1, "all nodes have the same secrets")
+        do(first, "galactl verify")
+    finally:
+        for machine in machines:
+            machine.end()
+        network.remove()

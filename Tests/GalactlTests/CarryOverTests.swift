@@ -1,0 +1,65 @@
+import BackupFormat
+import Domain
+import Foundation
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainTickets
+@testable import galactl
+
+/// The backup of release `a32339c`, which has used every capability, serves as the rehearsal.
+@Suite struct CarryOverTests {
+    private let rehearsal: ModelBackend
+    private let live: ModelBackend
+
+    init() async throws {
+        let backup = try ReleasedBackup()
+        defer { backup.remove() }
+        let storage = FolderStorage(backup.folder + "/live")
+        try await CarriedBackup(of: backup.chain).write(to: storage)
+        rehearsal = try .restored(from: backup.chain)
+        live = try .restored(from: BackupChain(storage, key: nil) { FolderStorage($0) })
+    }
+
+    private func rows(_ model: ModelBackend) throws -> [String: [ScannedEntry]] {
+        let catalog = TableCatalog(Capabilities.all)
+        return try Dictionary(grouping: model.contents.map { try ScannedEntry($0) }) {
+            catalog.declarations[try #require(catalog.position(of: $0.key))].name
+        }
+    }
+
+    @Test func theLiveDataPassVerification() async throws {
+        let database = Database(live)
+        for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
+        try await Backfills(database, capabilities: Capabilities.all).complete()
+        for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
+    }
+
+    @Test func theSetUpIsKeptWithItsIDsAndVersions() throws {
+        let (before, after) = (try rows(rehearsal), try rows(live))
+        for name in ["credentials", "organizations", "members", "organization-profiles", "events", "ticket-types"] {
+            let original = try #require(before[name], "\(name)")
+            #expect(after[name]?.map(\.keyBytes) == original.map(\.keyBytes), "\(name)")
+            #expect(after[name]?.map(\.version) == original.map(\.version), "\(name)")
+        }
+    }
+
+    @Test func moneyTicketsReceiptsAndGuestsAreLeftBehind() throws {
+        let (before, after) = (try rows(rehearsal), try rows(live))
+        let dropped = [
+            "ledger-identity", "ledger-balances", "payments", "donations", "tickets", "issued-receipts",
+            "offline-gifts", "jobs", "sessions",
+        ]
+        for name in dropped { #expect(before[name] != nil && after[name] == nil, "\(name)") }
+        let guests = try [before, after].map { try $0["users"]?.contains { try $0.record(User.self).id.isGuest } }
+        #expect(guests == [true, false])
+    }
+
+    @Test func ticketsAreSignedWithNewKeys() throws {
+        let keys = try [rehearsal, live].map { model in
+            Set(try rows(model)["ticket-sales", default: []].map { try $0.record(TicketSales.self).publicKey })
+        }
+        #expect(!keys[0].isEmpty && keys[0].count == keys[1].count && keys[0].isDisjoint(with: keys[1]))
+    }
+}

@@ -1,0 +1,118 @@
+import ArgumentParser
+import Outbound
+import Testing
+
+@testable import galactl
+
+@Suite struct SetupAnswerTests {
+    private func dialogue(typing lines: [String], say: @escaping (String) -> Void = { _ in }) -> Dialogue {
+        var rest = lines[...]
+        return Dialogue(terminal: { _, _ in rest.popFirst() }, say: say)
+    }
+
+    @Test func allOptionsAreOptionalAndDistinct() throws {
+        #expect(try Setup.parse([]).address.site == nil)
+        #expect(try Setup.parse(["--admin", "ada", "--s3-key-id", "k", "--go-live"]).backups.s3KeyID == "k")
+        #expect(throws: (any Error).self) { try Setup.parse(["--stripe-url", "http://stripe.example"]) }
+    }
+
+    @Test func aWrongFlagIsCorrectedAtTheTerminal() throws {
+        var shown: [String] = []
+        let dialogue = dialogue(typing: ["", " 7 "]) { shown.append($0) }
+        #expect(try dialogue.ask("Size", "--size", "seven", rule: "a number") { Int($0) } == 7)
+        #expect(shown == ["!! The answer must be a number.", "!! The answer must be a number."])
+    }
+
+    @Test func withoutATerminalTheErrorNamesFlagAndRule() {
+        let error = #expect(throws: Failure.self) {
+            try Dialogue(terminal: nil).ask("Size", "--size", "seven", default: "7", rule: "a number") { Int($0) }
+        }
+        #expect(error?.description == "--size must be a number")
+    }
+
+    @Test func aFailedStepIsRepeatedWithItsAnswersAsDefaults() async throws {
+        let dialogue = dialogue(typing: ["ada", "wrong", "", "right"])
+        let name = try await dialogue.step("Login") {
+            let name = try dialogue.ask("Name", "--name", nil)
+            guard try dialogue.secret("Password", "--file", file: nil) == "right" else { throw Failure.failed("no") }
+            return name
+        }
+        #expect(name == "ada")
+    }
+
+    @Test func aStepEndsIfNoAnswerCanHelp() async {
+        await #expect(throws: Failure.self) {
+            try await dialogue(typing: []).step("") { () -> Int in throw Failure.failed("a damaged file") }
+        }
+        await #expect(throws: Dialogue.EndOfInput.self) {
+            let dialogue = dialogue(typing: [])
+            _ = try await dialogue.step("") { try dialogue.ask("Name", "--name", nil) }
+        }
+    }
+
+    @Test func addressesAreNormalized() {
+        #expect(AddressStep.url("Give.Example.org") == "https://give.example.org")
+        #expect(AddressStep.url("https://a.example:443/") == "https://a.example")
+        #expect(AddressStep.url("a.example:8443") == "https://a.example:8443")
+        for bad in ["", "http://a.example", "a.example/give", "a.example {", "a..example", "a:0", "a:70000"] {
+            #expect(AddressStep.url(bad) == nil, "\(bad)")
+        }
+        #expect(AddressStep.proxies("10.0.0.0/8, ::1") == ["10.0.0.0/8", "::1"])
+        for bad in ["proxy.example", "0.0.0.0/0", "10.0.0.1/33", "10.0.0.1/"] {
+            #expect(AddressStep.proxies(bad) == nil)
+        }
+    }
+
+    @Test(arguments: [
+        ("mail.example", "smtp://mail.example:587", MailServer.Security.startTLS),
+        ("mail.example:465", "smtps://mail.example:465", .tls),
+        ("smtps://mail.example", "smtps://mail.example:465", .tls),
+        ("[::1]:25", "smtp://[::1]:25", .plainToLoopback),
+    ])
+    func onlyALocalRelayGoesWithoutTLS(answer: String, url: String, security: MailServer.Security) throws {
+        let server = try #require(MailStep.Server(answer))
+        #expect(server.url == url)
+        #expect(try MailStep.client(server, nil, authority: nil).security == security)
+    }
+
+    @Test func anOAuthClientIsValidatedAsByTheNode() throws {
+        let server = try #require(MailStep.Server("mail.example"))
+        let client = ["username": "u", "tokenURL": "https://login.example/t", "clientID": "i", "clientSecret": "s"]
+        #expect(try MailStep.client(server, client, authority: nil).oauth != nil)
+        for change in [["tokenURL": "http://login.example/t"], ["password": "p"], ["clientID": ""]] {
+            #expect(throws: Failure.self) { try MailStep.client(server, client.merging(change) { $1 }, authority: nil) }
+        }
+    }
+
+    @Test func onlyALiveKeyOnTestMoneyEndsTheRehearsal() throws {
+        func ends(_ mode: String, fixed: Bool = true, money: Bool = true, live: Bool) -> Bool? {
+            let ledger = LedgerMode(mode: mode, fixed: fixed, gatewayMode: mode, hasMoney: money, testMoney: nil)
+            return try? StripeStep.endsRehearsal(isLiveKey: live, ledger)
+        }
+        #expect(ends("test", live: true) == true)
+        #expect(ends("test", live: false) == false && ends("live", live: true) == false)
+        #expect(ends("test", fixed: false, money: false, live: true) == false)
+        #expect(ends("live", live: false) == nil && ends("test", fixed: false, live: true) == nil)
+    }
+
+    @Test func dataAreSetAsideOnlyWithConsent() throws {
+        let step = try StripeStep.parse([])
+        #expect(try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: ["Yes"])))
+        #expect(try !step.choosesNewLedger(hasTestMoney: false, dialogue(typing: [""])))
+        #expect(throws: Failure.self) { try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: [""])) }
+    }
+
+    @Test func backupsGoWhereTheServiceCanKeepThem() {
+        #expect(BackupStep.destination("/homeless//gala/") == "/homeless/gala")
+        for bad in ["backups", "/", "/tmp", "//home/ada", "/srv/../tmp", "/var/lib/gala/b"] {
+            #expect(BackupStep.destination(bad) == nil)
+        }
+    }
+
+    @Test func anEnvironmentFileKeepsOtherLinesAndAnySecret() {
+        var file = EnvironmentFile("# Ours\nKEEP='30'\nSECRET=old\n")
+        file.set("SECRET", #"a "b" $c \"#)
+        #expect(file.text == "# Ours\nKEEP='30'\n" + #"SECRET="a \"b\" \$c \\""# + "\n")
+        #expect(file["SECRET"] == #"a "b" $c \"# && file["KEEP"] == "30")
+    }
+}
