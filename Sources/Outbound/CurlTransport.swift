@@ -24,7 +24,7 @@ public final class CurlTransport: OutboundTransport {
     /// Starts the threads. Call ``shutDown()`` before releasing the instance.
     public init(_ options: OutboundOptions) {
         self.options = options
-        mails = options.mail.map { MailCalls($0) }
+        mails = options.mail.map { MailCalls($0, options) }
         mailThreads = NIOThreadPool(numberOfThreads: options.mailsAtOnce)
         postThreads = NIOThreadPool(numberOfThreads: options.postsAtOnce)
         messageThreads = NIOThreadPool(numberOfThreads: options.messagesAtOnce)
@@ -55,7 +55,7 @@ public final class CurlTransport: OutboundTransport {
     /// Sends one HTTP `POST`.
     public func post(_ request: OutgoingPost) async -> CallResult {
         await run(postThreads) { [options] time in
-            PostCall(request, allowsPrivateAddresses: options.allowsPrivateAddresses, time).run()
+            PostCall(request, options, time).run()
         }
     }
 
@@ -80,7 +80,7 @@ public final class CurlTransport: OutboundTransport {
         let time = CallDeadline(shutdown, timeout: timeout)
         do {
             return try await threads.runIfActive {
-                if time.isTooLateToBegin { return .refusedForNow(reason: "too many other calls took too long") }
+                if time.isTooLateToBegin { return .refusedForNow(reason: MailDeferral.congestion) }
                 gala_prepare_thread()
                 return call(time)
             }

@@ -7,7 +7,12 @@ final class MailCalls: Sendable {
     /// The idle time after which a connection is closed.
     static let idleTimeout = Duration.seconds(30)
 
+    /// The time for which a refused login is not repeated. One attempt for each waiting mail could lock the account.
+    private static let loginPause = Duration.seconds(10)
+
     private let server: MailServer
+    private let tokens: MailAccessTokens?
+    private let refusedLogin = NIOLockedValueBox<(error: MailConnection.Lost, until: ContinuousClock.Instant)?>(nil)
     private let idle = NIOLockedValueBox(Idle())
 
     /// Idle connections. Each is used only by the thread that removed it from the pool.
@@ -15,11 +20,15 @@ final class MailCalls: Sendable {
         var connections: [MailConnection] = []
     }
 
-    init(_ server: MailServer) { self.server = server }
+    init(_ server: MailServer, _ options: OutboundOptions) {
+        self.server = server
+        tokens = server.oauth.map { MailAccessTokens($0, options) }
+    }
 
     /// Sends a mail over a connection of its own, and records the dialogue. Blocks the thread.
     func sendTracing(_ mail: OutgoingMail, _ time: CallDeadline) -> MailTrace {
-        let transcript = MailTranscript(hiding: server.login?.password)
+        let transcript = MailTranscript()
+        refusedLogin.withLockedValue { $0 = nil }
         return MailTrace(result: send(mail, time, transcript: transcript), dialogue: transcript.lines)
     }
 
@@ -38,7 +47,7 @@ final class MailCalls: Sendable {
             if let pooled {
                 connection = pooled
             } else {
-                connection = try MailConnection(server, time, transcript: transcript)
+                connection = try connect(time, transcript)
             }
         } catch {
             return .refusedForNow(reason: error.reason)
@@ -48,12 +57,38 @@ final class MailCalls: Sendable {
             return .refusedForGood(reason: "the mail server takes no address with such letters")
         }
         connection.mails += 1
-        let end = MailTransaction(sender: sender, recipient: recipient, message: mail.message).run(
-            over: connection,
-            time
-        )
+        let message = Self.withASCIIDomains(mail.message, of: [mail.recipient, mail.sender])
+        let end = MailTransaction(sender: sender, recipient: recipient, message: message).run(over: connection, time)
         if end.isConnectionUsable { release(connection) }
         return end.result
+    }
+
+    private func connect(
+        _ time: CallDeadline,
+        _ transcript: MailTranscript?
+    ) throws(MailConnection.Lost) -> MailConnection {
+        if let refused = refusedLogin.withLockedValue({ $0 }), .now < refused.until { throw refused.error }
+        do throws(MailConnection.Lost) { return try logIn(time, transcript) } catch {
+            let deferral = MailDeferral(error.reason)
+            if deferral.isAboutLogin, deferral.party == .account {
+                refusedLogin.withLockedValue { $0 = (error, .now + Self.loginPause) }
+            }
+            throw error
+        }
+    }
+
+    private func logIn(
+        _ time: CallDeadline,
+        _ transcript: MailTranscript?
+    ) throws(MailConnection.Lost) -> MailConnection {
+        guard let tokens else { return try MailConnection(server, nil, time, transcript: transcript) }
+        let token = try tokens.token(time)
+        do throws(MailConnection.Lost) { return try MailConnection(server, token, time, transcript: transcript) } catch
+        {
+            // A cached token may have been revoked.
+            guard MailDeferral(error.reason).isAboutLogin, token.fetchedAt < time.start else { throw error }
+            return try MailConnection(server, tokens.token(replacing: token, time), time, transcript: transcript)
+        }
     }
 
     var hasIdle: Bool { idle.withLockedValue { !$0.connections.isEmpty } }
@@ -80,8 +115,25 @@ final class MailCalls: Sendable {
         while true {
             let taken = idle.withLockedValue { Idle(connections: $0.connections.popLast().map { [$0] } ?? []) }
             guard let connection = taken.connections.first else { return nil }
-            if let reply = try? connection.sendCommand("RSET", time), reply.code == 250 { return connection }
+            if connection.isExpired {
+                connection.quit()
+            } else if let reply = try? connection.sendCommand("RSET", time), reply.code == 250 {
+                return connection
+            }
         }
+    }
+
+    /// Writes the addresses' domains in the header as in the envelope. Raw UTF-8 there needs SMTPUTF8 on every hop.
+    static func withASCIIDomains(_ message: [UInt8], of addresses: [String]) -> [UInt8] {
+        var message = message
+        for original in addresses {
+            guard let ascii = address(original), ascii != original, let end = message.firstRange(of: [13, 10, 13, 10]),
+                let old = original.split(separator: "@").last, let new = ascii.split(separator: "@").last
+            else { continue }
+            let header = Array(message[..<end.lowerBound]).replacing(Array("@\(old)".utf8), with: Array("@\(new)".utf8))
+            message.replaceSubrange(..<end.lowerBound, with: header)
+        }
+        return message
     }
 
     /// Returns the address as used in SMTP commands; nil if invalid. A non-ASCII domain is converted with IDNA, which

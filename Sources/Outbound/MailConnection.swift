@@ -1,4 +1,5 @@
 internal import CCurl
+internal import Domain
 internal import Glibc
 
 /// An SMTP connection. libcurl handles DNS, TLS, the greeting, `EHLO`, `STARTTLS` and authentication. The commands of
@@ -26,9 +27,21 @@ final class MailConnection {
     var idleSince = ContinuousClock.now
     /// Nil unless the dialogue is being recorded.
     let transcript: MailTranscript?
+    private let token: MailAccessTokens.Token?
+
+    /// A server may end the session when the token that opened it expires.
+    var isExpired: Bool { token.map { $0.usableUntil <= .now } ?? false }
 
     /// Connects, and authenticates if credentials are configured.
-    init(_ server: MailServer, _ time: CallDeadline, transcript: MailTranscript? = nil) throws(Lost) {
+    init(
+        _ server: MailServer,
+        _ token: MailAccessTokens.Token?,
+        _ time: CallDeadline,
+        transcript: MailTranscript?
+    ) throws(Lost) {
+        let secret = token?.value ?? server.login?.password
+        transcript?.secret = secret
+        self.token = token
         self.transcript = transcript
         let handle = CurlHandle()
         let rule = SocketRule(server.security == .plainToLoopback ? .loopbackOnly : .all)
@@ -45,7 +58,11 @@ final class MailConnection {
         handle.set(CURLOPT_CONNECT_ONLY, 1)
         if server.security == .startTLS { handle.set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue)) }
         if let authority = server.authority { handle.set(CURLOPT_CAINFO, authority) }
-        if let login = server.login {
+        if let oauth = server.oauth, let token {
+            handle.set(CURLOPT_USERNAME, oauth.username)
+            handle.set(CURLOPT_XOAUTH2_BEARER, token.value)
+            handle.set(CURLOPT_LOGIN_OPTIONS, "AUTH=XOAUTH2")
+        } else if let login = server.login {
             handle.set(CURLOPT_USERNAME, login.username)
             handle.set(CURLOPT_PASSWORD, login.password)
         }
@@ -60,7 +77,7 @@ final class MailConnection {
                     reason: "\(refused) is no loopback address, and the mail server is to be reached without TLS"
                 )
             }
-            throw Lost(reason: Self.reason(code, handle, handshake).hiding(server.login?.password))
+            throw Lost(reason: Self.reason(code, handle, handshake).hiding(secret))
         }
         var socket: curl_socket_t = -1
         guard gala_curl_get_socket(handle.raw, &socket) == CURLE_OK, socket >= 0 else {
@@ -158,7 +175,7 @@ final class MailConnection {
 
     private static func reason(_ code: CURLcode, _ handle: CurlHandle, _ handshake: Handshake) -> String {
         switch code {
-        case CURLE_LOGIN_DENIED: "the mail server refuses the login: \(handshake.lines.last ?? "")"
+        case CURLE_LOGIN_DENIED: MailDeferral.loginPrefix + handshake.loginRefusal
         case CURLE_USE_SSL_FAILED: "the mail server does not offer STARTTLS"
         case CURLE_ABORTED_BY_CALLBACK: "the node is ending"
         default:
@@ -205,6 +222,14 @@ private final class Handshake {
 
     /// The last line, if it rejects the connection or `EHLO`.
     var refusal: String? { lines.last.flatMap { $0.hasPrefix("4") || $0.hasPrefix("5") ? $0 : nil } }
+
+    var loginRefusal: String {
+        // libcurl sends no `AUTH` if no mechanism fits the credentials.
+        guard lines.last?.hasPrefix("250") == true, let offer = extensions.first(where: { $0.hasPrefix("AUTH") }) else {
+            return lines.last ?? ""
+        }
+        return "it offers only \(offer)"
+    }
 
     /// Only the last `EHLO` reply counts: anything received before STARTTLS is untrusted.
     var extensions: [String] {

@@ -23,9 +23,12 @@ struct MailTransaction {
         var isAllSent = false
         do throws(MailConnection.Lost) {
             let opening = "MAIL FROM:<\(sender)>" + parameters(connection.extensions)
-            for command in [opening, "RCPT TO:<\(recipient)>", "DATA"] {
+            let steps: [(String, Stage)] = [
+                (opening, .sender), ("RCPT TO:<\(recipient)>", .recipient), ("DATA", .delivery),
+            ]
+            for (command, stage) in steps {
                 let reply = try connection.sendCommand(command, time)
-                if reply.code >= 400 { return refused(reply, at: command == opening ? .sender : .delivery) }
+                if reply.code >= 400 { return refused(reply, at: stage) }
                 guard (reply.code < 300) == (command != "DATA") else { throw .init(reason: reply.description) }
             }
             connection.transcript?.sent("[message, \(message.count) bytes]")
@@ -51,21 +54,27 @@ struct MailTransaction {
     private enum Stage {
         /// `MAIL FROM`: the server does not know the recipient yet.
         case sender
-        /// `RCPT TO` and everything after it.
+        /// `RCPT TO`.
+        case recipient
+        /// `DATA` and the message.
         case delivery
     }
 
     private func refused(_ reply: MailReply, at stage: Stage) -> Outcome {
         let reason = reply.description
         guard reply.code >= 500 else {
-            // 421: the server is about to close the connection.
-            return Outcome(result: .refusedForNow(reason: reason), isConnectionUsable: reply.code != 421)
+            let reason = stage == .recipient ? MailDeferral.recipientPrefix + reason : reason
+            // 421: the server is about to close the connection. 432: Microsoft 365 has too many of them.
+            return Outcome(
+                result: .refusedForNow(reason: reason),
+                isConnectionUsable: ![421, 432].contains(reply.code)
+            )
         }
         let rejection: MailRejection = reply.isAboutLogin ? .refused : MailRejection(reply.fullText)
         switch (rejection, stage) {
-        case (.unknownMailbox, .delivery):
+        case (.unknownMailbox, .recipient), (.unknownMailbox, .delivery):
             return Outcome(result: .refusedForGood(reason: reason, isRecipient: true), isConnectionUsable: true)
-        case (.undeliverable, .delivery), (.tooLarge, _):
+        case (.undeliverable, .recipient), (.undeliverable, .delivery), (.tooLarge, _):
             return Outcome(result: .refusedForGood(reason: reason), isConnectionUsable: true)
         case (.refused, _), (_, .sender):
             // A repaired server may apply its new configuration only to new connections.

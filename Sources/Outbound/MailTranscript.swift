@@ -3,12 +3,11 @@ internal import CCurl
 /// Records an SMTP dialogue for an operator. It never holds credentials.
 final class MailTranscript {
     private(set) var lines: [String] = []
-    private let password: String?
+    /// The password or access token.
+    var secret: String?
 
     private static let maxLines = 200
     private static let maxLineBytes = 1_000
-
-    init(hiding password: String?) { self.password = password }
 
     /// Records what libcurl sends and receives while it opens the connection, until ``leave(_:)``.
     func apply(to handle: CurlHandle) {
@@ -49,7 +48,7 @@ final class MailTranscript {
         }
     }
 
-    private func received(_ line: String) { append("S: " + line.hiding(password)) }
+    private func received(_ line: String) { append("S: " + line.hiding(secret)) }
 
     private func append(_ line: String) { if lines.count < Self.maxLines { lines.append(line) } }
 }

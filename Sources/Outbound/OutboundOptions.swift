@@ -13,6 +13,7 @@ public struct OutboundOptions: Hashable, Sendable {
     /// Users choose the endpoints of Web Push, and a slow one holds a permit that others wait for.
     var pushTimeout = Duration.seconds(10)
     package var twilio: TwilioAccount?
+    package var proxy: OutboundProxy?
 
     public init(mail: MailServer?, allowsPrivateAddresses: Bool) {
         self.mail = mail
@@ -49,6 +50,8 @@ public struct MailServer: Hashable, Sendable {
     public let authority: String?
     /// Nil if the server needs no authentication.
     public let login: Login?
+    /// Takes the place of ``login``.
+    package var oauth: MailOAuth?
     /// Names for `EHLO` in order of preference, used if the machine's own name is not fully qualified.
     package var clientNames: [String] = []
 

@@ -13,6 +13,7 @@ final class PostCall {
     private let time: CallDeadline
     private let isPrivateAllowed: Bool
     private let rule: SocketRule
+    private let proxy: OutboundProxy?
 
     // Progress of the exchange. libcurl reports bytes after the kernel has accepted them.
     private var headBytesSent = 0
@@ -23,10 +24,11 @@ final class PostCall {
     private(set) var status = 0
     private(set) var response: [UInt8] = []
 
-    init(_ request: OutgoingPost, allowsPrivateAddresses: Bool, _ time: CallDeadline) {
+    init(_ request: OutgoingPost, _ options: OutboundOptions, _ time: CallDeadline) {
         self.request = request
         self.time = time
-        isPrivateAllowed = allowsPrivateAddresses || request.author == .operator
+        proxy = options.proxy
+        isPrivateAllowed = options.allowsPrivateAddresses || request.author == .operator
         rule = SocketRule(isPrivateAllowed ? .all : .publicOnly)
     }
 
@@ -44,7 +46,20 @@ final class PostCall {
             return .refusedForGood(reason: error.reason)
         }
         let handle = CurlHandle()
-        rule.apply(to: handle)
+        var target: UnsafeMutablePointer<curl_slist>?
+        defer { curl_slist_free_all(target) }
+        if proxy == nil {
+            rule.apply(to: handle)
+        } else if !isPrivateAllowed {
+            // The proxy gets the checked address and not the name, which it might resolve to a private one.
+            guard let address = rule.resolve(url, time).map({ "\($0)" }) else {
+                return forbiddenAddress ?? .refusedForNow(reason: "the host name cannot be resolved")
+            }
+            target = curl_slist_append(nil, address.contains(":") ? "::[\(address)]:" : "::\(address):")
+            precondition(target != nil, "libcurl is out of memory")
+            handle.check(gala_curl_set_pointer(handle.raw, CURLOPT_CONNECT_TO, target))
+        }
+        handle.use(proxy)
         watch(handle)
         handle.check(gala_curl_set_pointer(handle.raw, CURLOPT_CURLU, UnsafeMutableRawPointer(url.raw)))
         handle.check(gala_curl_set_pointer(handle.raw, CURLOPT_HTTPHEADER, headers.raw))
@@ -75,11 +90,13 @@ final class PostCall {
             return .refusedForNow(reason: "HTTP \(status)", retryAfter: seconds > 0 ? .seconds(seconds) : nil)
         default: break
         }
-        if let refused = rule.refused {
-            return .refusedForGood(reason: "\(refused) is not an address on the public internet")
-        }
+        if let forbiddenAddress { return forbiddenAddress }
         let reason = code == CURLE_ABORTED_BY_CALLBACK ? "the node is ending" : handle.reason(code)
         return isAllSent ? .unanswered(reason: reason) : .refusedForNow(reason: reason)
+    }
+
+    private var forbiddenAddress: CallResult? {
+        rule.refused.map { .refusedForGood(reason: "\($0) is not an address on the public internet") }
     }
 
     private static func call(_ context: UnsafeMutableRawPointer) -> PostCall {
@@ -91,10 +108,12 @@ final class PostCall {
         let debug: curl_debug_callback = { _, kind, bytes, count, context in
             guard let context else { return 0 }
             let call = PostCall.call(context)
+            let data = UnsafeRawBufferPointer(start: bytes, count: count)
             switch kind {
-            case CURLINFO_HEADER_OUT: call.headBytesSent += count
+            // The exchange with a proxy is no progress of the request.
+            case CURLINFO_HEADER_OUT where !data.starts(with: "CONNECT ".utf8): call.headBytesSent += count
             case CURLINFO_DATA_OUT: call.bodyBytesSent += count
-            case CURLINFO_HEADER_IN: call.takeLine(UnsafeRawBufferPointer(start: bytes, count: count))
+            case CURLINFO_HEADER_IN where call.headBytesSent > 0: call.takeLine(data)
             default: break
             }
             return 0

@@ -14,9 +14,22 @@ final class SocketRule {
     private let allowed: Allowed
     /// The last address that was refused, unless another was allowed.
     private(set) var refused: NetworkAddress?
-    private var hasAllowed = false
+    private var permitted: [NetworkAddress] = []
+    private var opensSockets = true
 
     init(_ allowed: Allowed) { self.allowed = allowed }
+
+    /// Looks up a URL's host and returns an allowed address, without connecting to it. IPv4 is preferred, because the
+    /// address is for a proxy whose routes are unknown.
+    func resolve(_ url: PostURL, _ time: CallDeadline) -> NetworkAddress? {
+        opensSockets = false
+        let handle = CurlHandle()
+        apply(to: handle)
+        handle.check(gala_curl_set_pointer(handle.raw, CURLOPT_CURLU, UnsafeMutableRawPointer(url.raw)))
+        handle.set(CURLOPT_TIMEOUT_MS, max(1, time.milliseconds(isAllSent: false)))
+        _ = withExtendedLifetime(url) { curl_easy_perform(handle.raw) }
+        return permitted.first { !"\($0)".contains(":") } ?? permitted.first
+    }
 
     /// Installs the rule on a handle. The rule must outlive the handle's connection attempts.
     func apply(to handle: CurlHandle) {
@@ -45,11 +58,12 @@ final class SocketRule {
         let count = Int(gala_curl_address(address, &bytes))
         guard let target = NetworkAddress(Array(bytes[..<count])) else { return -1 }
         guard Self.allows(target, allowed) else {
-            if !hasAllowed { refused = target }
+            if permitted.isEmpty { refused = target }
             return -1
         }
-        hasAllowed = true
+        permitted.append(target)
         refused = nil
+        guard opensSockets else { return -1 }
         return socket(
             address.pointee.family,
             address.pointee.socktype | Int32(SOCK_CLOEXEC.rawValue),

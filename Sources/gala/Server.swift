@@ -48,7 +48,9 @@ struct Server {
         }
         let parts = try await openNode(logger)
         let outside = OutboundParts(configuration.outgoing, files.secrets)
-        let cards = configuration.gateway.map { CardParts($0, files.gatewaySecrets) }
+        let cards = configuration.gateway.map {
+            CardParts($0, files.gatewaySecrets, proxy: configuration.outgoing.proxy)
+        }
         let platform = parts.database.map { self.platform($0, outside, cards?.settings) }
         if let platform { connect(platform.money, level) }
         let inspector = ConfigurationInspector(

@@ -137,6 +137,34 @@ import Testing
         try NotificationSecrets(text: Data(text.utf8))
     }
 
+    @Test func anOAuthClientReplacesThePassword() throws {
+        let text = #"""
+            {"linkKeys": ["\#(Self.key)"], "mail":
+             {"username": "u", "tokenURL": "https://example.org/token", "clientID": "i", "clientSecret": "s"}}
+            """#
+        let settings = ["mail.url": "smtp://mail.example.org:587", "mail.connections": "1", Self.secrets: "s"]
+        let options = try outgoing(settings).options(secrets(text))
+        let client = MailOAuth(username: "u", tokenURL: "https://example.org/token", clientID: "i", clientSecret: "s")
+        #expect(options.mail?.oauth == client && options.mail?.login == nil && options.mailsAtOnce == 1)
+        for (old, new, member) in [
+            ("https", "http", "tokenURL"), ("clientID", "scope", "clientID"), ("clientSecret", "password", "password"),
+        ] {
+            let error = #expect(throws: NotificationSecrets.Unusable.self) {
+                try secrets(text.replacing(old, with: new))
+            }
+            #expect(error?.rule.contains(member) == true)
+        }
+    }
+
+    @Test func aProxyIsAHostAndAPort() throws {
+        #expect(try outgoing(["outbound.proxy": "http://proxy:3128"]).options(NotificationSecrets()).proxy != nil)
+        for url in [
+            "proxy:3128", "http://proxy", "socks5://proxy:1080", "http://u:p@proxy:3128", "http://proxy:3128/a",
+        ] {
+            #expect(throws: InvalidConfiguration.self) { try outgoing(["outbound.proxy": url]) }
+        }
+    }
+
     @Test func secretsAreRead() throws {
         let read = try secrets(
             #"{"linkKeys": ["\#(Self.key)"], "mail": {"username": "u", "password": "p"}, "sms": "whsec_\#(Self.key)"}"#

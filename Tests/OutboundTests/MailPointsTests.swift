@@ -67,7 +67,7 @@ import Testing
         (8, "550 5.1.1 no such user", .refusedForGood(reason: "550 5.1.1 no such user", isRecipient: true)),
         (8, "550 no such user", .refusedForGood(reason: "550 no such user", isRecipient: true)),
         (8, "554 5.7.1 no relay", .refusedForNow(reason: "554 5.7.1 no relay")),
-        (8, "450 greylisted", .refusedForNow(reason: "450 greylisted")),
+        (8, "450 greylisted", .refusedForNow(reason: "the mail server defers the recipient: 450 greylisted")),
         (10, "554 no", .refusedForNow(reason: "554 no")), (12, "452 full", .refusedForNow(reason: "452 full")),
         (12, "554-spam\r\n554 really", .refusedForNow(reason: "554 spam really")), (12, "250 taken", .done),
         (12, "354 what?", .unanswered(reason: "354 what?")),

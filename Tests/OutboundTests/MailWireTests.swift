@@ -98,4 +98,11 @@ import Testing
         #expect((4_000...5_001).contains(time.milliseconds(isAllSent: true, now: now)))
         #expect(time.milliseconds(isAllSent: true, now: now + .seconds(5)) == 0)
     }
+
+    @Test func theHeaderHasInternationalDomainsInASCII() {
+        let message = "From: a@münchen.example\r\nTo: b@bücher.example\r\n\r\nb@bücher.example"
+        let sent = MailCalls.withASCIIDomains(Array(message.utf8), of: ["b@bücher.example", "a@münchen.example"])
+        let expected = "From: a@xn--mnchen-3ya.example\r\nTo: b@xn--bcher-kva.example\r\n\r\nb@bücher.example"
+        #expect(String(decoding: sent, as: UTF8.self) == expected)
+    }
 }

@@ -129,6 +129,19 @@ import Testing
         }
     }
 
+    @Test func aRefusalKeepsTheServicesReason() async throws {
+        let server = try await ScriptedServer.start([
+            .expect("\r\n\r\n"), .say("HTTP/1.1 400 Bad\r\nContent-Length: 20\r\n\r\n{\"reason\":\n\"BadTtl\"}"),
+        ])
+        var options = OutboundOptions(mail: nil, allowsPrivateAddresses: true)
+        options.pushTimeout = .seconds(30)
+        let transport = CurlTransport(options)
+        let result = try await transport.push(Self.message(to: "http://127.0.0.1:\(server.port)/a"))
+        await transport.shutDown()
+        await server.stop()
+        #expect(result == .refusedForGood(reason: #"HTTP 400 ({"reason": "BadTtl"})"#))
+    }
+
     @Test func aPrivateEndpointIsNotCalled() async throws {
         let server = try await ScriptedServer.start([])
         let transport = CurlTransport(OutboundOptions(mail: nil, allowsPrivateAddresses: false))

@@ -1,3 +1,4 @@
+internal import DomainCharities
 package import DomainConfiguration
 package import DomainCore
 internal import DomainDonations
@@ -22,13 +23,14 @@ extension ClusterSettings {
         notifications.firstRetry.follow { self[ifSet: .firstRetrySeconds] }
         notifications.$textsPerUser.follow { self[ifSet: .textsPerUser] }
         notifications.$unconfirmedTexts.follow { self[ifSet: .unconfirmedTexts] }
+        notifications.$mailsPerMinute.follow { self[ifSet: .mailsPerMinute] }
         return notifications
     }
 
     package func overriding(_ payments: PaymentSettings) -> PaymentSettings {
         var payments = payments
         payments.$responseTimeout.follow { self[ifSet: .gatewayAnswerSeconds].map { .seconds($0) } }
-        payments.$recipientsBearFees.follow { self[.feesBorneBy] == "recipient" }
+        payments.$recipientsBearFees.follow { self[.feesBorneBy] == "recipient" || !self[.siteOrganization].isEmpty }
         return payments
     }
 

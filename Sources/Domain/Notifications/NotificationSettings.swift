@@ -51,6 +51,10 @@ public struct NotificationSettings: Hashable, Sendable {
     /// A copy of the security policy's daily limit for unconfirmed addresses.
     @Adjustable package var unconfirmedPerDay = 10
     package var quotas = Quotas()
+    /// The limit on each node's mails, or 0 for none.
+    @Adjustable package var mailsPerMinute = 0
+    /// The transport's limit on connections to the mail server.
+    package var mailConnections = 4
     /// Whether text messages go to the transport's Twilio account, in place of ``sms``.
     package var usesTwilio = false
     /// The daily limit of Twilio messages to one user.

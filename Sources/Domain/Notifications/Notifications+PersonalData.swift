@@ -62,7 +62,7 @@ extension NotificationsCapability: PersonalDataProvider {
     private static let jobs: [PersonalDataPart] = [
         dropOrphans(AccountMailLane.self), dropOrphans(MailLane.self), dropOrphans(TextMessageLane.self),
         dropOrphans(PushLane.self), dropOrphans(WebPushLane.self), dropOrphans(UrgentLane.self),
-        dropOrphans(UrgentWebPushLane.self), dropOrphans(WebhookLane.self),
+        dropOrphans(UrgentWebPushLane.self), dropOrphans(WebhookLane.self), dropOrphans(BulkMailLane.self),
         .dropJobs(MailAdmission.self) { job, context in job.payer.user == context.user && job.isDelayed },
         .delete(under: Table.delayedMail.rows(of:)),
         .dropJobs(WebhookDispatch.self) { job, context in job.organization == .personal(context.user) },
@@ -101,17 +101,20 @@ extension NotificationsCapability: PersonalDataProvider {
         }
 
         let templates = TemplateCatalog(context.registry.capabilities)
-        let rows = page.items.map(\.record).map { notification -> ExportValue in
+        let (language, lookups) = (chosen?.record.language ?? .english, snapshot.remembering())
+        var rows: [ExportValue] = []
+        for notification in page.items.map(\.record) {
             let notice = templates[notification.notice]
-            let text = notice.map { NoticeText($0, notification.facts, in: chosen?.record.language ?? .english) }
-            return [
+            var text: NoticeText?
+            if let notice { text = try await templates.text(of: notification, notice, in: language, lookups) }
+            rows.append([
                 "id": .init(notification.id), "kind": .init(notice?.name), "title": .init(text?.title),
                 "text": .init(text?.text),
                 "about": ["type": .text(notification.subject.type), "id": .text(String(notification.subject.id))],
                 "createdAt": .init(notification.createdAt),
                 "readAt": .init(marks?.readAt(notification.id)),
                 "deliveries": .list(notification.deliveries.compactMap { deliveries[$0.delivery] }),
-            ]
+            ])
         }
         return (rows, page.next)
     }

@@ -224,26 +224,23 @@ extension Transaction {
     }
 
     /// Inserts a delivery and schedules the job that sends it.
-    package func begin(
-        _ delivery: Delivery,
-        _ topic: Topic,
-        isUrgent: Bool = false,
-        due: Instant
-    ) async throws(TransactionError) {
+    func begin(_ delivery: Delivery, of notice: Notice, due: Instant) async throws(TransactionError) {
         try await insert(delivery)
-        try schedule(delivery, topic, isUrgent: isUrgent, due: due)
+        try schedule(delivery, notice.mailPriority, isUrgent: notice.isUrgent, due: due)
     }
 
     /// Schedules the job that sends a delivery, in the lane for its channel.
-    package func schedule(
+    func schedule(
         _ delivery: Delivery,
-        _ topic: Topic?,
+        _ priority: MailPriority = .transactional,
         isUrgent: Bool = false,
         due: Instant
     ) throws(TransactionError) {
         let home = Home(namedBy: delivery.id)
         switch delivery.channel {
-        case .email where topic == .account: try schedule(DeliveryJob<AccountMailLane>(delivery), at: home, due: due)
+        case .email where priority == .account: try schedule(DeliveryJob<AccountMailLane>(delivery), at: home, due: due)
+        case .email where priority == .bulk && level >= .quotas:
+            try schedule(DeliveryJob<BulkMailLane>(delivery), at: home, due: due)
         case .email: try schedule(DeliveryJob<MailLane>(delivery), at: home, due: due)
         case .push where isUrgent && delivery.isWebPush:
             try schedule(DeliveryJob<UrgentWebPushLane>(delivery), at: home, due: due)

@@ -98,7 +98,7 @@ struct PreparedNotification: Sendable {
                     continue
                 }
             }
-            try await txn.begin(delivery, message.notice.topic, isUrgent: message.notice.isUrgent, due: createdAt)
+            try await txn.begin(delivery, of: message.notice, due: createdAt)
         }
         if let status = mailStatus, txn.level >= .quotas { try await txn.track(status, message.cause) }
     }

@@ -43,18 +43,8 @@ package struct TwilioAccount: Hashable, Sendable {
                 .init("Accept", "application/json"),
                 .init("Accept-Charset", "utf-8"),
             ],
-            body: Array(fields.map { "\($0)=\(Self.formEncoded($1))" }.joined(separator: "&").utf8),
+            body: FormBody.encode(fields),
             author: .operator
         )
-    }
-
-    private static func formEncoded(_ text: String) -> String {
-        text.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            if character.isASCII, character.isLetter || character.isNumber || "_.-~".contains(character) {
-                return String(character)
-            }
-            return character == " " ? "+" : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }.joined()
     }
 }

@@ -14,7 +14,7 @@ enum TwilioResponse {
     /// drains: an invalid, missing or foreign sender, a full queue, and a missing or empty messaging service.
     ///
     /// Twilio adds and splits codes, so any other 400 is permanent. If it were retried, a user with a bad number could
-    /// open the circuit breaker for everybody.
+    /// raise an incident about the account.
     private static let ofSender: Set = [21_212, 21_603, 21_606, 21_611, 21_659, 21_660, 21_661, 21_701, 21_704]
 
     /// - Parameter usual: The result by the rules for any HTTP request.
@@ -40,8 +40,8 @@ extension CurlTransport: TwilioTransport {
         guard let request = options.twilio?.request(for: message) else {
             return .refusedForNow(reason: "there is no Twilio account in the configuration")
         }
-        return await run(messageThreads) { time in
-            let call = PostCall(request, allowsPrivateAddresses: false, time)
+        return await run(messageThreads) { [options] time in
+            let call = PostCall(request, options, time)
             let usual = call.run()
             return TwilioResponse.result(status: call.status, body: call.response, usual: usual)
         }

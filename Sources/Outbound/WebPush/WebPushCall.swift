@@ -9,7 +9,7 @@ struct WebPushCall {
 
     let message: WebPushMessage
     let tokens: VAPIDTokens
-    let allowsPrivateAddresses: Bool
+    let options: OutboundOptions
 
     private struct Payload: Encodable {
         let id: String
@@ -23,13 +23,16 @@ struct WebPushCall {
     /// Blocks the thread.
     func run(_ time: CallDeadline) -> CallResult {
         do {
-            var (result, status) = try post(message.content.text, time)
+            var (result, call) = try post(message.content.text, time)
             // Every service must accept the size, but some that forward to a phone's own service accept less.
-            if status == 413 { (result, status) = try post("", time) }
-            return switch status {
-            case 404, 410: .refusedForGood(reason: "HTTP \(status): the subscription has ended", isRecipient: true)
-            case 400, 413: .refusedForGood(reason: "HTTP \(status)")
-            case 401, 403: .refusedForNow(reason: "HTTP \(status): check mail.from, site.url and the nodes' clocks")
+            if call.status == 413 { (result, call) = try post("", time) }
+            let reason = "HTTP \(call.status)" + Self.explanation(in: call.response)
+            return switch (call.status, result) {
+            case (404, _), (410, _): .refusedForGood(reason: "\(reason): the subscription has ended", isRecipient: true)
+            case (400, _), (413, _): .refusedForGood(reason: reason)
+            case (401, _), (403, _):
+                .refusedForNow(reason: "\(reason): check mail.from, site.url and the nodes' clocks")
+            case (300..., .refusedForNow(_, let retryAfter)): .refusedForNow(reason: reason, retryAfter: retryAfter)
             default: result
             }
         } catch {
@@ -37,7 +40,13 @@ struct WebPushCall {
         }
     }
 
-    private func post(_ text: String, _ time: CallDeadline) throws -> (CallResult, status: Int) {
+    /// Returns the start of an error's body, such as Apple's `{"reason":"BadJwtToken"}`, on one line.
+    private static func explanation(in body: [UInt8]) -> String {
+        let words = body.prefix(200).split { !(33...126).contains($0) }.map { String(decoding: $0, as: UTF8.self) }
+        return words.isEmpty ? "" : " (\(words.joined(separator: " ")))"
+    }
+
+    private func post(_ text: String, _ time: CallDeadline) throws -> (CallResult, PostCall) {
         let address = message.address
         let payload = try Self.payload(message.content, text: text)
         let request = OutgoingPost(
@@ -52,8 +61,8 @@ struct WebPushCall {
             body: try WebPushEncryption.encrypt(payload, for: address.publicKey, secret: address.secret),
             author: .user
         )
-        let call = PostCall(request, allowsPrivateAddresses: allowsPrivateAddresses, time)
-        return (call.run(), call.status)
+        let call = PostCall(request, options, time)
+        return (call.run(), call)
     }
 
     /// Returns the JSON for the service worker, with the text shortened until it fits into one record.
@@ -98,11 +107,7 @@ extension CurlTransport: WebPushTransport {
     }
 
     package func push(_ message: WebPushMessage) async -> CallResult {
-        let call = WebPushCall(
-            message: message,
-            tokens: vapidTokens,
-            allowsPrivateAddresses: options.allowsPrivateAddresses
-        )
+        let call = WebPushCall(message: message, tokens: vapidTokens, options: options)
         return await run(messageThreads, timeout: options.pushTimeout) { call.run($0) }
     }
 }

@@ -32,6 +32,8 @@ extension Configuration {
         var firstRetrySeconds: Int
         /// Whether user-supplied URLs may resolve to private addresses.
         var allowsPrivateAddresses: Bool
+        var mailConnections = 4
+        var proxy: OutboundProxy?
     }
 }
 
@@ -48,8 +50,11 @@ extension Configuration.Outgoing {
         }
         let senderDomain = sender.address.split(separator: "@").last.map { String($0) }
         server?.clientNames = [URLComponents(string: siteURL)?.host, senderDomain].compactMap { $0 }
+        server?.oauth = secrets.mailOAuth
         var options = OutboundOptions(mail: server, allowsPrivateAddresses: allowsPrivateAddresses)
         options.twilio = secrets.twilio
+        options.mailsAtOnce = mailConnections
+        options.proxy = proxy
         return options
     }
 
@@ -69,6 +74,7 @@ extension Configuration.Outgoing {
             allowsPrivateAddresses: allowsPrivateAddresses
         )
         settings.usesTwilio = secrets.twilio != nil
+        settings.mailConnections = mailConnections
         return settings
     }
 

@@ -9,6 +9,8 @@ struct NotificationSecrets: Equatable {
     var linkKeys: [[UInt8]] = []
     /// Nil if the mail server needs no authentication.
     var mail: MailServer.Login?
+    /// Set instead of ``mail`` if that member describes an OAuth client.
+    var mailOAuth: MailOAuth?
     /// The key that signs messages to `sms.url`.
     var sms: [UInt8]?
     /// The key that signs messages to `push.url`.
@@ -36,6 +38,8 @@ struct NotificationSecrets: Equatable {
         for (name, member) in members.sorted(by: { $0.key < $1.key }) {
             switch (name, member) {
             case ("linkKeys", .list(let keys)): linkKeys = try keys.map(Self.linkKey)
+            case ("mail", .object(let client)) where client["tokenURL"] != nil || client["clientID"] != nil:
+                mailOAuth = try Self.oauth(client)
             case ("mail", .object(let login)):
                 guard login.count == 2, let username = login["username"], let password = login["password"] else {
                     throw Unusable(rule: "must have a username and a password in \"mail\", and nothing else")
@@ -51,6 +55,31 @@ struct NotificationSecrets: Equatable {
         guard !linkKeys.isEmpty else {
             throw Unusable(rule: "must have \"linkKeys\", a list of keys (head -c 32 /dev/urandom | base64)")
         }
+    }
+
+    private static func oauth(_ members: [String: String]) throws(Unusable) -> MailOAuth {
+        let known = ["username", "tokenURL", "clientID", "clientSecret", "scope", "refreshToken"]
+        if let name = members.keys.sorted().first(where: { !known.contains($0) }) {
+            throw Unusable(rule: "must not have \"\(name)\" in \"mail\" together with an OAuth client")
+        }
+        func required(_ name: String) throws(Unusable) -> String {
+            guard let value = members[name], !value.isEmpty else {
+                throw Unusable(rule: "must have \"\(name)\" in \"mail\" for OAuth")
+            }
+            return value
+        }
+        let url = try required("tokenURL")
+        guard SettingsValidator.isProviderURL(url) else {
+            throw Unusable(rule: "must have https://HOST/PATH in \"tokenURL\", or http: to a loopback address")
+        }
+        return try MailOAuth(
+            username: required("username"),
+            tokenURL: url,
+            clientID: required("clientID"),
+            clientSecret: required("clientSecret"),
+            scope: members["scope"],
+            refreshToken: members["refreshToken"]
+        )
     }
 
     private static func linkKey(_ text: String) throws(Unusable) -> [UInt8] {

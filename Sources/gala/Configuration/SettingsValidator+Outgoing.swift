@@ -16,13 +16,22 @@ extension SettingsValidator {
             inboundSecretsFile: text(.inboundSecrets),
             socialSecretsFile: text(.dispatchSocialSecrets),
             firstRetrySeconds: int(.notificationsFirstRetrySeconds, in: 1...3_600, or: 5) ?? 0,
-            allowsPrivateAddresses: choice(.webhooksPrivateAddresses, ["refuse", "allow"]) == "allow"
+            allowsPrivateAddresses: choice(.webhooksPrivateAddresses, ["refuse", "allow"]) == "allow",
+            mailConnections: int(.mailConnections, in: 1...32, or: 4) ?? 4,
+            proxy: outboundProxy()
         )
         if settings.value(.notificationsSecrets) == nil {
             let user = [SettingName.mailURL, .smsURL, .pushURL].first { settings.value($0) != nil }
             if let user { reject(.notificationsSecrets, "must be set together with \(user.rawValue)") }
         }
         return outgoing
+    }
+
+    private mutating func outboundProxy() -> OutboundProxy? {
+        guard let url = text(.outboundProxy) else { return nil }
+        let proxy = OutboundProxy(url)
+        if proxy == nil { reject(.outboundProxy, "must be http://HOST:PORT, without credentials") }
+        return proxy
     }
 
     /// Returns the setting if it is one of `choices`. Defaults to the first.
@@ -97,13 +106,17 @@ extension SettingsValidator {
 
     mutating func provider(_ name: SettingName) -> String? {
         guard let url = text(name) else { return nil }
-        guard let parts = Self.parseHTTPURL(url),
-            parts.scheme?.lowercased() == "https" || NetworkAddress(host: parts.host ?? "")?.isLoopback == true
-        else {
+        guard Self.isProviderURL(url) else {
             reject(name, "must be https://HOST/PATH, or http: to a loopback address")
             return nil
         }
         return url
+    }
+
+    /// Whether secrets may be sent to a URL.
+    static func isProviderURL(_ url: String) -> Bool {
+        guard let parts = parseHTTPURL(url) else { return false }
+        return parts.scheme?.lowercased() == "https" || NetworkAddress(host: parts.host ?? "")?.isLoopback == true
     }
 
     /// Parses an HTTP(S) URL without user or fragment; nil for anything else.

@@ -42,6 +42,19 @@ import Testing
         }
     }
 
+    @Test func aMistypedAddressDoesNotFailDoctor() async throws {
+        let outside = Site.RecordingTransport()
+        try await Site.test(outside: outside) { site async throws in
+            try await site.runJobs()
+            let reason = MailDeferral.recipientPrefix + "450 4.1.2 Domain not found"
+            outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: reason) }
+            #expect(try await site.give().status == 201)
+            try await site.runJobs()
+            let check = try await Self.mailCheck(site.client)
+            #expect(check["status"].string == "ok" && check["detail"].string?.contains(reason) == true)
+        }
+    }
+
     @Test func withoutAMailServerDoctorWarnsAndNoTestIsSent() async throws {
         try await TestServer().test { client async throws in
             #expect(try await Self.mailCheck(client)["status"].string == "warning")

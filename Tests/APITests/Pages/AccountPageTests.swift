@@ -29,6 +29,16 @@ import Testing
         }
     }
 
+    @Test func thePhoneFieldHasTheWordingThatCarriersRequire() async throws {
+        try await TestServer().browse { browser async throws in
+            try await browser.signUp("ada")
+            let text = try await browser.open("/me/settings").text
+            for words in ["text messages from Gala", "frequency varies", "data rates may apply", "STOP", "HELP"] {
+                #expect(text.contains(words))
+            }
+        }
+    }
+
     @Test func aTopicCanBeSwitchedOff() async throws {
         try await TestServer().browse { browser async throws in
             try await browser.signUp("ada")

@@ -6,8 +6,13 @@ import NIOConcurrencyHelpers
 final class CrashableNode: TransactionBackend {
     private let model: ModelBackend
     private let state = NIOLockedValueBox(false)
+    private let ledKeys: Set<[UInt8]>?
 
-    init(_ model: ModelBackend) { self.model = model }
+    /// - Parameter ledKeys: Nil if the node leads all keys.
+    init(_ model: ModelBackend, leading ledKeys: Set<[UInt8]>? = nil) {
+        self.model = model
+        self.ledKeys = ledKeys
+    }
 
     var isDead: Bool { state.withLockedValue { $0 } }
 
@@ -77,7 +82,7 @@ final class CrashableNode: TransactionBackend {
         return try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
     }
 
-    func leads(_ key: [UInt8]) -> Bool { !isDead }
+    func leads(_ key: [UInt8]) -> Bool { !isDead && ledKeys?.contains(key) != false }
     func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
     func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
     func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }

@@ -98,6 +98,48 @@ import Testing
         #expect(try await !welcomed.isBounced)
     }
 
+    private static func complaint(_ returned: String, type: String = "abuse") -> String {
+        report(returned).replacing("delivery-status", with: "feedback-report")
+            .replacing("Reporting-MTA: dns; mx.example.org", with: "Feedback-Type: \(type)")
+    }
+
+    @Test func aComplaintStopsOptionalMailToAUser() async throws {
+        let welcomed = try await WelcomeScene()
+        func mailedTopics() async throws -> [Topic] {
+            let chosen = try await welcomed.jobs.notifications.inbox.preferences(of: welcomed.user.record.id).chosen
+            return Topic.allCases.filter { chosen.channels(of: $0).contains(.email) }
+        }
+        #expect(try await !welcomed.take(Self.complaint(welcomed.mail, type: "auth-failure")))
+        #expect(try await !welcomed.take(Self.complaint("Gala-Proof: forged\r\n")))
+        #expect(try await mailedTopics() == Topic.allCases)
+        #expect(try await welcomed.take(Self.complaint(welcomed.mail)))
+        #expect(try await mailedTopics() == [.account, .receipts])
+        #expect(try await !welcomed.isBounced)
+    }
+
+    @Test func aComplaintStopsOptionalMailToAGuest() throws {
+        let world = MailingWorld()
+        let recipients = try world.run {
+            try await world.queue(MailingWorld.Templates.invitation, 0..<1)
+            try await world.waitUntilAccepted(1)
+            let mail = String(decoding: await world.server.accepted[0].mail.message, as: UTF8.self)
+            #expect(try await world.nodes[0].notifications.bounces.take(Array(Self.complaint(mail).utf8)))
+            try await world.queue(MailingWorld.Templates.invitation, 0..<2)
+            try await world.time.sleep(.seconds(10))
+            return await world.server.accepted.map(\.mail.recipient)
+        }
+        #expect(recipients == ["invitation-0@example.org", "invitation-1@example.org"])
+    }
+
+    @Test(arguments: ["5.5.0", "5.0.0"]) func anUnavailableMailboxIsUnknownOnlyWithOutlooksStatus(
+        status: String
+    ) async throws {
+        let welcomed = try await WelcomeScene()
+        let diagnostic = "smtp; 550 Requested action not taken: mailbox unavailable"
+        _ = try await welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic))
+        #expect(try await welcomed.isBounced == (status == "5.5.0"))
+    }
+
     @Test func aReportWithOnlyHeadersIsAccepted() async throws {
         let welcomed = try await WelcomeScene()
         let end = try #require(welcomed.mail.firstRange(of: "\r\n\r\n"))

@@ -155,6 +155,22 @@ import Testing
         #expect(endpoints == (1...PushSubscription.limit).map { "https://push.example.org/\($0)" })
     }
 
+    @Test func aRenewalReplacesTheSubscriptionAndCreatesNone() async throws {
+        let world = try await World()
+        let address = WebPushAddress(
+            endpoint: "https://push.example.org/new",
+            publicKey: Array(repeating: 4, count: 65),
+            secret: Array(repeating: 2, count: 16)
+        )
+        try await world.webPush.renew(address, of: world.user, in: world.session)
+        #expect(try await world.stored() == 0)
+        try await world.subscribe("old")
+        try await world.webPush.renew(address, of: world.user, in: world.session)
+        try await world.notify()
+        #expect(await world.jobs.outside.posts.map(\.url) == ["https://push.example.org/old", address.endpoint])
+        try await world.verify()
+    }
+
     @Test func aFailingEndpointDelaysNoOther() async throws {
         let world = try await World()
         await world.jobs.outside.answer(Array(repeating: .refusedForNow(reason: "HTTP 500"), count: 5))

@@ -34,6 +34,11 @@ CLICK = """async () => {
   });
 }"""
 
+REPLACE = """subscription => new Promise(resolve => {
+  const event = new Event("pushsubscriptionchange");
+  dispatchEvent(Object.assign(event, { newSubscription: { toJSON: () => subscription }, waitUntil: resolve }));
+})"""
+
 
 def test_a_browser_subscribes_and_shows_messages(browser, cluster, client, receiver):
     site, subscriber, user = cluster.url, Subscriber(receiver, "chromium"), client.sign_up("berta")
@@ -81,6 +86,11 @@ def test_a_browser_subscribes_and_shows_messages(browser, cluster, client, recei
         page.goto(url)
         check(page.url == f"{site}/me/settings", "which leads to its subject", page.url)
         check(["You have a new notification", ""] in deliver("not JSON"), "an unreadable one has a default title")
+
+        replacement = Subscriber(receiver, "replacement").subscription
+        worker.evaluate(REPLACE, replacement)
+        endpoints = [each["endpoint"] for each in user.call("GET", "/v1/users/me/push-subscriptions")["items"]]
+        check(endpoints == [replacement["endpoint"]], "a replaced subscription reaches the server", endpoints)
 
         page.get_by_role("button", name="Turn off").click()
         page.get_by_role("button", name="Turn on notifications").wait_for()

@@ -17,16 +17,28 @@ actor MailMonitor {
             return SetupCheck("mail", .warning, "cannot read whether mail is waiting")
         }
         latest = waiting
-        guard let last = waiting.items.first else {
-            return SetupCheck("mail", .ok, "no mail is waiting after a failed attempt")
-        }
-        let count = waiting.items.count == 1 ? "1 mail is" : "\(waiting.items.count) mails are"
+        let blocked = waiting.items.filter { $0.party == .account || $0.party == .outage }
+        guard let last = blocked.first else { return Self.check(delays: waiting) }
+        let count = blocked.count == 1 ? "1 mail is" : "\(blocked.count) mails are"
         return SetupCheck(
             "mail",
             .failed,
             "at least \(count) waiting. The last attempt ended with: \(last.reason). "
                 + "Repair the cause, then run galactl mail test ADDRESS and galactl mail retry"
         )
+    }
+
+    /// A mistyped address or a short throttling leaves nothing to repair.
+    private static func check(delays waiting: WaitingMail) -> SetupCheck {
+        let overdue = waiting.items.first {
+            $0.party == .throttle && waiting.at.duration(since: $0.createdAt) > .seconds(3_600)
+        }
+        if let overdue {
+            let detail = "throttled mail has waited for over an hour: \(overdue.reason). Ask for a higher sending rate"
+            return SetupCheck("mail", .warning, detail)
+        }
+        let detail = waiting.items.first.map { "the mail server responds, and has deferred some mail: \($0.reason)" }
+        return SetupCheck("mail", .ok, detail ?? "no mail is waiting after a failed attempt")
     }
 
     /// Returns the last reading and starts the next, so that a scrape never waits for the store.

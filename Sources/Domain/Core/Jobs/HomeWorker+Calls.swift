@@ -38,7 +38,8 @@ extension HomeWorker {
             if ready.isEmpty { continue }
             let permits = await workers.acquirePermits(ready.count, of: kind.rawValue, limit: handler.limit)
             isWaiting = isWaiting || permits < ready.count
-            let begun = permits == 0 ? [] : await begin(Array(ready.prefix(permits)), handler, now)
+            let admitted = await handler.admit?(permits) ?? permits
+            let begun = admitted == 0 ? [] : await begin(Array(ready.prefix(admitted)), handler, now)
             isWaiting = isWaiting || begun.count < permits
             await workers.releasePermits(permits - begun.count, of: kind.rawValue)
             for job in begun {

@@ -28,6 +28,7 @@ public struct JobHandler: Sendable {
         let claimed: @Sendable (_ content: [UInt8], Transaction) async throws -> Void
         let call: @Sendable (_ content: [UInt8], JobRun) async throws -> CallResult
         let conclude: @Sendable (_ content: [UInt8], CallResult, JobRun, Transaction) async throws -> JobEnd
+        var admit: (@Sendable (_ wanted: Int) async -> Int)?
     }
 
     /// Returns a handler for jobs that change records.
@@ -85,6 +86,16 @@ public struct JobHandler: Sendable {
             }
         )
         return JobHandler(kind: J.kind, work: .call(work))
+    }
+
+    /// Returns a call handler with a rate limit.
+    ///
+    /// - Parameter admit: Returns how many of the wanted calls may start now. The others stay due, cost no commit, and
+    ///   are offered again within 200 ms.
+    package func paced(by admit: @escaping @Sendable (_ wanted: Int) async -> Int) -> JobHandler {
+        guard case .call(var work) = work else { preconditionFailure("only calls can be paced") }
+        work.admit = admit
+        return JobHandler(kind: kind, work: .call(work))
     }
 }
 

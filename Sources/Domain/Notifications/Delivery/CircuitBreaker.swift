@@ -2,7 +2,7 @@ package import DomainCore
 
 /// A per-node circuit breaker for delivery destinations.
 ///
-/// After five consecutive failures, a destination is probed once per pause (30 seconds by default) until it responds.
+/// After five consecutive outages, a destination is probed once per pause (30 seconds by default) until it responds.
 /// Deliveries that wait for it use no call permits and no commits.
 package actor CircuitBreaker {
     private static let failureThreshold = 5
@@ -27,12 +27,19 @@ package actor CircuitBreaker {
     }
 
     /// Records the result of a call.
-    package func recordResult(_ destination: UInt64, _ result: CallResult, _ now: Instant) {
-        switch result {
-        case .done, .refusedForGood: circuits[destination] = nil
-        case .refusedForNow, .unanswered:
+    ///
+    /// - Parameter party: Who caused a temporary failure. Any but an outage shows that the destination responds.
+    package func recordResult(
+        _ destination: UInt64,
+        _ result: CallResult,
+        _ now: Instant,
+        party: FailureParty? = .outage
+    ) {
+        switch (result, party) {
+        case (.refusedForNow, .outage), (.unanswered, .outage):
             circuits[destination, default: Circuit(nextTry: now)].failures += 1
             circuits[destination]?.nextTry = now.advanced(by: pause)
+        default: circuits[destination] = nil
         }
     }
 }

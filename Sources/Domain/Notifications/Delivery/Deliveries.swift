@@ -84,7 +84,7 @@ public struct Deliveries: Sendable {
             let isAccountMail = NotificationsCapability.templates.contains {
                 $0.name == delivery.kind && $0.topic == .account
             }
-            try txn.schedule(delivery, isAccountMail ? .account : nil, due: now)
+            try txn.schedule(delivery, isAccountMail ? .account : .transactional, due: now)
             return delivery
         }.value
     }

@@ -17,6 +17,16 @@ struct DeliveryJob<Lane: DeliveryLane>: Job {
     /// The circuit breaker key. Deliveries with the same key are deferred together while it is unresponsive.
     var destination: UInt64 { circuit ?? webhook?.rawValue ?? UInt64(Lane.kind.rawValue) }
 
+    /// Nil for a webhook or a browser, which has a circuit of its own that every failure counts against.
+    var provider: DeliveryProvider? {
+        if Lane.mailPriority != nil { return .mail }
+        switch destination {
+        case UInt64(TextMessageLane.kind.rawValue): return .texts
+        case UInt64(PushLane.kind.rawValue): return .push
+        default: return nil
+        }
+    }
+
     init(_ delivery: Delivery) {
         self.delivery = delivery.id
         if case .webhook(let webhook, _) = delivery.target { self.webhook = webhook } else { webhook = nil }
@@ -42,18 +52,47 @@ protocol DeliveryLane: Sendable {
     static var kind: JobKind { get }
     /// The maximum number of concurrent deliveries per node.
     static var maxConcurrency: Int { get }
+    /// Nil unless the lane carries mail.
+    static var mailPriority: MailPriority? { get }
+}
+
+extension DeliveryLane {
+    static var mailPriority: MailPriority? { nil }
 }
 
 /// Account mail, which a user is actively waiting for.
 enum AccountMailLane: DeliveryLane {
     static let kind = JobKind(16, "account-mail")
     static let maxConcurrency = 4
+    static let mailPriority: MailPriority? = .account
 }
 
-/// All other mail.
+/// Receipts, tickets and the like. Below feature level 4, also bulk mail.
 enum MailLane: DeliveryLane {
     static let kind = JobKind(17, "mail")
     static let maxConcurrency = 16
+    static let mailPriority: MailPriority? = .transactional
+}
+
+/// Mail that goes to many users at once. Needs feature level 4.
+enum BulkMailLane: DeliveryLane {
+    static let kind = JobKind(21, "bulk-mail")
+    static let maxConcurrency = 16
+    static let mailPriority: MailPriority? = .bulk
+}
+
+/// Receipts and the like to addresses without an account. Below feature level 4, also bulk mail.
+enum AddressMailLane: DeliveryLane {
+    static let kind = JobKind(125, "address-mail")
+    static let maxConcurrency = 8
+    static let mailPriority: MailPriority? = .transactional
+}
+
+/// Mail that goes to many addresses without an account. Needs feature level 4.
+enum BulkAddressMailLane: DeliveryLane {
+    static let kind = JobKind(22, "bulk-address-mail")
+    static let maxConcurrency = 16
+    static let mailPriority: MailPriority? = .bulk
 }
 
 /// Text messages, through Twilio or the operator's adapter.

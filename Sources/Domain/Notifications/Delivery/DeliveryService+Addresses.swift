@@ -4,19 +4,23 @@ internal import KVStore
 
 /// Sends mail to addresses without an account.
 extension DeliveryService {
-    var addressMailHandler: JobHandler {
-        // It is the same mail server as for users.
-        let destination = UInt64(MailLane.kind.rawValue)
-        return JobHandler.call(
-            AddressMailJob.self,
-            limit: 8,
+    func addressHandler<Lane: DeliveryLane>(_ lane: Lane.Type) -> JobHandler {
+        let destination = UInt64(Lane.kind.rawValue)
+        let handler = JobHandler.call(
+            AddressMailJob<Lane>.self,
+            limit: maxConcurrency(of: lane),
             isPutOff: { _, now in await circuitBreaker.postpone(destination, now) },
             { job, run in try await send(job, run, through: destination) },
             conclude: { job, result, run, txn in try await conclude(job, result, run, txn) }
         )
+        return paced(handler, in: lane)
     }
 
-    private func send(_ job: AddressMailJob, _ run: JobRun, through destination: UInt64) async throws -> CallResult {
+    private func send(
+        _ job: AddressMailJob<some DeliveryLane>,
+        _ run: JobRun,
+        through destination: UInt64
+    ) async throws -> CallResult {
         guard settings.hasMail else { return .refusedForNow(reason: "No mail server is configured.") }
         guard let notice = templates[job.mail.notice] else {
             return .refusedForNow(reason: "This program does not know the notice.")
@@ -29,16 +33,16 @@ extension DeliveryService {
             user: nil,
             address: job.mail.address,
             language: job.mail.language,
-            snapshot: run.snapshot,
+            snapshot: run.snapshot.remembering(),
             settings: settings,
             tokens: mailTokens
         )
-        guard let content = try await content(for: context, attempt: run.attempt) else { return .obsolete }
-        let message = mail(job, notice, content, run).message
+        guard let (text, content) = try await compose(context, attempt: run.attempt) else { return .obsolete }
+        let message = mail(job, notice, text, content, run).message
         let result = await outside.send(
             OutgoingMail(sender: settings.sender.address, recipient: job.mail.address, message: message)
         )
-        await circuitBreaker.recordResult(destination, result, run.now)
+        await record(result, from: .mail, destination, run)
         return result
     }
 
@@ -50,13 +54,19 @@ extension DeliveryService {
         let status =
             mailbox == address
             ? exact : try await run.snapshot.record(MailboxStatus.self, at: MailboxStatus.key(mailbox))?.record
-        let isStopped = status?.stoppedTopics.contains { $0 == topic.rawValue || $0 == mail.sender?.optOutScope }
-        return isStopped == true ? .optedOut : nil
+        // A complaint names the exact address.
+        let stopped = (status?.stoppedTopics ?? []) + (exact?.stoppedTopics ?? [])
+        return stopped.contains { $0 == topic.rawValue || $0 == mail.sender?.optOutScope } ? .optedOut : nil
     }
 
-    private func mail(_ job: AddressMailJob, _ notice: Notice, _ content: MailContent, _ run: JobRun) -> Mail {
+    private func mail(
+        _ job: AddressMailJob<some DeliveryLane>,
+        _ notice: Notice,
+        _ text: NoticeText,
+        _ content: MailContent,
+        _ run: JobRun
+    ) -> Mail {
         let (address, mailbox) = fingerprints(of: job.mail)
-        let text = NoticeText(notice, job.mail.facts, in: job.mail.language, links: content.arguments)
         let scope = job.mail.sender?.optOutScope ?? notice.topic.rawValue
         let optOut = mailTokens.sign(MailboxStatus.optOutPurpose, [mailbox, scope])
             .flatMap { job.mail.isOptional ? unsubscribeURL($0) : nil }
@@ -79,12 +89,12 @@ extension DeliveryService {
     }
 
     func offerOptOut(at url: String, in language: Language, _ mail: inout Mail) {
-        mail.content.paragraphs.append("\(Self.optOutText(in: language))\n\(url)")
+        mail.content.footnotes.append("\(Self.optOutText(in: language))\n\(url)")
         mail.offerUnsubscribing(at: url)
     }
 
     private func conclude(
-        _ job: AddressMailJob,
+        _ job: AddressMailJob<some DeliveryLane>,
         _ result: CallResult,
         _ run: JobRun,
         _ txn: Transaction
@@ -97,7 +107,7 @@ extension DeliveryService {
             if isRecipient { try await txn.markBounced(address: fingerprints(of: job.mail).address, at: now) }
         case .refusedForNow, .unanswered:
             guard now.duration(since: run.firstTry) > Self.retryPeriod else {
-                return .again(after: delay(after: run.attempt, result, job.id))
+                return .again(after: delay(after: run.attempt, result, job.id, .email))
             }
             // There is no delivery record to mark as dead, so the job itself is kept for the operators.
             end = .dead
@@ -113,10 +123,10 @@ extension DeliveryService {
 
     private static func optOutText(in language: Language) -> String {
         switch language {
-        case .english: "To get no more mails of this kind, open this link:"
-        case .german: "Wenn Sie keine Mails dieser Art mehr bekommen möchten, öffnen Sie diesen Link:"
-        case .spanish: "Para no recibir más correos de este tipo, abra este enlace:"
-        case .french: "Pour ne plus recevoir de courriels de ce type, ouvrez ce lien :"
+        case .english: "Unsubscribe from these emails:"
+        case .german: "Diese E-Mails abbestellen:"
+        case .spanish: "Dejar de recibir estos correos:"
+        case .french: "Ne plus recevoir ces courriels :"
         }
     }
 }

@@ -16,6 +16,7 @@ struct DeliveryService: Sendable {
     let printing: MailPrinting
     let testModeNote: TestModeNote
     let organizers: any Organizers
+    let providers: ProviderMonitor
     let circuitBreaker = CircuitBreaker()
 
     var handlers: [JobHandler] {
@@ -23,16 +24,16 @@ struct DeliveryService: Sendable {
             handler(AccountMailLane.self), handler(MailLane.self), handler(TextMessageLane.self),
             handler(PushLane.self), handler(WebPushLane.self), handler(UrgentLane.self),
             handler(UrgentWebPushLane.self), handler(WebhookLane.self),
-            addressMailHandler,
+            handler(BulkMailLane.self), addressHandler(AddressMailLane.self), addressHandler(BulkAddressMailLane.self),
         ]
     }
 
     var mailTokens: MailTokens { MailTokens(settings, secrets: secrets) }
 
     private func handler<Lane: DeliveryLane>(_ lane: Lane.Type) -> JobHandler {
-        JobHandler.call(
+        let handler = JobHandler.call(
             DeliveryJob<Lane>.self,
-            limit: Lane.maxConcurrency,
+            limit: maxConcurrency(of: lane),
             isPutOff: { job, now in await circuitBreaker.postpone(job.destination, now) },
             claimed: { job, txn in
                 guard let old = try await txn.delivery(job.delivery) else { return }
@@ -43,11 +44,12 @@ struct DeliveryService: Sendable {
             },
             { job, run in
                 let result = try await send(job.delivery, run)
-                await circuitBreaker.recordResult(job.destination, result, run.now)
+                await record(result, from: job.provider, job.destination, run)
                 return result
             },
             conclude: { job, result, run, txn in try await conclude(job.delivery, result, run, txn) }
         )
+        return paced(handler, in: lane)
     }
 
     // MARK: Sending
@@ -76,7 +78,9 @@ struct DeliveryService: Sendable {
             DomainKey.user(user), NotificationKeys.preferences(of: user),
             NotificationKeys.notification(notification, of: user),
         ]
-        let found = try await run.snapshot.get(keys.map(\.bytes))
+        // The origin, the content and the greeting read the same records.
+        let snapshot = run.snapshot.remembering()
+        let found = try await snapshot.get(keys.map(\.bytes))
         guard let userEntry = found[0], let notificationEntry = found[2] else {
             return .refusedForGood(reason: "The user or the notification is gone.")
         }
@@ -84,14 +88,14 @@ struct DeliveryService: Sendable {
         let preferences = try found[1].map { try Stored<NoticePreferences>($0, at: keys[1].bytes).record }
         let storedNotification = try Stored<Notification>(notificationEntry, at: keys[2].bytes).record
         let language =
-            try await templates.guestLanguage(of: storedNotification, run.snapshot) ?? preferences?.language ?? .english
+            try await templates.guestLanguage(of: storedNotification, snapshot) ?? preferences?.language ?? .english
         guard let notice = templates[storedNotification.notice] else {
             return .refusedForNow(reason: "This program does not know the notice.")
         }
         if let expiry = notice.expiry(of: storedNotification), expiry <= services.now {
             return .refusedForGood(reason: "The message has expired.")
         }
-        guard var text = try await text(of: storedNotification, notice, in: language, run.snapshot) else {
+        guard let text = try await text(of: storedNotification, notice, in: language, snapshot) else {
             return .refusedForGood(reason: "The code is no longer valid.")
         }
         let address = storedNotification.recipient ?? profile.email
@@ -111,16 +115,15 @@ struct DeliveryService: Sendable {
                 user: user,
                 address: address,
                 language: language,
-                snapshot: run.snapshot,
+                snapshot: snapshot,
                 settings: settings,
                 tokens: mailTokens
             )
-            guard let content = try await content(for: context, attempt: run.attempt) else { return .obsolete }
-            if !content.arguments.isEmpty {
-                text = NoticeText(notice, storedNotification.facts, in: language, links: content.arguments)
+            let links = links(of: storedNotification, notice, in: language)
+            guard let (letter, content) = try await compose(context, links: links, attempt: run.attempt) else {
+                return .obsolete
             }
-            text.mailText = await testModeNote.text(for: notice, storedNotification.facts, in: language) + text.mailText
-            var mail = mail(delivery, storedNotification, notice, text, to: address, run)
+            var mail = mail(delivery, storedNotification, notice, letter, to: address, run)
             mail.content = content
             if let token = optOut?.token { offerOptOut(at: unsubscribeURL(token), in: language, &mail) }
             return await outside.send(
@@ -248,7 +251,7 @@ struct DeliveryService: Sendable {
             if now.duration(since: run.firstTry) > Self.retryPeriod {
                 try delivery.step(.expire)
             } else {
-                let delay = delay(after: run.attempt, result, id)
+                let delay = delay(after: run.attempt, result, id, delivery.channel)
                 try delivery.step(.refuse)
                 delivery.nextTry = now.advanced(by: delay)
                 end = .again(after: delay)
@@ -275,13 +278,5 @@ struct DeliveryService: Sendable {
         } else if delivery.channel == .email, try await txn.isToCurrentAddress(delivery) {
             try await txn.stopMail(to: user)
         }
-    }
-
-    func delay(after tries: Int, _ result: CallResult, _ id: DeliveryID) -> Duration {
-        let first = Duration.seconds(settings.firstRetrySeconds)
-        let place = JobIdentity(kind: 0, subject: id.rawValue, revision: 0)
-        let backoff = Backoff.delay(after: tries, first: first, of: place)
-        guard case .refusedForNow(_, let retryAfter?) = result else { return backoff }
-        return min(max(backoff, retryAfter), Backoff.longest)
     }
 }

@@ -53,6 +53,7 @@ public struct Inbox: Sendable {
     /// page.
     public func list(of user: UserID, _ page: PageRequest, _ filter: Filter = Filter()) async throws -> Page<Item> {
         let snapshot = try await services.database.snapshot()
+        let lookups = snapshot.remembering()
         let (preferences, marks) = try await state(of: user, snapshot)
         var items: [Item] = []
         var places: [[UInt8]] = []
@@ -68,8 +69,8 @@ public struct Inbox: Sendable {
                     return Page(items: items, places: places, next: nil)
                 }
                 guard items.count < page.limit else { return Page(items: items, places: places, next: places.last) }
-                guard let item = item(notification, preferences.language, marks),
-                    filter.kind == nil || item.kind == filter.kind
+                guard filter.kind == nil || templates[notification.notice]?.name == filter.kind,
+                    let item = try await item(notification, preferences.language, marks, lookups)
                 else { continue }
                 items.append(item)
                 places.append(itemCursor)
@@ -80,24 +81,35 @@ public struct Inbox: Sendable {
         return Page(items: items, places: places, next: nil)
     }
 
-    private func item(_ notification: Notification, _ language: Language, _ marks: ReadMarks) -> Item? {
-        Self.item(notification, language, marks, templates)
+    /// Renders a notification as unread.
+    package func item(_ notification: Notification, in language: Language) async throws -> Item? {
+        try await item(notification, language, ReadMarks(), services.database.snapshot())
     }
 
-    /// Renders a notification as unread.
+    /// Renders a notification as unread, without the store: times are in UTC, and people have no names.
     package static func item(_ notification: Notification, _ language: Language, templates: TemplateCatalog) -> Item? {
-        item(notification, language, ReadMarks(), templates)
+        guard notification.isListed, let notice = templates[notification.notice] else { return nil }
+        return item(notification, notice, NoticeText(notice, notification.facts, in: language), ReadMarks())
+    }
+
+    private func item(
+        _ notification: Notification,
+        _ language: Language,
+        _ marks: ReadMarks,
+        _ snapshot: Snapshot
+    ) async throws -> Item? {
+        guard notification.isListed, let notice = templates[notification.notice] else { return nil }
+        let text = try await templates.text(of: notification, notice, in: language, snapshot)
+        return Self.item(notification, notice, text, marks)
     }
 
     private static func item(
         _ notification: Notification,
-        _ language: Language,
-        _ marks: ReadMarks,
-        _ templates: TemplateCatalog
-    ) -> Item? {
-        guard notification.isListed, let notice = templates[notification.notice] else { return nil }
-        let text = NoticeText(notice, notification.facts, in: language)
-        return Item(
+        _ notice: Notice,
+        _ text: NoticeText,
+        _ marks: ReadMarks
+    ) -> Item {
+        Item(
             id: notification.id,
             kind: notice.name,
             title: text.title,
@@ -230,14 +242,7 @@ public struct Inbox: Sendable {
         guard let (user, topic) = LinkTokens(settings.linkKeys, secrets).subscription(token) else {
             throw DomainError.notFound
         }
-        _ = try await services.database.transact { txn in
-            let key = NotificationKeys.preferences(of: user)
-            var chosen = try await txn.record(NoticePreferences.self, at: key)?.record ?? NoticePreferences()
-            let channels = chosen.channels(of: topic)
-            guard channels.contains(.email), !topic.isAlwaysMailed else { return }
-            chosen.choose(channels.subtracting([.email]), for: topic)
-            txn.put(chosen, at: key)
-        }
+        _ = try await services.database.transact { try await $0.unsubscribe(user, from: topic) }
     }
 
     // MARK: Devices

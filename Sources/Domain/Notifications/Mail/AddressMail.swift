@@ -17,6 +17,8 @@ package struct AddressMail: Record {
     package var sender: OrganizationID?
     /// Not stored: once the mail is in a job, its quota has been decided.
     private(set) var cause = MailCause.reserved
+    /// Not stored either: the kind of its job says it.
+    private(set) var priority = MailPriority.transactional
     var tracking: MailTracking?
     package var unknownFields = UnknownFields()
 
@@ -42,6 +44,7 @@ package struct AddressMail: Record {
         self.isLimited = isLimited
         self.isOptional = isOptional ?? isLimited
         self.cause = cause
+        priority = notice.mailPriority
         self.tracking = tracking
     }
 
@@ -74,8 +77,8 @@ package struct AddressMail: Record {
 }
 
 /// Sends one ``AddressMail``.
-struct AddressMailJob: Job {
-    static let kind = JobKind(125, "address-mail")
+struct AddressMailJob<Lane: DeliveryLane>: Job {
+    static var kind: JobKind { Lane.kind }
     /// Makes the `Message-ID`.
     let id: DeliveryID
     let createdAt: Instant
@@ -102,6 +105,17 @@ struct AddressMailJob: Job {
     }
 }
 
+extension Transaction {
+    func schedule(_ mail: AddressMail, _ id: DeliveryID, _ priority: MailPriority, due: Instant) throws {
+        let home = Home(namedBy: id)
+        if priority == .bulk, level >= .quotas {
+            try schedule(AddressMailJob<BulkAddressMailLane>(id: id, createdAt: due, mail), at: home, due: due)
+        } else {
+            try schedule(AddressMailJob<AddressMailLane>(id: id, createdAt: due, mail), at: home, due: due)
+        }
+    }
+}
+
 extension Notifier {
     /// Prepares mails to addresses without an account, and returns their writes.
     package func notify(_ mails: [AddressMail], _ group: JobGroup) async throws -> JobChanges {
@@ -119,7 +133,7 @@ extension Notifier {
         if txn.level >= .quotas, let admission = MailAdmission(id, mail.cause, mail: mail, at: now) {
             try admission.schedule(at: now, in: txn)
         } else if try await takeAllowances(of: mail, at: now, txn) {
-            try txn.schedule(AddressMailJob(id: id, createdAt: now, mail), at: Home(namedBy: id), due: now)
+            try txn.schedule(mail, id, mail.priority, due: now)
         } else {
             status?.fate = .failed
         }

@@ -4,6 +4,8 @@
 ///     ├ text/plain                  human-readable explanation
 ///     ├ message/delivery-status     one block of fields per recipient, separated by empty lines
 ///     └ message/rfc822              the original mail, or only its header (text/rfc822-headers)
+///
+/// A complaint (RFC 5965) has the same structure, with a `message/feedback-report` in the middle.
 struct BounceReport: Hashable {
     /// The status and diagnostic code, such as `5.1.1 smtp; 550 no such mailbox`.
     let reason: String
@@ -13,6 +15,10 @@ struct BounceReport: Hashable {
     /// Other failures, such as a full mailbox, say nothing about later mail to the address.
     var isUnknownMailbox: Bool { reason.hasPrefix("5.") && MailRejection(reason) == .unknownMailbox }
 
+    /// Whether the recipient has marked the mail as spam.
+    var isComplaint: Bool { reason == Self.complaint }
+
+    private static let complaint = "complaint"
     private static let maxDepth = 5
     private static let maxParts = 100
 
@@ -38,6 +44,10 @@ struct BounceReport: Hashable {
         // The `global` types are for internationalized addresses (RFC 6533).
         case "message/delivery-status", "message/global-delivery-status":
             found.reason = found.reason ?? reason(in: part.body)
+        case "message/feedback-report":
+            // Other types, such as `auth-failure` and `not-spam`, are no objection by the recipient.
+            let type = MailPart(part.body).value("feedback-type").map { MailPart.trimmed($0[...]).lowercased() }
+            if type == "abuse" || type == "fraud" { found.reason = found.reason ?? complaint }
         case "message/rfc822", "text/rfc822-headers", "message/global", "message/global-headers":
             found.proof = found.proof ?? MailPart(part.body).value(Bounces.proofField).map { MailPart.trimmed($0[...]) }
         default:

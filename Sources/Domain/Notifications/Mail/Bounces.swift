@@ -27,10 +27,11 @@ public struct Bounces: Sendable {
     ///
     /// - Returns: True if it is a valid bounce, in which case mail to the user is suppressed until the mark is
     ///   cleared or the address changes. False for any other mail. A failure other than an unknown mailbox
-    ///   changes only the fate of a tracked mail.
+    ///   changes only the fate of a tracked mail. Also true for a valid complaint, which stops optional mail.
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }
+        if report.isComplaint { return try await takeComplaint(proof: report.proof) }
         if let numbers = mailTokens.verify(MailboxStatus.bouncePurpose, report.proof), let address = numbers.first {
             _ = try await services.database.transact { txn in
                 if report.isUnknownMailbox { try await txn.markBounced(address: address, at: services.now) }
@@ -57,6 +58,28 @@ public struct Bounces: Sendable {
                 try await txn.save(delivery, replacing: old)
             }
             try await txn.stopMail(to: user)
+            return true
+        }.value
+    }
+
+    /// Does what the unsubscribe links of all optional topics would do.
+    private func takeComplaint(proof: String) async throws -> Bool {
+        let topics = Topic.allCases.filter { !$0.isAlwaysMailed }
+        return try await services.database.transact { txn in
+            if let address = mailTokens.verify(MailboxStatus.bouncePurpose, proof)?.first {
+                for topic in topics { try await txn.optOut(mailbox: address, of: topic.rawValue) }
+                return true
+            }
+            guard let id = LinkTokens.delivery(in: proof),
+                case .user(let user, _, _)? = try await txn.delivery(id)?.target,
+                let address = try await txn.user(user)?.profile.email, tokens.isProof(proof, of: address)
+            else { return false }
+            // Organizers' messages go to the address, whatever the account's settings are.
+            let mailbox = mailTokens.fingerprint(of: FoldedAddress(address).mailbox)
+            for topic in topics {
+                try await txn.optOut(mailbox: mailbox, of: topic.rawValue)
+                try await txn.unsubscribe(user, from: topic)
+            }
             return true
         }.value
     }
@@ -96,6 +119,16 @@ public struct Bounces: Sendable {
 }
 
 extension Transaction {
+    /// Turns off mail on a topic in a user's settings, unless it is always mailed.
+    func unsubscribe(_ user: UserID, from topic: Topic) async throws {
+        let key = NotificationKeys.preferences(of: user)
+        var chosen = try await record(NoticePreferences.self, at: key)?.record ?? NoticePreferences()
+        let channels = chosen.channels(of: topic)
+        guard channels.contains(.email), !topic.isAlwaysMailed else { return }
+        chosen.choose(channels.subtracting([.email]), for: topic)
+        put(chosen, at: key)
+    }
+
     /// Suppresses mail to a user, except password resets, until the mark is cleared or the address changes.
     func stopMail(to user: UserID) async throws {
         guard let address = try await self.user(user)?.profile.email else { return }

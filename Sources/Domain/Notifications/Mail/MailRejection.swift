@@ -25,6 +25,9 @@ package enum MailRejection: Hashable, Sendable {
             self = .undeliverable
         } else if text.has(status: "5.1.1", "5.1.10", "5.2.1") || text.has(Self.unknownMailboxPhrases) {
             self = .unknownMailbox
+        } else if text.has(status: "5.5.0"), text.has(["requested action not taken mailbox unavailable"]) {
+            // Outlook.com. Without that status, other servers use the same words for suspected spam.
+            self = .unknownMailbox
         } else if text.statuses.contains(where: { $0.hasPrefix("5.7.") }) {
             self = .refused
         } else if text.has(status: "5.1.2", "5.1.3", "5.1.6") || text.has(Self.badAddressPhrases) {
@@ -34,7 +37,7 @@ package enum MailRejection: Hashable, Sendable {
         }
     }
 
-    private static let refusalPhrases = [
+    static let refusalPhrases = [
         "sender address", "sender verify", "sender verification", "sender rejected", "sender unknown", "invalid sender",
         "unknown sender", "verification failed for", "from address", "submission", "sending quota", "relaying",
         "relay access", "relay denied", "relay not", "to relay", "helo", "ehlo", "client host", "spam", "spamhaus",
@@ -58,7 +61,7 @@ package enum MailRejection: Hashable, Sendable {
 }
 
 /// The statuses and words of a rejection, without addresses and links: a user chooses the words in their address.
-private struct RejectionText {
+struct RejectionText {
     let statuses: [String]
     /// Lowercase words between single spaces. The codes that start each line of a long reply are left out.
     private let words: String

@@ -11,20 +11,14 @@ package struct WaitingMail: Sendable {
         package let reason: String
 
         /// The reply's code and enhanced status, such as `550 5.7.1`, or nil if the server did not reply.
-        package var replyCode: String? {
-            guard
-                let match = reason.firstMatch(
-                    of: #/(?:^|: )([45][0-9]{2})(?:[ -]([45]\.[0-9]{1,3}\.[0-9]{1,3}))?(?: |-|$)/#
-                )
-            else { return nil }
-            return match.2.map { "\(match.1) \($0)" } ?? String(match.1)
-        }
+        package var replyCode: String? { MailDeferral(reason).replyCode }
+        package var party: FailureParty { MailDeferral(reason).party }
     }
 
     /// A sample, with the latest attempt first. Mail behind an open circuit breaker has no attempt and is not included.
     package let items: [Item]
     /// The time of the read.
-    let at: Instant
+    package let at: Instant
 
     package var longestWait: Duration { items.map { at.duration(since: $0.createdAt) }.max() ?? .zero }
 

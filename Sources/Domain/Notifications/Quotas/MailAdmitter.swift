@@ -76,9 +76,13 @@ struct MailAdmitter: Sendable {
     }
 
     private func send(_ job: MailAdmission, _ mail: Candidate, at now: Instant, _ txn: Transaction) async throws {
-        if let delivery = mail.delivery { try txn.schedule(delivery, nil, due: now) }
+        if let delivery = mail.delivery {
+            // Mail that somebody else has caused must not delay a sign-in link.
+            let isBulk = templates.all.contains { $0.name == delivery.kind && $0.mailPriority == .bulk }
+            try txn.schedule(delivery, isBulk ? .bulk : .transactional, due: now)
+        }
         if let mail = job.mail {
-            try txn.schedule(AddressMailJob(id: job.id, createdAt: now, mail), at: Home(namedBy: job.id), due: now)
+            try txn.schedule(mail, job.id, templates[mail.notice]?.mailPriority ?? .bulk, due: now)
         }
         if job.isDelayed { try await templates.record(.queued, of: job.id, mail.tracking, at: now, txn) }
     }

@@ -45,13 +45,19 @@ extension Setting where Value == Int {
         in: 0...10_000_000,
         summary: "Mails a day to one mailbox from an account that manages no approved organization."
     )
+    package static let mailsPerMinute = Setting(
+        "mail.perMinute",
+        default: 0,
+        in: 0...1_000_000,
+        summary: "Emails that each node sends in a minute at most. With 0, only the mail server's throttling limits it."
+    )
 }
 
 extension NotificationsCapability: SettingsProvider {
     package static let settings: [any AnySetting] = [
         Setting.unconfirmedMailQuota, Setting.unconfirmedStorageQuota, Setting.confirmedMailQuota,
         Setting.confirmedStorageQuota, Setting.approvedMailQuota, Setting.approvedStorageQuota,
-        Setting.mailsPerRecipient,
+        Setting.mailsPerRecipient, Setting.mailsPerMinute,
     ]
 }
 

@@ -15,10 +15,13 @@ public struct Notice: Sendable {
     let words: [Language: Translation]
     /// Other texts, by the name of the variant. See ``adding(variant:_:)``.
     var variants: [String: [Language: Translation]] = [:]
+    /// The arguments that hold users' ids. See ``naming(_:_:)``.
+    var people: [String: Person] = [:]
     /// Translations for text arguments that have one of a few fixed values, by argument name and value.
     private var phrases: [String: [String: [Language: String]]] = [:]
     /// Set if the notice is urgent, and useless after some time.
     private var lifetime: Lifetime?
+    private var isBulk = false
 
     private enum Lifetime: Sendable {
         case duration(Duration)
@@ -67,6 +70,22 @@ public struct Notice: Sendable {
         var notice = self
         notice.lifetime = .duration(duration)
         return notice
+    }
+
+    /// Returns the template marked as going to many recipients at once, unlike the others of its topic.
+    package func bulk() -> Notice {
+        var notice = self
+        notice.isBulk = true
+        return notice
+    }
+
+    var mailPriority: MailPriority {
+        if isBulk { return .bulk }
+        return switch topic {
+        case .account: .account
+        case .receipts, .offers, .cases, .orders: .transactional
+        case .events, .meetings, .reports: isUrgent ? .transactional : .bulk
+        }
     }
 
     var isUrgent: Bool { lifetime != nil }

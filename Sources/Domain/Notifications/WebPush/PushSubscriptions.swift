@@ -99,6 +99,21 @@ package struct PushSubscriptions: Sendable {
         }
     }
 
+    /// Stores the address that a browser got in place of an expired one. Idempotent.
+    ///
+    /// Does nothing if the session has no subscription, so it never turns on what the user has turned off.
+    package func renew(_ address: WebPushAddress, of user: UserID, in session: SessionID) async throws {
+        try validate(address)
+        _ = try await database.transact { txn in
+            let all = try await txn.allRecords(PushSubscription.self, under: PushSubscription.keys(of: user))
+                .map(\.record)
+            let known = all.first { $0.address.endpoint == address.endpoint }
+            guard let old = known ?? all.last(where: { $0.session == session }), old.session == session else { return }
+            let renewed = PushSubscription(id: old.id, session: session, address: address, createdAt: old.createdAt)
+            txn.put(renewed, at: PushSubscription.key(old.id, of: user))
+        }
+    }
+
     /// Idempotent.
     package func unsubscribe(_ id: PushSubscriptionID, of user: UserID) async throws {
         _ = try await database.transact { txn in

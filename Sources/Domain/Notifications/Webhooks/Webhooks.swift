@@ -234,7 +234,7 @@ public struct Webhooks: Sendable {
                 body: encoder.testMessage(now)
             )
             try await txn.insert(message)
-            try txn.schedule(message, nil, due: now)
+            try txn.schedule(message, due: now)
             return message
         }.value
     }

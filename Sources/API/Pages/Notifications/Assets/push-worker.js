@@ -20,3 +20,18 @@ addEventListener("notificationclick", event => {
   const inbox = new URL("/me/inbox", location), url = new URL(event.notification.data?.url ?? inbox, location);
   event.waitUntil(clients.openWindow(url.origin === location.origin ? url.href : inbox.href));
 });
+
+// The browser has replaced the subscription, or let it expire.
+addEventListener("pushsubscriptionchange", event => event.waitUntil(renew(event.newSubscription)));
+
+async function renew(replacement) {
+  // The settings form has the server's key and the token against forged requests. A worker has no HTML parser.
+  const page = await (await fetch("/me/settings")).text();
+  const [, key, inputs] = page.match(/data-push-key="([^"]+)"(.*?)<\/form>/s) ?? [];
+  if (!key) return;
+  const subscription = replacement ?? await registration.pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
+  const { endpoint, keys } = subscription.toJSON();
+  const body = new URLSearchParams({ endpoint, p256dh: keys.p256dh, auth: keys.auth, renewal: "yes" });
+  for (const [, name, value] of inputs.matchAll(/name="(token|attempt)" value="([^"]*)"/g)) body.set(name, value);
+  await fetch("/me/push", { method: "POST", body });
+}

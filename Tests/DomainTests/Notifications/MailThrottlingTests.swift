@@ -1,0 +1,120 @@
+import Domain
+import KVStore
+import ModelStore
+import Testing
+
+@testable import DomainCore
+@testable import DomainNotifications
+
+/// Lanes, pacing and the circuit breaker. All durations are virtual.
+@Suite struct MailThrottlingTests {
+    private let invitation = MailingWorld.Templates.invitation
+
+    @Test(arguments: [1, 3]) func receiptsOvertakeAMailingThatLeavesAtNearlyTheServersRate(nodes: Int) throws {
+        let world = MailingWorld(nodes: nodes)
+        let (delays, accepted, attempts) = try world.run {
+            try await world.queue(invitation, 0..<20, domain: "example.ogr")
+            try await world.queue(invitation, 0..<1_000)
+            var delays: [Duration] = []
+            for number in 0..<10 {
+                try await world.waitUntilAccepted(100 * number + 1)
+                delays.append(try await world.sendReceipt(number))
+            }
+            try await world.waitUntilAccepted(1_010)
+            return await (delays, world.server.accepted, world.server.attempts)
+        }
+        #expect(delays.allSatisfy { $0 < .seconds(5) }, "\(delays)")
+        #expect(accepted.count == 1_010 && Set(accepted.map(\.mail.recipient)).count == 1_010)
+        let rate = 1_010 / (try #require(accepted.last).at / .seconds(1))
+        #expect(rate > 0.8 * Double(MailingWorld.Server.perSecond))
+        #expect(attempts < 1_500, "the rate comes from pacing, and not from constant retries")
+    }
+
+    @Test func aRunIsReproducible() throws {
+        func trace() throws -> [String] {
+            let world = MailingWorld(nodes: 3)
+            return try world.run {
+                try await world.queue(invitation, 0..<60)
+                try await world.waitUntilAccepted(60)
+                return await world.server.accepted.map { "\($0.mail.recipient) \($0.at)" }
+            }
+        }
+        #expect(try trace() == trace())
+    }
+
+    @Test func theRateSettingAvoidsThrottlingAndDelaysNoReceipt() throws {
+        let world = MailingWorld(perMinute: 30)
+        try world.run {
+            try await world.queue(invitation, 0..<100)
+            try await world.waitUntilAccepted(5)
+            #expect(try await world.sendReceipt(0) < .milliseconds(500))
+            try await world.waitUntilAccepted(31)
+            #expect((Duration.seconds(59)...Duration.seconds(62)).contains(world.time.elapsed))
+            #expect(await world.server.attempts == 31)
+        }
+    }
+
+    @Test func mistypedAddressesHoldUpNobody() throws {
+        let world = MailingWorld()
+        try world.run {
+            try await world.queue(invitation, 0..<20, domain: "example.ogr")
+            try await world.time.sleep(.seconds(2))
+            try await world.queue(invitation, 0..<6)
+            try await world.time.sleep(.seconds(1))
+            #expect(await world.server.accepted.count == 6)
+        }
+    }
+
+    @Test(arguments: [("no connection to the mail server: timeout", 5), ("550 relay not permitted", 10)])
+    func onlyAnOutageOpensTheBreaker(reason: String, attempts: Int) throws {
+        let world = MailingWorld()
+        try world.run {
+            await world.server.refuseAll(reason)
+            for numbers in [0..<5, 5..<10] {
+                try await world.queue(invitation, numbers)
+                try await world.time.sleep(.seconds(1))
+            }
+            #expect(await world.server.attempts == attempts)
+            await world.server.refuseAll(nil)
+            try await world.waitUntilAccepted(10)
+        }
+    }
+
+    @Test func aRefusedAccountIsAnIncidentUntilAMailIsAccepted() throws {
+        let world = MailingWorld()
+        try world.run {
+            await world.server.refuseAll("554 5.7.1 <ada@example.org>: Relay access denied")
+            try await world.queue(invitation, 0..<5)
+            try await world.time.sleep(.seconds(1))
+            #expect(await Incidents(world.services).open().map(\.detail) == ["The last response was 554 5.7.1."])
+            await world.server.refuseAll(nil)
+            try await world.waitUntilAccepted(5)
+            #expect(await Incidents(world.services).open().isEmpty)
+        }
+    }
+
+    @Test(arguments: [(3 as FeatureLevel, AddressMailLane.kind), (4 as FeatureLevel, BulkAddressMailLane.kind)])
+    func bulkLanesAreUsedOnlyOnceAllNodesKnowThem(level: FeatureLevel, kind: JobKind) async throws {
+        let world = MailingWorld()
+        world.time.model.level = level
+        try await world.queue(invitation, 0..<1)
+        let jobs = try await world.services.database.snapshot().entries(under: JobKeys.jobs(at: Home(0)), PageRequest())
+        #expect(try jobs.items.map { try JobPosition($0.key).place.kind } == [kind.rawValue])
+    }
+
+    @Test func aSignInLinkGoesBeforeABacklogOfReceipts() {
+        var rate = SendingRate()
+        let now = Instant(milliseconds: 1_000_000)
+        let order: [MailPriority] = [.transactional, .transactional, .bulk, .account]
+        let admitted = order.map { rate.admit(100, $0, maxPerMinute: 240, at: now) }
+        #expect(admitted == [5, 0, 0, 3])
+    }
+
+    @Test func throttlingIsForgotten() {
+        var rate = SendingRate()
+        let now = Instant(milliseconds: 1_000_000)
+        rate.recordThrottled(at: now)
+        let admitted = [0, 60, 121].map { rate.admit(100, .bulk, maxPerMinute: 0, at: now.advanced(by: .seconds($0))) }
+        #expect(admitted == [0, 1, 100])
+    }
+}

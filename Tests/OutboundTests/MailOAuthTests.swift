@@ -1,0 +1,88 @@
+import Domain
+import Testing
+
+@testable import Outbound
+
+@Suite(.timeLimit(.minutes(2))) struct MailOAuthTests {
+    private typealias Script = [ScriptedServer.Step]
+
+    private static let login: Script = [
+        .say("220 here\r\n"), .expect("EHLO"), .expect("\r\n"), .say("250-here\r\n250 AUTH LOGIN XOAUTH2\r\n"),
+        .expect("AUTH XOAUTH2\r\n"), .say("334 \r\n"), .expect("\r\n"),
+    ]
+    /// Closes the connection, so that each mail logs in.
+    private static let accepting: Script = [
+        .say("235 ok\r\n"), .expect("MAIL"), .expect("\r\n"), .say("250 ok\r\n"), .expect("RCPT"), .expect("\r\n"),
+        .say("250 ok\r\n"), .expect("DATA\r\n"), .say("354 go on\r\n"), .expect("\r\n.\r\n"), .say("250 taken\r\n"),
+        .close,
+    ]
+    private static let refusing: Script = [.say("535 5.7.3 t0ken is wrong\r\n"), .close]
+    private static let token = #"{"access_token": "t0ken", "expires_in": 3599}"#
+
+    /// Sends two mails.
+    private func send(
+        _ script: Script,
+        status: Int = 200,
+        response: String = token,
+        refreshToken: String? = nil,
+        isTraced: Bool = false
+    ) async throws -> (last: MailTrace, mail: ScriptedServer.Log, oauth: ScriptedServer.Log) {
+        let smtp = try await ScriptedServer.start(Self.login + script)
+        let oauth = try await ScriptedServer.start([
+            .expect("scope=send"),
+            .say("HTTP/1.1 \(status) X\r\nContent-Length: \(response.utf8.count)\r\n\r\n\(response)"),
+        ])
+        var server = MailServer(host: "127.0.0.1", port: smtp.port, security: .plainToLoopback)
+        server.oauth = MailOAuth(
+            username: "a@example.org",
+            tokenURL: "http://127.0.0.1:\(oauth.port)/token",
+            clientID: "gala",
+            clientSecret: "s&cret",
+            scope: "send",
+            refreshToken: refreshToken
+        )
+        let transport = CurlTransport(OutboundOptions(mail: server, allowsPrivateAddresses: false))
+        let mail = OutgoingMail(
+            sender: "a@example.org",
+            recipient: "b@example.org",
+            message: Array("x: y\r\n\r\nz".utf8)
+        )
+        _ = await transport.send(mail)
+        let last = await isTraced ? transport.sendTracing(mail) : MailTrace(result: transport.send(mail), dialogue: [])
+        await transport.shutDown()
+        await smtp.stop()
+        await oauth.stop()
+        return (last, smtp.seen, oauth.seen)
+    }
+
+    @Test func oneTokenServesSeveralLogins() async throws {
+        let (last, mail, oauth) = try await send(Self.accepting)
+        #expect(last.result == .done && mail.connections == 2 && oauth.connections == 1)
+        #expect(
+            oauth.received.hasSuffix("grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
+        )
+        let credentials = Base64.encode(Array("user=a@example.org\u{1}auth=Bearer t0ken\u{1}\u{1}".utf8))
+        #expect(mail.received.contains(String(decoding: credentials, as: UTF8.self)))
+    }
+
+    @Test func anExpiringTokenIsRenewedWithTheLatestRefreshToken() async throws {
+        let response = #"{"access_token": "t0ken", "expires_in": 30, "refresh_token": "second"}"#
+        let (last, _, oauth) = try await send(Self.accepting, response: response, refreshToken: "first")
+        #expect(last.result == .done && oauth.connections == 2)
+        #expect(oauth.received.contains("refresh_token=first") && oauth.received.contains("refresh_token=second"))
+    }
+
+    @Test func aRefusedCachedTokenIsReplacedOnceAndNeverShown() async throws {
+        let (last, mail, oauth) = try await send(Self.refusing, isTraced: true)
+        #expect(mail.connections == 3 && oauth.connections == 2)
+        #expect(last.result.reason == MailDeferral.loginPrefix + "535 5.7.3 [hidden] is wrong")
+        #expect(last.dialogue.contains("C: [hidden]") && !last.dialogue.joined().contains("t0ken"))
+    }
+
+    @Test func aRefusedClientIsExplainedAndNotTriedForEachMail() async throws {
+        let response = #"{"error": "invalid_client", "error_description": "s&cret has expired.\r\nTrace ID: 1"}"#
+        let (last, mail, oauth) = try await send(Self.accepting, status: 401, response: response)
+        #expect(last.result.reason == MailDeferral.tokenPrefix + "HTTP 401, invalid_client, [hidden] has expired.")
+        #expect(mail.connections == 0 && oauth.connections == 1)
+    }
+}
