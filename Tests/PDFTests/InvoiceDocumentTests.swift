@@ -8,7 +8,7 @@ import Testing
         (amounts.baseFee, amounts.time, amounts.discount, amounts.tax, amounts.tip) = (
             10_000, 5_000, 1_500, 1_095, 2_000
         )
-        var invoice = InvoiceDocument(amounts, in: language)
+        var invoice = InvoiceDocument(amounts, on: .init(name: "Helping Hands", site: ""), in: language)
         (invoice.number, invoice.seller, invoice.buyer) = ("2027-000012", "Helping Hands", "<b>Rita</b> & Co")
         (invoice.minutes, invoice.taxBasisPoints, invoice.source) = (10, 805, .card)
         return invoice

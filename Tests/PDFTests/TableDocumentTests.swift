@@ -8,18 +8,18 @@ import Testing
         let columns = [TableDocument.Column("donor", isFigure: false), TableDocument.Column("amount", isFigure: true)]
         let cells = (0..<rows).map { ["Jörg \($0)", "\($0 * $0).50"] }
         return TableDocument(title: "Donations", notes: ["Period: All time"], columns: columns, rows: cells)
-            .document(platform: "Gala", madeAt: 1_812_819_600_000)
+            .document(on: .init(name: "Gala", site: ""), madeAt: 1_812_819_600_000)
     }
 
     @Test func eachPageHasTheHeaderItsNumberAndSearchableRows() throws {
-        let printed = try Self.document(rows: 90).print()
+        let printed = try Self.document(rows: 87).print()
         #expect(printed.pages == 3)
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
             for (index, page) in pages.enumerated() {
                 #expect(page.contains("donor") && page.contains("Page \(index + 1) of 3"))
             }
-            #expect(pages[0].contains("Period: All time") && pages[2].contains("Jörg 89"))
+            #expect(pages[0].contains("Period: All time") && pages[2].contains("Jörg 86"))
         }
         try Reader.read(try Self.document(rows: 0).print().bytes) { reader in
             let text = try reader.text()

@@ -19,8 +19,7 @@ import Testing
         holder: String? = "Ada"
     ) -> TicketDocument {
         TicketDocument(
-            platform: "Gala",
-            site: "https://gala.example",
+            letterhead: .init(name: "Gala", site: "https://gala.example"),
             number: "7288104420917251",
             event: event,
             organization: "River Homes",

@@ -1,10 +1,7 @@
 internal import DomainAccounts
 internal import DomainCore
-internal import DomainDonations
 internal import DomainEvents
 package import DomainNotifications
-internal import DomainPayments
-internal import DomainRecurringGifts
 internal import DomainTickets
 internal import KVStore
 
@@ -47,15 +44,15 @@ extension CharitiesCapability {
 
     private static func frequencyLine(in language: Language) -> String {
         switch language {
-        case .english: "To get these mails once a day, or not at all:"
-        case .german: "Um diese Mails einmal am Tag oder gar nicht zu bekommen:"
+        case .english: "To get these emails once a day, or not at all:"
+        case .german: "Um diese E-Mails einmal am Tag oder gar nicht zu bekommen:"
         case .spanish: "Para recibir estos correos una vez al día, o no recibirlos:"
         case .french: "Pour recevoir ces courriels une fois par jour, ou plus du tout :"
         }
     }
 }
 
-/// Names the organization in the mails to its donors and guests, and attaches the receipt to a gift's mail.
+/// Attaches receipts to the mails about gifts and tickets.
 extension CharitiesCapability: MailDecorator {
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
         guard let user = mail.user else { return }
@@ -68,32 +65,6 @@ extension CharitiesCapability: MailDecorator {
         }
         if try await TicketMail.purchase(in: mail)?.hasReceipt == true {
             content.documents.append(MailDocument(kind: MailDocument.ticketReceipt, id: mail.subject.id))
-        }
-        guard content.organization == nil else { return }
-        let ids = try await eventIDs(of: mail.subject, user, mail.snapshot)
-        let events = try await mail.snapshot.statementEvents(ids)
-        let organizations = ids.map { events[$0]?.namedOrganization }
-        // A gift that is split among organizations comes from the platform.
-        if Set(organizations).count == 1 { content.organization = organizations[0] }
-    }
-
-    private static func eventIDs(
-        of subject: NoticeSubject,
-        _ user: UserID,
-        _ snapshot: Snapshot
-    ) async throws -> [EventID] {
-        switch subject.type {
-        case "donation":
-            return try await snapshot.donation(DonationID(subject.id), of: user)?.record.legs.map(\.event) ?? []
-        case "recurring-gift":
-            return try await snapshot.recurringGift(RecurringGiftID(subject.id), of: user)?.record.gift.allocations.map(
-                \.event
-            ) ?? []
-        case "refund":
-            return try await snapshot.refund(RefundID(subject.id), of: user)?.record.shares.compactMap(\.event) ?? []
-        case "reservation":
-            return try await snapshot.reservation(ReservationID(subject.id), of: user).map { [$0.event] } ?? []
-        default: return []
         }
     }
 

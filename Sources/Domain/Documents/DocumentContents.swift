@@ -128,8 +128,7 @@ public struct DocumentContents: Sendable {
         public let holder: String?
         /// The holder's language.
         public let language: Language
-        /// The organization's legal name, address and number.
-        package let issuer: [String]
+        package let letterhead: Letterhead
     }
 
     /// Returns the content of a ticket for its holder.
@@ -158,7 +157,7 @@ public struct DocumentContents: Sendable {
             type: type.details.name,
             holder: ticket.attendee?.name ?? holder,
             language: language,
-            issuer: try await snapshot.identity(of: events[0].organizationID)?.lines ?? []
+            letterhead: try await snapshot.letterhead(of: snapshot.identity(of: events[0].organizationID))
         )
     }
 }

@@ -9,20 +9,24 @@ extension Notices {
         .receipts,
         [
             .english: .init(
-                "Receipt for your donation of {total}",
-                "Thank you for your donation.\n\n{causes}\n\nTotal: {total}\nDonation {donation}, {time}"
+                "Receipt for your gift of {total}",
+                "Thank you for your gift.\n\n{causes}\n\nTotal: {total}",
+                mail: "Thank you for your gift.{thanks}\n\n{causes}\n\nTotal: {total}\nDate: {time}"
             ),
             .german: .init(
                 "Beleg für Ihre Spende von {total}",
-                "Vielen Dank für Ihre Spende.\n\n{causes}\n\nSumme: {total}\nSpende {donation}, {time}"
+                "Vielen Dank für Ihre Spende.\n\n{causes}\n\nSumme: {total}",
+                mail: "Vielen Dank für Ihre Spende.{thanks}\n\n{causes}\n\nSumme: {total}\nDatum: {time}"
             ),
             .spanish: .init(
                 "Recibo de su donación de {total}",
-                "Gracias por su donación.\n\n{causes}\n\nTotal: {total}\nDonación {donation}, {time}"
+                "Gracias por su donación.\n\n{causes}\n\nTotal: {total}",
+                mail: "Gracias por su donación.{thanks}\n\n{causes}\n\nTotal: {total}\nFecha: {time}"
             ),
             .french: .init(
                 "Reçu pour votre don de {total}",
-                "Merci pour votre don.\n\n{causes}\n\nTotal : {total}\nDon {donation}, {time}"
+                "Merci pour votre don.\n\n{causes}\n\nTotal : {total}",
+                mail: "Merci pour votre don.{thanks}\n\n{causes}\n\nTotal : {total}\nDate : {time}"
             ),
         ]
     )

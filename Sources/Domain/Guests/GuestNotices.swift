@@ -10,12 +10,12 @@ extension Notices {
                 "Your gifts and tickets",
                 "A sign-in link was sent to your address.",
                 mail: """
-                    This link opens everything that was given or booked with this address. It works once, within an \
+                    This link opens all gifts and tickets for this email address. You can use it once, within an \
                     hour:
 
                     {link}
 
-                    If you did not ask for it, do nothing.
+                    If you did not ask for it, you can ignore this email.
                     """
             ),
             .german: .init(

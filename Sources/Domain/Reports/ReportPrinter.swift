@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainNotifications
 
 /// Renders reports as PDF files.
 package protocol ReportPrinter: Sendable {
@@ -15,8 +16,9 @@ package struct UnavailableReportPrinter: ReportPrinter {
 
 /// The text of a PDF report.
 package struct PrintableReport: Sendable {
+    package let letterhead: Letterhead
     package let title: String
-    /// The lines below the title: the organization, the period and the snapshot.
+    /// The lines below the title: the period, the time of the data and the totals.
     package let notes: [String]
     package let columns: [(name: String, isFigure: Bool)]
     package let rows: [[String]]

@@ -48,7 +48,7 @@ enum SupportNotices {
         [
             "created": ["New support case", "Neuer Supportfall", "Nuevo caso de soporte", "Nouveau dossier"],
             received: [
-                "We have your message", "Ihre Nachricht ist da", "Hemos recibido su mensaje",
+                "We have received your message", "Ihre Nachricht ist da", "Hemos recibido su mensaje",
                 "Nous avons reçu votre message",
             ],
         ]

@@ -283,9 +283,9 @@ extension Notices {
         .receipts,
         [
             .english: .init(
-                "Your donation of {amount} was not made",
-                "The donation that you added to your tickets for {event} could not be made. No money was taken for it. "
-                    + "Your tickets are not affected."
+                "Your gift of {amount} was not made",
+                "The gift that you added to your tickets for {event} could not be made. You were not charged for "
+                    + "it. Your tickets are not affected."
             ),
             .german: .init(
                 "Ihre Spende von {amount} wurde nicht ausgeführt",

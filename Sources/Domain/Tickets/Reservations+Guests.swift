@@ -126,20 +126,20 @@ extension Notices {
         [
             .english: .init(
                 "Confirm your tickets for {event}",
-                "Free places at {event} are held for you until {time}.",
+                "Free tickets for {event} are held for you until {time}.",
                 mail: """
-                    Free places at {event} are held for you until {time}. To get the tickets, open this link:
+                    Free tickets for {event} are held for you until {time}. To get the tickets, open this link:
 
                     {link}
 
-                    If you did not ask for them, do nothing.
+                    If you did not ask for them, you can ignore this email.
                     """
             ),
             .german: .init(
                 "Bestätigen Sie Ihre Tickets für {event}",
-                "Kostenlose Plätze für {event} sind bis {time} für Sie reserviert.",
+                "Kostenlose Tickets für {event} sind bis {time} für Sie reserviert.",
                 mail: """
-                    Kostenlose Plätze für {event} sind bis {time} für Sie reserviert. Öffnen Sie diesen Link, um die \
+                    Kostenlose Tickets für {event} sind bis {time} für Sie reserviert. Öffnen Sie diesen Link, um die \
                     Tickets zu erhalten:
 
                     {link}
@@ -149,9 +149,9 @@ extension Notices {
             ),
             .spanish: .init(
                 "Confirme sus entradas para {event}",
-                "Tiene plazas gratuitas reservadas para {event} hasta el {time}.",
+                "Tiene entradas gratuitas reservadas para {event} hasta el {time}.",
                 mail: """
-                    Tiene plazas gratuitas reservadas para {event} hasta el {time}. Para obtener las entradas, abra \
+                    Tiene entradas gratuitas reservadas para {event} hasta el {time}. Para obtener las entradas, abra \
                     este enlace:
 
                     {link}
@@ -161,9 +161,9 @@ extension Notices {
             ),
             .french: .init(
                 "Confirmez vos billets pour {event}",
-                "Des places gratuites pour {event} vous sont réservées jusqu'au {time}.",
+                "Des billets gratuits pour {event} vous sont réservés jusqu'au {time}.",
                 mail: """
-                    Des places gratuites pour {event} vous sont réservées jusqu'au {time}. Pour obtenir les billets, \
+                    Des billets gratuits pour {event} vous sont réservés jusqu'au {time}. Pour obtenir les billets, \
                     ouvrez ce lien :
 
                     {link}

@@ -245,9 +245,9 @@ struct TicketCheckedIn: Job {
 }
 
 extension Snapshot {
-    /// Returns a user's name, or the id for an operator, which has no user record.
+    /// Returns a user's name, or a placeholder if they have no account.
     fileprivate func username(of user: UserID) async throws(TransactionError) -> String {
-        try await self.user(user)?.username.description ?? user.description
+        try await self.user(user)?.username.description ?? Notification.erasedName
     }
 
     /// Returns one line per item of a reservation, such as `2 × Runner`.

@@ -14,23 +14,21 @@ extension Notice {
             [
                 .english: .init(
                     "Refund of {amount} for {event}",
-                    "{amount} for {event} went to your wallet. Tickets that are not valid any more: {tickets}.\n\n"
-                        + "Reservation {reservation}"
+                    "{amount} for {event} went to your wallet. Tickets that are no longer valid: {tickets}."
                 ),
                 .german: .init(
                     "Erstattung von {amount} für {event}",
                     "{amount} für {event} wurden Ihrem Guthaben gutgeschrieben. Tickets, die nicht mehr gelten: "
-                        + "{tickets}.\n\nReservierung {reservation}"
+                        + "{tickets}."
                 ),
                 .spanish: .init(
                     "Reembolso de {amount} por {event}",
-                    "Se han abonado {amount} de {event} en su monedero. Entradas que ya no son válidas: {tickets}.\n\n"
-                        + "Reserva {reservation}"
+                    "Se han abonado {amount} de {event} en su monedero. Entradas que ya no son válidas: {tickets}."
                 ),
                 .french: .init(
                     "Remboursement de {amount} pour {event}",
-                    "{amount} pour {event} ont été versés sur votre porte-monnaie. Billets qui ne sont plus valables : "
-                        + "{tickets}.\n\nRéservation {reservation}"
+                    "{amount} pour {event} ont été versés sur votre porte-monnaie. Billets qui ne sont plus valables "
+                        + ": {tickets}."
                 ),
             ]
         )
@@ -38,20 +36,20 @@ extension Notice {
             variant: Self.noMoney,
             [
                 .english: .init(
-                    "Tickets for {event} are not valid any more",
-                    "Tickets for {event} that are not valid any more: {tickets}.\n\nReservation {reservation}"
+                    "Tickets for {event} are no longer valid",
+                    "Tickets for {event} that are no longer valid: {tickets}."
                 ),
                 .german: .init(
                     "Tickets für {event} gelten nicht mehr",
-                    "Tickets für {event}, die nicht mehr gelten: {tickets}.\n\nReservierung {reservation}"
+                    "Tickets für {event}, die nicht mehr gelten: {tickets}."
                 ),
                 .spanish: .init(
                     "Entradas para {event} que ya no son válidas",
-                    "Entradas para {event} que ya no son válidas: {tickets}.\n\nReserva {reservation}"
+                    "Entradas para {event} que ya no son válidas: {tickets}."
                 ),
                 .french: .init(
                     "Des billets pour {event} ne sont plus valables",
-                    "Billets pour {event} qui ne sont plus valables : {tickets}.\n\nRéservation {reservation}"
+                    "Billets pour {event} qui ne sont plus valables : {tickets}."
                 ),
             ]
         )
@@ -64,23 +62,22 @@ extension Notice {
             [
                 .english: .init(
                     "{event} was cancelled",
-                    "{event} does not take place. Your tickets are not valid any more, and you get {amount} back in "
-                        + "your wallet.\n\nReservation {reservation}"
+                    "{event} will not take place. Your tickets are no longer valid, and you get {amount} back in your"
+                        + " wallet."
                 ),
                 .german: .init(
                     "{event} wurde abgesagt",
                     "{event} findet nicht statt. Ihre Tickets gelten nicht mehr, und Sie bekommen {amount} als "
-                        + "Guthaben zurück.\n\nReservierung {reservation}"
+                        + "Guthaben zurück."
                 ),
                 .spanish: .init(
                     "{event} se ha cancelado",
                     "{event} no se celebra. Sus entradas ya no son válidas y se le devuelven {amount} en su monedero."
-                        + "\n\nReserva {reservation}"
                 ),
                 .french: .init(
                     "{event} est annulé",
                     "{event} n'aura pas lieu. Vos billets ne sont plus valables et {amount} vous sont remboursés sur "
-                        + "votre porte-monnaie.\n\nRéservation {reservation}"
+                        + "votre porte-monnaie."
                 ),
             ]
         )
@@ -89,19 +86,19 @@ extension Notice {
             [
                 .english: .init(
                     "{event} was cancelled",
-                    "{event} does not take place. Your tickets are not valid any more.\n\nReservation {reservation}"
+                    "{event} will not take place. Your tickets are no longer valid."
                 ),
                 .german: .init(
                     "{event} wurde abgesagt",
-                    "{event} findet nicht statt. Ihre Tickets gelten nicht mehr.\n\nReservierung {reservation}"
+                    "{event} findet nicht statt. Ihre Tickets gelten nicht mehr."
                 ),
                 .spanish: .init(
                     "{event} se ha cancelado",
-                    "{event} no se celebra. Sus entradas ya no son válidas.\n\nReserva {reservation}"
+                    "{event} no se celebra. Sus entradas ya no son válidas."
                 ),
                 .french: .init(
                     "{event} est annulé",
-                    "{event} n'aura pas lieu. Vos billets ne sont plus valables.\n\nRéservation {reservation}"
+                    "{event} n'aura pas lieu. Vos billets ne sont plus valables."
                 ),
             ]
         )
@@ -113,8 +110,8 @@ extension Notice {
             variant: Self.noMoney,
             [
                 .english: .init(
-                    "Your ticket for {event} is not valid any more",
-                    "Your ticket for {event} was cancelled, and is not valid any more.\n\nTicket {ticket}"
+                    "Your ticket for {event} is no longer valid",
+                    "Your ticket for {event} was cancelled, and is no longer valid.\n\nTicket {ticket}"
                 ),
                 .german: .init(
                     "Ihr Ticket für {event} gilt nicht mehr",

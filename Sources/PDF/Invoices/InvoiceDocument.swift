@@ -27,8 +27,9 @@ package struct InvoiceDocument: Sendable {
         package let isSum: Bool
     }
 
-    package var platform = ""
-    package var site = ""
+    package let letterhead: DocumentLetterhead
+    /// The IANA name of the zone that dates it; nil for UTC.
+    package var timeZone: String?
     package var number = ""
     /// For a credit note, the number of the invoice that it corrects.
     package var corrects: String?
@@ -47,7 +48,8 @@ package struct InvoiceDocument: Sendable {
     package let amounts: Amounts
     package let language: DocumentLanguage
 
-    package init(_ amounts: Amounts, in language: DocumentLanguage) {
+    package init(_ amounts: Amounts, on letterhead: DocumentLetterhead, in language: DocumentLanguage) {
+        self.letterhead = letterhead
         self.amounts = amounts
         self.language = language
     }
@@ -66,7 +68,7 @@ package struct InvoiceDocument: Sendable {
 
     /// The values may be user input.
     package var facts: [(name: String, value: String)] {
-        func date(_ time: Int64) -> String { LocalTime(milliseconds: time, zone: nil).date(in: language) }
+        func date(_ time: Int64) -> String { LocalTime(milliseconds: time, zone: timeZone).date(in: language) }
         let all: [(String, String?)] = [
             (strings.date, date(issuedAt)), (strings.corrects, corrects), (strings.seller, seller),
             (strings.buyer, buyer),
@@ -117,13 +119,13 @@ package struct InvoiceDocument: Sendable {
         return Document(
             title: title,
             language: language,
-            author: platform,
+            author: letterhead.name,
             madeAt: issuedAt,
             size: size,
-            foot: "\(platform) · \(site)",
+            foot: letterhead.foot,
             parts: [
-                [
-                    .sign(DocumentText(written: platform)), .space(44), .title(DocumentText(own: title)), .space(28),
+                letterhead.blocks + [
+                    .title(DocumentText(own: title)), .space(28),
                     .facts(facts), .space(30), .table(table), .space(24),
                     .paragraph(DocumentText(own: note), TextStyle(9.5, colour: .soft)),
                 ]

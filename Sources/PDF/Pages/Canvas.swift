@@ -50,6 +50,15 @@ struct Canvas {
         cairo_stroke(cairo)
     }
 
+    func image(_ surface: OpaquePointer?, _ x: Double, _ y: Double, scale: Double) {
+        cairo_save(cairo)
+        cairo_translate(cairo, x, y)
+        cairo_scale(cairo, scale, scale)
+        cairo_set_source_surface(cairo, surface, 0, 0)
+        cairo_paint(cairo)
+        cairo_restore(cairo)
+    }
+
     /// Draws a rounded rectangle.
     func frame(_ x: Double, _ y: Double, _ width: Double, _ height: Double, radius: Double, _ colour: Colour = .line) {
         set(colour)

@@ -22,7 +22,7 @@ public struct Document: Sendable {
     public var title: String
     /// The language of the built-in strings.
     public var language: DocumentLanguage
-    /// The author in the PDF metadata: the platform's name.
+    /// The author in the PDF metadata.
     public var author: String
     /// The creation date in milliseconds since 1970, which is the time of the documented event.
     public var madeAt: Int64

@@ -32,17 +32,17 @@ package struct TableDocument: Sendable {
     /// Lays out the table. Render it with ``DocumentRenderer/background``.
     ///
     /// - Parameter madeAt: The time of the data, in milliseconds since 1970.
-    package func document(platform: String, madeAt: Int64) -> Document {
-        var blocks: [Block] = [.title(DocumentText(written: title)), .space(10)]
+    package func document(on letterhead: DocumentLetterhead, madeAt: Int64) -> Document {
+        var blocks = letterhead.blocks + [.title(DocumentText(written: title)), .space(10)]
         blocks += notes.map { .paragraph(DocumentText(written: $0), TextStyle(9.5, colour: .soft), .left) }
         blocks += [.space(16), .table(table)]
         if rows.isEmpty { blocks += [.space(8), .paragraph("There are no rows.")] }
         var document = Document(
             title: title,
             language: .english,
-            author: platform,
+            author: letterhead.name,
             madeAt: madeAt,
-            foot: DocumentText(written: platform),
+            foot: letterhead.foot,
             parts: [blocks]
         )
         document.isLandscape = columns.count > Self.portraitColumns

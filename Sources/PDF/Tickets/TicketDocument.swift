@@ -12,10 +12,7 @@ public struct TicketDocument: Sendable {
         case suspended
     }
 
-    /// The platform's name.
-    public var platform: String
-    /// The platform's URL.
-    public var site: String
+    package var letterhead: DocumentLetterhead
     public var number: String
     /// The event's name.
     public var event: String
@@ -39,12 +36,9 @@ public struct TicketDocument: Sendable {
     public var code: Code
     /// The code for typing at the door.
     package var shortCode: String?
-    /// The organization's legal name, address and number.
-    package var issuer: [String] = []
 
-    public init(
-        platform: String,
-        site: String,
+    package init(
+        letterhead: DocumentLetterhead,
         number: String,
         event: String,
         organization: String? = nil,
@@ -58,8 +52,7 @@ public struct TicketDocument: Sendable {
         madeAt: Int64,
         code: Code
     ) {
-        self.platform = platform
-        self.site = site
+        self.letterhead = letterhead
         self.number = number
         self.event = event
         self.organization = organization
@@ -87,10 +80,10 @@ public struct TicketDocument: Sendable {
         var document = Document(
             title: "\(strings.ticket) \(first.number): \(first.event)",
             language: language,
-            author: first.platform,
+            author: first.letterhead.name,
             madeAt: first.madeAt,
             size: size,
-            foot: "\(first.platform) · \(first.site)",
+            foot: first.letterhead.foot,
             parts: tickets.map { $0.blocks(strings, language) }
         )
         document.hasPageNumbers = false
@@ -101,10 +94,8 @@ public struct TicketDocument: Sendable {
     private static let codeWidth = 212.0
 
     private func blocks(_ strings: TicketStrings, _ language: DocumentLanguage) -> [Block] {
-        var blocks: [Block] = [
-            .sign(DocumentText(written: platform)), .space(44), .title(DocumentText(written: event)),
-        ]
-        if let organization {
+        var blocks = letterhead.blocks + [.title(DocumentText(written: event))]
+        if let organization, organization != letterhead.name {
             blocks += [.space(4), .paragraph(DocumentText(written: organization), .lead, .left)]
         }
         blocks += [
@@ -114,10 +105,6 @@ public struct TicketDocument: Sendable {
         ]
         if case .valid = code {
             blocks.append(.paragraph(DocumentText(own: strings.advice), TextStyle(9.5, colour: .soft)))
-        }
-        if !issuer.isEmpty {
-            let text = DocumentText(written: issuer.joined(separator: " · "))
-            blocks += [.space(12), .paragraph(text, TextStyle(9.5, colour: .soft))]
         }
         return blocks
     }

@@ -33,12 +33,12 @@ struct TicketStrings {
         name: "Name",
         timeIn: "time in",
         advice: """
-            Show the code at the door, on paper or on a screen. It lets one person in, once: whoever shows it first. So do not \
-            pass on pictures of it.
+            Show the code at the door, on paper or on a screen. It admits one person, once, so do not share \
+            pictures of it.
             """,
         used: "This ticket was used.",
-        refunded: "This ticket was refunded. It is not valid any more.",
-        cancelled: "This ticket was cancelled. It is not valid any more.",
+        refunded: "This ticket was refunded. It is no longer valid.",
+        cancelled: "This ticket was cancelled. It is no longer valid.",
         suspended: "The payment is disputed. Until that is settled, this ticket is not valid."
     )
 

@@ -109,6 +109,8 @@ struct CharityWorld {
         try await runJobs(after: instant.duration(since: server.backend.estimatedNow.instant))
     }
 
+    var sentMails: [MailPart] { outside.mails.map { MailPart($0.message[...]) } }
+
     var webhookRequests: Int { outside.postCount }
 
     /// Runs the jobs, and returns the mails of one template.

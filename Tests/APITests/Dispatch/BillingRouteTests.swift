@@ -203,6 +203,28 @@ import Testing
         }
     }
 
+    @Test func anInvoiceKeepsTheLetterheadOfItsIssue() async throws {
+        try await DispatchAPI.run { api in
+            func save(_ profile: String) async throws {
+                try #require(
+                    try await api.client.send(.put, api.organization + "/profile", as: api.mia, body: profile).status
+                        == 200
+                )
+            }
+            try await save(CharityWorld.profile)
+            let order = try await api.finishedOrder(api.service(Self.prices))
+            let closed = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
+            let path = "/v1/invoices/\(closed.json["invoiceId"].string ?? "")/paper"
+            let original = try await api.get(path, as: api.rita)
+            try original.pdfText.expect(has: "River Homes Trust", "Charity 112233", lacks: "Gala", "UTC", api.rita.id)
+            try await api.pass()
+            let inbox = try await api.get("/v1/notifications", as: api.rita).text
+            inbox.expect(has: "New_York", lacks: "UTC")
+            try await save(#"{"legalName": "Marina"}"#)
+            #expect(try await api.get(path, as: api.rita).bytes == original.bytes)
+        }
+    }
+
     @Test func anInvoicePrintsUsersTextAsTextAndOutlivesItsBuyer() async throws {
         try await DispatchAPI.run { api in
             // U+0600 forms one character with the `<` that follows it.

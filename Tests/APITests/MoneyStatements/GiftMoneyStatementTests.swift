@@ -147,7 +147,7 @@ import Testing
         #expect(refunds.isEmpty == (books.refunded == 0))
         for mail in refunds { Dollars.check(mail, exactly: [books.refunded]) }
         #expect(refunds.contains { $0.contains("your wallet") } == (books.toWallet > 0), "\(refunds)")
-        #expect(state != .refundedToWallet || !refunds.contains { $0.contains("With a card") })
+        #expect(state != .refundedToWallet || !refunds.contains { $0.contains("original payment method") })
     }
 
     private static func expectReceipt(of gift: String, _ books: BookedMoney, _ scene: StatementScene) async throws {

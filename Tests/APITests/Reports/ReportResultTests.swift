@@ -98,7 +98,7 @@ import Testing
             let query = #""report": "donations""#
             _ = try await world.report(query, "csv")
             let first = try #require(try await world.mails("report-ready", to: "amelie").last)
-            #expect(first.attachedFiles.isEmpty && first.firstText.contains("Confirm your e-mail address"))
+            #expect(first.attachedFiles.isEmpty && first.firstText.contains("Confirm your email address"))
 
             let owner = try #require(UserID(world.owner.id))
             try await Accounts(world.server.platform.services, secrets: SimulatedOutbound(seed: 2))

@@ -253,7 +253,9 @@ import Testing
             try await scene.pass()
             let mails = scene.mails(to: "x@example.com")
             try #require(mails.count == 2)
-            #expect(mails[0].contains("[#1001] We have your message") && !mails[0].lowercased().contains("pills"))
+            #expect(
+                mails[0].contains("[#1001] We have received your message") && !mails[0].lowercased().contains("pills")
+            )
             #expect(mails[1].contains("No thanks") && mails[1].contains("In-Reply-To: <first@example.com>"))
 
             try await scene.post(path + "/close", as: scene.gil)

@@ -84,7 +84,7 @@ import Testing
         try await given.jobs.drain(for: .seconds(3_600), steps: 4)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.donor, PageRequest()).items
         #expect(inbox.map(\.kind) == ["donation-receipt", "welcome"])
-        #expect(inbox.first?.title == "Receipt for your donation of 12.50 USD")
+        #expect(inbox.first?.title == "Receipt for your gift of 12.50 USD")
         #expect(inbox.first?.text.contains("12.50 USD: A well for the village") == true)
         let receipts = await given.jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "donation-receipt" }
         #expect(receipts.count == 1)

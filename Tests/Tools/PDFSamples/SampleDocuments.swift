@@ -99,8 +99,7 @@ struct SampleDocuments {
 
     private static var ticket: TicketDocument {
         TicketDocument(
-            platform: "Gala",
-            site: "https://gala.example",
+            letterhead: .init(name: "Gala", site: "https://gala.example"),
             number: "7288104420917251",
             event: "A long table in the garden",
             organization: "River Homes",

@@ -101,7 +101,7 @@ package struct PDFRoutes: RouteGroup {
             ) { call in
                 let facts = try await facts.ticket(call.id("ticket"), for: call.user())
                 let size = try call.parameter(Self.size) ?? PaperSize(defaultFor: facts.ticket.price.currency)
-                let page = TicketDocument(facts, platform: platform.name, site: platform.site)
+                let page = try await TicketDocument(facts, platform)
                 let document = TicketDocument.document([page], in: DocumentLanguage(facts.language), size)
                 return try await print(document, as: "ticket-\(facts.ticket.id)", call.context)
             },

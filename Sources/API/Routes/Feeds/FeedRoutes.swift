@@ -138,7 +138,7 @@ struct FeedRoutes: RouteGroup {
             let feed = ListFeed { after in try await notifications.news(in: user, after: after) }
             try await feed.follow(from: start) { part in
                 for (notification, cursor) in part.entries {
-                    guard let item = Inbox.item(notification, language) else { continue }
+                    guard let item = try await inbox.item(notification, in: language) else { continue }
                     try Self.send(.notification(item), cursor, client)
                 }
             }

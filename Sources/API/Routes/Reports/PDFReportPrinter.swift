@@ -3,8 +3,7 @@ internal import PDF
 
 /// Renders reports on the thread for long documents.
 struct PDFReportPrinter: ReportPrinter {
-    /// The platform's name.
-    let platform: String
+    let letterheads: DocumentLetterheads
 
     func print(_ report: PrintableReport) async throws -> [UInt8]? {
         let table = TableDocument(
@@ -13,7 +12,8 @@ struct PDFReportPrinter: ReportPrinter {
             columns: report.columns.map { TableDocument.Column($0.name, isFigure: $0.isFigure) },
             rows: report.rows
         )
-        let document = table.document(platform: platform, madeAt: Int64(report.time.milliseconds))
+        let letterhead = try await letterheads.printable(report.letterhead)
+        let document = table.document(on: letterhead, madeAt: Int64(report.time.milliseconds))
         do {
             return try await DocumentRenderer.background.print(report.isTest ? document.markedAsTest() : document).bytes
         } catch RenderError.noFonts {

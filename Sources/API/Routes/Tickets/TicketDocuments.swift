@@ -15,7 +15,7 @@ extension TicketsCapability: MailDocumentProvider {
             var pages: [TicketDocument] = []
             for ticket in tickets {
                 let facts = try await contents.ticket(ticket.id, for: ticket.holder)
-                pages.append(TicketDocument(facts, platform: platform.name, site: platform.site))
+                pages.append(try await TicketDocument(facts, platform))
             }
             let size = PaperSize(defaultFor: first.price.currency)
             let document = TicketDocument.document(pages, in: DocumentLanguage(mail.language), size)
@@ -26,17 +26,16 @@ extension TicketsCapability: MailDocumentProvider {
 }
 
 extension TicketDocument {
-    init(_ facts: DocumentContents.Admission, platform: String, site: String) {
+    init(_ facts: DocumentContents.Admission, _ platform: Platform) async throws {
         let details = facts.event.details
         self.init(
-            platform: platform,
-            site: site,
+            letterhead: try await platform.letterheads.printable(facts.letterhead),
             number: facts.ticket.id.description,
             event: details.name,
             organization: facts.organization,
             starts: details.starts.map { Int64($0.milliseconds) },
             ends: details.ends.map { Int64($0.milliseconds) },
-            timeZone: details.timeZone,
+            timeZone: details.timeZone ?? facts.letterhead.timeZone,
             place: details.location,
             type: facts.type,
             price: Amount(facts.ticket.price),
@@ -45,7 +44,6 @@ extension TicketDocument {
             code: Self.code(facts)
         )
         shortCode = facts.ticket.shortCode(of: facts.code)?.description
-        issuer = facts.issuer
     }
 
     private static func code(_ facts: DocumentContents.Admission) -> Code {

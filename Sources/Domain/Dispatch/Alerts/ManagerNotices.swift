@@ -142,7 +142,7 @@ enum ManagerNotices {
         [
             .english: OrderNotices.words(
                 "An admin has hidden your service: {service}",
-                "It takes no requests, and its ongoing orders end. Contact the people who run this site."
+                "It takes no requests, and its ongoing orders end. Contact the site's administrators."
             ),
             .german: OrderNotices.words(
                 "Ihr Dienst wurde ausgeblendet: {service}",

@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainNotifications
 package import KVStore
 
 /// The invoice of a closed order, or the credit note of one of its refunds. It never changes, even by an erasure.
@@ -27,6 +28,8 @@ package struct Invoice: Record, Hashable {
     let transfers: [TransferID]
     /// See ``OrderBilling/cashGuarantor``.
     let cashGuarantor: UserID?
+    /// The seller's at the time of issue. Nil below feature level 4.
+    package internal(set) var letterhead: Letterhead?
     package var unknownFields = UnknownFields()
 
     /// The invoice that a credit note corrects, and the refund that it documents.
@@ -93,6 +96,7 @@ package struct Invoice: Record, Hashable {
         }
         transfers = try reader.numbers(19).map { TransferID($0) }
         cashGuarantor = try reader.id(ifPresent: 20)
+        letterhead = try reader.record(ifPresent: 21)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -116,6 +120,7 @@ package struct Invoice: Record, Hashable {
         writer.id(18, correction?.refund)
         writer.numbers(19, transfers.map(\.rawValue))
         writer.id(20, cashGuarantor)
+        writer.record(21, letterhead)
     }
 }
 

@@ -126,7 +126,7 @@ extension OrderEditor {
         let key = BillingKeys.sequence(of: order.organization, year: year)
         let last = try await txn.record(InvoiceNumber.self, at: key)?.record.sequence ?? 0
         let number = InvoiceNumber(year: year, sequence: last + 1)
-        let invoice = Invoice(
+        var invoice = Invoice(
             id,
             number,
             of: order,
@@ -136,6 +136,11 @@ extension OrderEditor {
             transfers: transfers.map(\.id),
             at: now
         )
+        if txn.level >= .letterheads {
+            let profile = try await txn.profile(of: order.organization) ?? OrganizationProfile()
+            let seller = OrganizationIdentity(id: order.organization, name: names.seller, profile: profile)
+            invoice.letterhead = Letterhead(seller)
+        }
         txn.put(number, at: key)
         try await txn.insert(invoice)
     }

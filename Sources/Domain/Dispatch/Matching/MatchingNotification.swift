@@ -122,7 +122,7 @@ enum MatchingNotices {
         [
             .english: .init(
                 "We are looking for another helper for {service}",
-                "Your helper cannot come. You pay nothing for that, and you need not do anything."
+                "Your helper cannot come. You pay nothing for that, and you do not need to do anything."
             ),
             .german: .init(
                 "Wir suchen eine andere Hilfe für {service}",

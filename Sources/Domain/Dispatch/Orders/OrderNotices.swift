@@ -117,7 +117,10 @@ enum OrderNotices {
         "order-withdrawn",
         .orders,
         [
-            .english: words("Your request was cancelled: {service}", "No other helper is sent, and you pay nothing."),
+            .english: words(
+                "Your request was cancelled: {service}",
+                "No other helper will be sent, and you pay nothing."
+            ),
             .german: words(
                 "Ihre Anfrage wurde storniert: {service}",
                 "Es kommt keine andere Hilfe, und Sie zahlen nichts."
@@ -210,7 +213,7 @@ enum OrderNotices {
         [
             .english: words(
                 "The order is closed: {service}",
-                "{event} How was it? Please give your rating there within 30 days."
+                "{event} How was it? Please rate it within 30 days."
             ),
             .german: words(
                 "Der Auftrag ist abgeschlossen: {service}",
@@ -241,7 +244,7 @@ enum OrderNotices {
             .french: "L'organisation l'a réduit.",
         ],
         Order.Event.noShow.name: [
-            .english: "This is the fee because the helper met nobody at the place.",
+            .english: "This is the fee for a missed appointment.",
             .german: "Das ist die Gebühr dafür, dass am Ort niemand anzutreffen war.",
             .spanish: "Es la tarifa por no haber nadie en el lugar.",
             .french: "Ce sont les frais dus parce que personne n'était sur place.",

@@ -13,7 +13,7 @@ extension Events {
     package func setHidden(_ isHidden: Bool, organization id: OrganizationID, _ actor: Actor) async throws {
         try actor.require(.admin)
         _ = try await services.database.transact { txn in
-            let name = try await txn.organization(id)?.name
+            let name = try await txn.displayName(of: id)
             if name == nil, try await !txn.userExists(UserID(id.rawValue)), try await !txn.isHidden(id) {
                 throw DomainError.notFound
             }
@@ -22,7 +22,7 @@ extension Events {
                 of: id,
                 isHidden ? Notices.organizationHidden : Notices.organizationShown,
                 about: NoticeSubject("organization", id.rawValue),
-                facts: [NoticeArgument("organization", .text(name ?? id.description))],
+                facts: [NoticeArgument("organization", .text(name ?? ""))],
                 at: services.now
             )
         }

@@ -8,8 +8,8 @@ extension Notices {
         [
             .english: .init(
                 "{event} was hidden",
-                "An administrator has hidden {event}. Visitors cannot see it, and it takes no donations and "
-                    + "sells no tickets. Contact the people who run this site."
+                "An administrator has hidden {event}. Visitors cannot see it, and it accepts no gifts and sells "
+                    + "no tickets. Contact the site's administrators."
             ),
             .german: .init(
                 "{event} wurde ausgeblendet",
@@ -86,7 +86,7 @@ extension Notices {
             .english: .init(
                 "Organizer {organization} was hidden",
                 "An administrator has hidden the organizer {organization}. Its pages, events, meetings and "
-                    + "services are not public, and it sends no messages. Contact the people who run this site."
+                    + "services are not public, and it sends no messages. Contact the site's administrators."
             ),
             .german: .init(
                 "Veranstalter {organization} wurde ausgeblendet",

@@ -29,6 +29,7 @@ struct MeetingMail {
         guard let own = try await MeetingMail(mail, about: id) else { return nil }
         if own.uses(Notices.meetingMessage) { return try await own.relayedMessage(page: page) }
         guard own.isRelevant, try await !mail.snapshot.isBlocked(attendee: own.attendee) else { return nil }
+        if !own.isWithheld { content.organization = own.meeting.organization }
         content.replyTo =
             try await mail.snapshot.profile(of: own.meeting.organization)?.contactEmail
             ?? mail.tokens.address(CalendarEntry.replyPurpose, [id.rawValue, own.attendee.id.rawValue])

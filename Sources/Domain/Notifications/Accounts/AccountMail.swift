@@ -11,19 +11,24 @@ extension DeliveryService {
         in language: Language,
         _ snapshot: Snapshot
     ) async throws -> NoticeText? {
-        var facts = notification.facts
+        var notification = notification
         if notice.isPhoneCode {
             guard let code = try await snapshot.record(PhoneCode.self, at: PhoneCode.key(of: notification.user))
             else { return nil }
-            facts.append(NoticeArgument("code", .text(code.record.digits)))
+            notification.facts.append(NoticeArgument("code", .text(code.record.digits)))
         }
-        guard let link = link(notification, notice) else { return NoticeText(notice, facts, in: language) }
+        return try await templates.text(of: notification, notice, in: language, snapshot)
+    }
+
+    /// Returns the secret arguments of a mail about an account.
+    func links(of notification: Notification, _ notice: Notice, in language: Language) -> [String: String] {
+        guard let link = link(notification, notice) else { return [:] }
         var links = ["link": settings.siteURL + link]
         if notice.rawValue == Notices.welcome.rawValue {
-            links["confirmation"] =
-                "\n\n" + NoticeText(Notices.confirmEmail, facts, in: language, links: links).mailText
+            let text = NoticeText(Notices.confirmEmail, notification.facts, in: language, links: links)
+            links["confirmation"] = "\n\n" + text.mailText
         }
-        return NoticeText(notice, facts, in: language, links: links)
+        return links
     }
 
     private func link(_ notification: Notification, _ notice: Notice) -> String? {
@@ -53,5 +58,22 @@ extension Transaction {
                 .record.recipient
         else { return true }
         return try await self.user(user)?.address == FoldedAddress(recipient)
+    }
+}
+
+extension NotificationsCapability {
+    /// Links the warnings about members to the team's page.
+    package static func mailContent(for mail: MailContext) -> MailContent? {
+        var content = MailContent()
+        let warnings = [Notices.managerAdded, Notices.ownerAdded, Notices.ownerRemoved]
+        guard warnings.contains(where: { $0.rawValue == mail.notice.rawValue }) else { return content }
+        let label = mail.language.choose(
+            en: "Review the team:",
+            de: "Team prüfen:",
+            es: "Revisar el equipo:",
+            fr: "Vérifier l'équipe :"
+        )
+        content.paragraphs = ["\(label)\n\(mail.settings.siteURL)/organizations/\(mail.subject.id)/team"]
+        return content
     }
 }

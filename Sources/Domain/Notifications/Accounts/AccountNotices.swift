@@ -10,14 +10,14 @@ extension Notices {
         .account,
         [
             .english: .init(
-                "Confirm your e-mail address",
-                "We have sent a link to confirm the e-mail address of your account {username}.",
+                "Confirm your email address",
+                "We have sent a link to confirm the email address of your account {username}.",
                 mail: """
                     To confirm that this address belongs to the account {username}, open this link within 7 days:
 
                     {link}
 
-                    If this is not your account, do nothing.
+                    If this is not your account, you can ignore this email.
                     """
             ),
             .german: .init(
@@ -63,15 +63,15 @@ extension Notices {
         .account,
         [
             .english: .init(
-                "Your e-mail address was changed",
-                "The e-mail address of your account {username} was changed at {time}.",
+                "Your email address was changed",
+                "The email address of your account {username} was changed on {time}.",
                 mail: """
-                    The e-mail address of your account {username} was changed at {time}. If it was not you, open this \
+                    The email address of your account {username} was changed on {time}. If it was not you, open this \
                     link within 7 days to restore this address and sign out everywhere:
 
                     {link}
 
-                    If it was you, do nothing.
+                    If it was you, you can ignore this email.
                     """
             ),
             .german: .init(

@@ -1,5 +1,4 @@
-/// Notifications that let an organization's owners notice access that they did not intend. They name users by id, as
-/// the member list does.
+/// Notifications that let an organization's owners notice access that they did not intend.
 extension Notices {
     static let forOwners = [managerAdded, ownerAdded, webhookAdded, webhookPaused, ownerRemoved, roleEnded]
 
@@ -10,28 +9,26 @@ extension Notices {
         [
             .english: .init(
                 "{organization} has a new manager",
-                "User {actor} made user {user} a manager of {organization}. Managers see donors and can request"
-                    + " payouts. If this is not intended, remove the member."
+                "{actor} made {user} a manager of {organization}. Managers see donors and can request payouts. If"
+                    + " you did not expect this, remove the member."
             ),
             .german: .init(
                 "{organization} hat einen neuen Manager",
-                "Konto {actor} hat Konto {user} zum Manager von {organization} gemacht. Manager sehen, wer "
-                    + "spendet, und können Auszahlungen anfordern. Wenn das nicht gewollt ist, entfernen Sie das "
-                    + "Mitglied."
+                "{actor} hat {user} zum Manager von {organization} gemacht. Manager sehen, wer spendet, und "
+                    + "können Auszahlungen anfordern. Wenn das nicht gewollt ist, entfernen Sie das Mitglied."
             ),
             .spanish: .init(
                 "{organization} tiene un nuevo gestor",
-                "La cuenta {actor} ha nombrado a la cuenta {user} gestora de {organization}. Los gestores ven a"
-                    + " los donantes y pueden solicitar pagos. Si no es lo previsto, elimine a este miembro."
+                "{actor} ha dado a {user} la función de gestor de {organization}. Los gestores ven a los donantes"
+                    + " y pueden solicitar pagos. Si no es lo previsto, elimine a este miembro."
             ),
             .french: .init(
                 "{organization} a un nouveau gestionnaire",
-                "Le compte {actor} a nommé le compte {user} gestionnaire de {organization}. Les gestionnaires "
-                    + "voient les donateurs et peuvent demander des versements. Si ce n'est pas voulu, retirez ce "
-                    + "membre."
+                "{actor} a nommé {user} gestionnaire de {organization}. Les gestionnaires voient les donateurs et"
+                    + " peuvent demander des versements. Si ce n'est pas voulu, retirez ce membre."
             ),
         ]
-    )
+    ).naming("actor", .actor).naming("user", .member)
 
     static let ownerAdded = Notice(
         106,
@@ -40,29 +37,29 @@ extension Notices {
         [
             .english: .init(
                 "{organization} has a new owner",
-                "User {actor} made user {user} an owner of {organization}. Owners manage members, see donors "
-                    + "and can request payouts. If this is not intended, remove the member."
+                "{actor} made {user} an owner of {organization}. Owners manage members, see donors and can "
+                    + "request payouts. If you did not expect this, remove the member."
             ),
             .german: .init(
                 "{organization} hat einen neuen Eigentümer",
-                "Konto {actor} hat Konto {user} zum Eigentümer von {organization} gemacht. Eigentümer verwalten"
-                    + " Mitglieder, sehen, wer spendet, und können Auszahlungen anfordern. Wenn das nicht gewollt "
-                    + "ist, entfernen Sie das Mitglied."
+                "{actor} hat {user} zum Eigentümer von {organization} gemacht. Eigentümer verwalten Mitglieder, "
+                    + "sehen, wer spendet, und können Auszahlungen anfordern. Wenn das nicht gewollt ist, entfernen Sie"
+                    + " das Mitglied."
             ),
             .spanish: .init(
                 "{organization} tiene un nuevo propietario",
-                "La cuenta {actor} ha nombrado a la cuenta {user} propietaria de {organization}. Los "
-                    + "propietarios gestionan a los miembros, ven a los donantes y pueden solicitar pagos. Si no es "
-                    + "lo previsto, elimine a este miembro."
+                "{actor} ha dado a {user} la función de propietario de {organization}. Los propietarios gestionan"
+                    + " a los miembros, ven a los donantes y pueden solicitar pagos. Si no es lo previsto, elimine a "
+                    + "este miembro."
             ),
             .french: .init(
                 "{organization} a un nouveau propriétaire",
-                "Le compte {actor} a nommé le compte {user} propriétaire de {organization}. Les propriétaires "
-                    + "gèrent les membres, voient les donateurs et peuvent demander des versements. Si ce n'est pas "
-                    + "voulu, retirez ce membre."
+                "{actor} a nommé {user} propriétaire de {organization}. Les propriétaires gèrent les membres, "
+                    + "voient les donateurs et peuvent demander des versements. Si ce n'est pas voulu, retirez ce "
+                    + "membre."
             ),
         ]
-    )
+    ).naming("actor", .actor).naming("user", .member)
 
     static let webhookAdded = Notice(
         107,
@@ -71,26 +68,26 @@ extension Notices {
         [
             .english: .init(
                 "A webhook was set up",
-                "User {user} set up the webhook {url} to receive data about your events. If this is not "
-                    + "intended, delete it."
+                "{user} set up the webhook {url} to receive data about your events. If you did not expect this, "
+                    + "delete it."
             ),
             .german: .init(
                 "Ein Webhook wurde eingerichtet",
-                "Konto {user} hat den Webhook {url} eingerichtet, der Daten zu Ihren Veranstaltungen erhält. "
-                    + "Wenn das nicht gewollt ist, löschen Sie ihn."
+                "{user} hat den Webhook {url} eingerichtet, der Daten zu Ihren Veranstaltungen erhält. Wenn das "
+                    + "nicht gewollt ist, löschen Sie ihn."
             ),
             .spanish: .init(
                 "Se ha configurado un webhook",
-                "La cuenta {user} ha configurado el webhook {url} para recibir datos de sus eventos. Si no es "
-                    + "lo previsto, elimínelo."
+                "{user} ha configurado el webhook {url} para recibir datos de sus eventos. Si no es lo previsto, "
+                    + "elimínelo."
             ),
             .french: .init(
                 "Un webhook a été configuré",
-                "Le compte {user} a configuré le webhook {url} pour recevoir des données sur vos événements. Si"
-                    + " ce n'est pas voulu, supprimez-le."
+                "{user} a configuré le webhook {url} pour recevoir des données sur vos événements. Si ce n'est "
+                    + "pas voulu, supprimez-le."
             ),
         ]
-    )
+    ).naming("user", .actor)
 
     static let webhookPaused = Notice(
         108,
@@ -99,26 +96,26 @@ extension Notices {
         [
             .english: .init(
                 "A webhook was paused",
-                "The webhook {url} was set up by user {user}, who is no longer a manager. If you still need it,"
-                    + " replace its secret and enable it again."
+                "{user} set up the webhook {url}, and is no longer a manager. If you still need it, replace its "
+                    + "secret and enable it again."
             ),
             .german: .init(
                 "Ein Webhook wurde angehalten",
-                "Der Webhook {url} wurde von Konto {user} eingerichtet, das kein Manager mehr ist. Wenn Sie ihn"
-                    + " noch brauchen, ersetzen Sie seinen Schlüssel und schalten Sie ihn wieder ein."
+                "{user} hat den Webhook {url} eingerichtet und ist kein Manager mehr. Wenn Sie ihn noch brauchen,"
+                    + " ersetzen Sie seinen Schlüssel und schalten Sie ihn wieder ein."
             ),
             .spanish: .init(
                 "Se ha pausado un webhook",
-                "El webhook {url} lo configuró la cuenta {user}, que ya no es gestora. Si aún lo necesita, "
-                    + "cambie su clave y actívelo de nuevo."
+                "{user} configuró el webhook {url} y ya no tiene la función de gestor. Si aún lo necesita, cambie"
+                    + " su clave y actívelo de nuevo."
             ),
             .french: .init(
                 "Un webhook a été suspendu",
-                "Le webhook {url} a été configuré par le compte {user}, qui n'est plus gestionnaire. Si vous en"
-                    + " avez encore besoin, remplacez sa clé et réactivez-le."
+                "{user} a configuré le webhook {url} et n'est plus gestionnaire. Si vous en avez encore besoin, "
+                    + "remplacez sa clé et réactivez-le."
             ),
         ]
-    )
+    ).naming("user", .actor)
 
     static let ownerRemoved = Notice(
         112,
@@ -127,26 +124,26 @@ extension Notices {
         [
             .english: .init(
                 "An owner of {organization} was removed",
-                "User {user} is no longer an owner of {organization}. User {actor} made this change. If this "
-                    + "is not intended, contact the people who run this site."
+                "{actor} removed {user} as an owner of {organization}. If you did not expect this, contact the "
+                    + "site's administrators."
             ),
             .german: .init(
                 "Ein Eigentümer von {organization} wurde entfernt",
-                "Konto {user} ist nicht mehr Eigentümer von {organization}. Konto {actor} hat das geändert. "
-                    + "Wenn das nicht gewollt ist, wenden Sie sich an die Betreiber dieser Website."
+                "{actor} hat {user} als Eigentümer von {organization} entfernt. Wenn das nicht gewollt ist, "
+                    + "wenden Sie sich an die Betreiber dieser Website."
             ),
             .spanish: .init(
                 "Se ha retirado a un propietario de {organization}",
-                "La cuenta {user} ya no es propietaria de {organization}. La cuenta {actor} ha hecho este "
-                    + "cambio. Si no es lo previsto, contacte con los responsables de este sitio."
+                "{actor} ha retirado a {user} la función de propietario de {organization}. Si no es lo previsto, "
+                    + "contacte con los responsables de este sitio."
             ),
             .french: .init(
                 "Un propriétaire de {organization} a été retiré",
-                "Le compte {user} n'est plus propriétaire de {organization}. Le compte {actor} a fait ce "
-                    + "changement. Si ce n'est pas voulu, contactez les responsables de ce site."
+                "{actor} a retiré {user} des propriétaires de {organization}. Si ce n'est pas voulu, contactez "
+                    + "les responsables de ce site."
             ),
         ]
-    )
+    ).naming("actor", .actor).naming("user", .member)
 
     static let roleEnded = Notice(
         113,
@@ -155,20 +152,20 @@ extension Notices {
         [
             .english: .init(
                 "Your role in {organization} has ended",
-                "User {actor} has removed you from {organization}, or lowered your role."
+                "{actor} has removed you from {organization}, or lowered your role."
             ),
             .german: .init(
                 "Ihre Rolle bei {organization} ist beendet",
-                "Konto {actor} hat Sie aus {organization} entfernt oder Ihre Rolle herabgestuft."
+                "{actor} hat Sie aus {organization} entfernt oder Ihre Rolle herabgestuft."
             ),
             .spanish: .init(
                 "Su función en {organization} ha terminado",
-                "La cuenta {actor} le ha retirado de {organization} o ha reducido su función."
+                "{actor} le ha retirado de {organization} o ha reducido su función."
             ),
             .french: .init(
                 "Votre rôle dans {organization} a pris fin",
-                "Le compte {actor} vous a retiré de {organization} ou a réduit votre rôle."
+                "{actor} vous a retiré de {organization} ou a réduit votre rôle."
             ),
         ]
-    )
+    ).naming("actor", .actor)
 }

@@ -18,10 +18,11 @@ extension RoleChanged {
     private func announce(to witnesses: [UserID], revision: UInt64, at now: Instant, in txn: Transaction) async throws {
         guard let name = try await txn.organization(organization)?.name else { return }
         let topic = NoticeSubject("organization", organization.rawValue)
-        let facts = [
+        var facts = [
             NoticeArgument("organization", .text(name)), NoticeArgument("user", .text(user.description)),
             NoticeArgument("actor", .text(actor.description)),
         ]
+        if self.witnesses.contains(user) { facts.append(.memberHasAccepted) }
         if isPromotion || (endsOwnership && txn.level >= .endedRights) {
             let notice =
                 endsOwnership ? Notices.ownerRemoved : newRole == .owner ? Notices.ownerAdded : Notices.managerAdded

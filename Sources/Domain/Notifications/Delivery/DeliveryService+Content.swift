@@ -6,12 +6,56 @@ extension DeliveryService {
     /// After this many attempts, a document that cannot be rendered no longer holds up its mail.
     private static let renderAttempts = 5
 
-    /// Returns the complete content of a mail, or nil if it is no longer to be sent.
-    func content(for mail: MailContext, attempt: Int) async throws -> MailContent? {
+    /// Composes a mail on its sender's letterhead. Returns nil if it is no longer to be sent.
+    func compose(
+        _ mail: MailContext,
+        links: [String: String] = [:],
+        attempt: Int
+    ) async throws -> (text: NoticeText, content: MailContent)? {
         guard var content = try await templates.mailContent(for: mail) else { return nil }
-        if let id = content.organization, let identity = try await mail.snapshot.identity(of: id) {
-            content.sign(as: identity, on: settings.sender.name)
+        let sender = try await templates.sender(
+            of: mail.subject,
+            for: mail.user,
+            or: content.organization,
+            mail.snapshot
+        )
+        content.letterhead = sender.letterhead
+        content.senderName = sender.displayName(or: settings.sender.name)
+        content.replyTo = content.replyTo ?? sender.replyTo
+        (content.language, content.siteURL) = (mail.language, settings.siteURL)
+        try await attachDocuments(to: &content, of: mail, attempt: attempt)
+
+        var text = NoticeText(
+            mail.notice,
+            mail.facts,
+            in: mail.language,
+            zone: sender.zone,
+            names: try await mail.notice.names(in: mail.facts, about: mail.subject, mail.snapshot),
+            links: links.merging(content.arguments) { $1 }
+        )
+        let note = await testModeNote.text(for: mail.notice, mail.facts, in: mail.language)
+        text.mailText = note + (try await greeting(content.greeting, of: mail)) + text.mailText
+        return (text, content)
+    }
+
+    private func greeting(_ greeting: MailContent.Greeting, of mail: MailContext) async throws -> String {
+        var name: String?
+        switch greeting {
+        case .omitted: return ""
+        case .named(let given): name = given
+        case .standard:
+            if let id = mail.user, !id.isGuest, let user = try await mail.snapshot.user(id), user.isEmailConfirmed,
+                user.address == FoldedAddress(mail.address)
+            {
+                name = user.profile.name
+            }
         }
+        let hello = mail.language.choose(en: "Hello", de: "Guten Tag", es: "Hola", fr: "Bonjour")
+        let addressee = name.map { $0.isEmpty ? "" : " " + DirectionalText.isolated($0) } ?? ""
+        return hello + addressee + mail.language.choose(en: ",", de: "!", es: ":", fr: ",") + "\n\n"
+    }
+
+    private func attachDocuments(to content: inout MailContent, of mail: MailContext, attempt: Int) async throws {
         for document in content.documents {
             do {
                 if let file = try await printing.print(document, mail) { content.attachments.append(file) }
@@ -20,7 +64,6 @@ extension DeliveryService {
             }
         }
         content.omitLargeFiles(in: mail.language)
-        return content
     }
 }
 
@@ -45,14 +88,5 @@ extension MailContent {
             }
         }
         attachments = kept
-    }
-
-    /// Names an organization as the author. The sender's address stays the platform's, which its DKIM key covers.
-    fileprivate mutating func sign(as identity: OrganizationIdentity, on platform: String) {
-        replyTo = replyTo ?? identity.profile.contactEmail
-        // Anybody can name an organization, so the name never stands alone.
-        senderName = "\(identity.name.prefix(60)) via \(platform.isEmpty ? "Gala" : platform)"
-        let lines = identity.lines + [identity.profile.contactEmail].compactMap(\.self)
-        paragraphs.append(lines.map { DirectionalText.isolated($0) }.joined(separator: "\n"))
     }
 }

@@ -48,7 +48,8 @@ struct Mail: Sendable {
             lines += ["Content-Type: multipart/mixed; boundary=\"\(outer)\"", "", "--\(outer)"]
         }
         lines += ["Content-Type: multipart/alternative; boundary=\"\(boundary)\"", ""]
-        for (type, content) in [("plain", wholeText + "\n"), ("html", html)] {
+        let body = MailBody(subject: subject, text: text, content: content)
+        for (type, content) in [("plain", body.plain), ("html", body.html)] {
             lines += [
                 "--\(boundary)",
                 "Content-Type: text/\(type); charset=utf-8",
@@ -80,25 +81,6 @@ struct Mail: Sendable {
         }
         if !content.attachments.isEmpty { lines += ["--\(outer)--", ""] }
         return Array(lines.joined(separator: "\r\n").utf8)
-    }
-
-    private var wholeText: String { ([text] + content.paragraphs).joined(separator: "\n\n") }
-
-    private var html: String {
-        let lines = wholeText.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-            let escaped = String(line).htmlEscaped
-            let isLink = (line.hasPrefix("https://") || line.hasPrefix("http://")) && !line.contains(" ")
-            return isLink
-                ? "<a href=\"\(escaped)\">\(escaped)</a>" : escaped
-        }
-        return """
-            <!doctype html>
-            <html><head><meta charset="utf-8"><title>\(subject.htmlEscaped)</title></head>
-            <body style="font-family: sans-serif; line-height: 1.5; max-width: 40em">
-            <p>\(lines.joined(separator: "<br>\n"))</p>
-            </body></html>
-
-            """
     }
 
     private static func mailbox(_ sender: NotificationSettings.Sender) -> String {

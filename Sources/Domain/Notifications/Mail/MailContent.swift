@@ -39,9 +39,24 @@ package struct MailContent: Sendable {
     package var attachments: [MailAttachment] = []
     /// Documents to render and attach.
     package var documents: [MailDocument] = []
-    /// The organization that the mail comes from. Its profile provides `Reply-To`, the sender's name and a signature.
+    /// The organization whose letterhead the mail gets, unless its subject has a ``NoticeOrigin``. By default, the site's.
     package var organization: OrganizationID?
+    package var greeting = Greeting.standard
+
     var senderName: String?
+    var letterhead = Letterhead(nil)
+    var language = Language.english
+    var siteURL: String?
+    /// Small print below the signature.
+    var footnotes: [String] = []
+
+    package enum Greeting: Sendable {
+        /// Has a name only at a confirmed address. Otherwise anybody could mail their own words to a stranger.
+        case standard
+        case named(String)
+        /// For a text that a person has written, with a greeting of their own.
+        case omitted
+    }
 
     package init() {}
 }

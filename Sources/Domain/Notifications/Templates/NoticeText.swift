@@ -1,4 +1,6 @@
+internal import DomainCalendar
 internal import DomainCore
+internal import KVStore
 
 /// A rendered notification.
 public struct NoticeText: Hashable, Sendable {
@@ -11,12 +13,24 @@ public struct NoticeText: Hashable, Sendable {
 
     /// Renders a notice.
     ///
-    /// - Parameter links: Arguments that appear only in the mail and are not stored.
-    init(_ notice: Notice, _ facts: [NoticeArgument], in language: Language, links: [String: String] = [:]) {
+    /// - Parameters:
+    ///   - names: The names of the template's people, by argument.
+    ///   - links: Arguments that appear only in the mail and are not stored.
+    init(
+        _ notice: Notice,
+        _ facts: [NoticeArgument],
+        in language: Language,
+        zone: NamedTimeZone = .utc,
+        names: [String: String] = [:],
+        links: [String: String] = [:]
+    ) {
         let words = notice.words(in: language, for: facts)
         var values: [String: String] = [:]
         for fact in facts {
-            let text = notice.phrase(for: fact, in: language) ?? Self.text(fact.value, language)
+            let person = notice.people[fact.name].map {
+                DirectionalText.isolated(names[fact.name] ?? $0.placeholder(in: language))
+            }
+            let text = person ?? notice.phrase(for: fact, in: language) ?? Self.text(fact.value, language, zone)
             values[fact.name] = values[fact.name].map { $0 + "\n" + text } ?? text
         }
         title = Self.fill(words.title, values)
@@ -36,13 +50,33 @@ public struct NoticeText: Hashable, Sendable {
         return text + rest
     }
 
-    private static func text(_ value: NoticeArgument.Value, _ language: Language) -> String {
+    private static func text(_ value: NoticeArgument.Value, _ language: Language, _ zone: NamedTimeZone) -> String {
         switch value {
         case .text(let text): DirectionalText.isolated(text)
         case .money(let money): money.text(in: language)
-        case .instant(let instant): instant.minuteText
+        case .instant(let instant): language.text(of: instant, in: zone)
         case .share(let name, let money): "\(money.text(in: language)): \(DirectionalText.isolated(name))"
         }
+    }
+}
+
+extension TemplateCatalog {
+    /// Renders a notification for the inbox or a phone. It reads only if the text shows a person or a time.
+    func text(
+        of notification: Notification,
+        _ notice: Notice,
+        in language: Language,
+        _ snapshot: Snapshot
+    ) async throws -> NoticeText {
+        let (facts, subject) = (notification.facts, notification.subject)
+        let words = notice.words(in: language, for: facts)
+        let showsTime = facts.contains { fact in
+            guard case .instant = fact.value else { return false }
+            return (words.title + words.text).contains("{\(fact.name)}")
+        }
+        let zone = showsTime ? try await sender(of: subject, for: notification.user, snapshot).zone : .utc
+        let names = try await notice.names(in: facts, about: subject, snapshot)
+        return NoticeText(notice, facts, in: language, zone: zone, names: names)
     }
 }
 
@@ -58,12 +92,6 @@ extension Money {
 }
 
 extension Instant {
-    /// The time formatted to the minute: `2026-03-01 12:00 UTC`.
-    var minuteText: String {
-        let text = description
-        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(5)) UTC"
-    }
-
     /// The time in RFC 5322 format: `Sun, 01 Mar 2026 12:00:00 +0000`.
     var mailText: String {
         let days = Int(milliseconds / 86_400_000)

@@ -40,14 +40,14 @@ extension Notices {
         [
             .english: .init(
                 "Reset your password",
-                "Somebody has asked for a new password for your account {username}.",
+                "We received a request to reset the password of your account {username}.",
                 mail: """
-                    Somebody has asked for a new password for your account {username}. To choose one, open this link \
-                    within 30 minutes:
+                    We received a request to reset the password of your account {username}. To choose a new one, \
+                    open this link within 30 minutes:
 
                     {link}
 
-                    If it was not you, do nothing: your password stays as it is.
+                    If it was not you, you can ignore this email. Your password has not changed.
                     """
             ),
             .german: .init(
@@ -96,7 +96,7 @@ extension Notices {
         [
             .english: .init(
                 "Your password was changed",
-                "The password of your account {username} was changed at {time}. If it was not you, reset it now."
+                "The password of your account {username} was changed on {time}. If it was not you, reset it now."
             ),
             .german: .init(
                 "Ihr Passwort wurde geändert",
@@ -126,7 +126,7 @@ extension Notices {
         [
             .english: .init(
                 "A webhook was disabled",
-                "The webhook {url} did not take any message for three days, or said that it is gone. It gets no more "
+                "The webhook {url} has failed for three days, or responded with 410 Gone. It will get no more "
                     + "messages until it is enabled again."
             ),
             .german: .init(

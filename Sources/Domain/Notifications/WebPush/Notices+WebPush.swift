@@ -4,7 +4,7 @@ extension Notices {
         "push-enabled",
         .account,
         [
-            .english: .init("Notifications are on", "You get them in this browser until you sign out."),
+            .english: .init("Notifications are on", "You will get them in this browser until you sign out."),
             .german: .init(
                 "Benachrichtigungen sind eingeschaltet",
                 "Sie bekommen sie in diesem Browser, bis Sie sich abmelden."

@@ -78,8 +78,8 @@ extension Notices {
         [
             .english: .init(
                 "A payout of {amount} of your earnings was requested",
-                "The money is to go to the bank account ending in {account}. If you did not ask for this, cancel the "
-                    + "payout and change your password.\n\nPayout {payout}"
+                "The money will go to the bank account ending in {account}. If you did not ask for this, cancel "
+                    + "the payout and change your password.\n\nPayout {payout}"
             ),
             .german: .init(
                 "Eine Auszahlung von {amount} Ihres Verdienstes wurde beantragt",

@@ -39,8 +39,9 @@ extension Notices {
         [
             .english: .init(
                 "A payout of {amount} was requested for {event}",
-                "The money is to go to the bank account ending in {account}. If you do not know this account, take the "
-                    + "payout back on the event's money page, or tell the people who run this site.\n\nPayout {payout}"
+                "The money will go to the bank account ending in {account}. If you do not know this account, "
+                    + "cancel the payout on the event's money page, or contact the site's administrators.\n\nPayout "
+                    + "{payout}"
             ),
             .german: .init(
                 "Für {event} wurde eine Auszahlung von {amount} beantragt",

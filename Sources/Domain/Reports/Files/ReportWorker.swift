@@ -1,6 +1,7 @@
 internal import DomainAccounts
 internal import DomainConfiguration
 internal import DomainCore
+internal import DomainNotifications
 internal import DomainPayments
 internal import DomainQueries
 internal import KVStore
@@ -150,10 +151,10 @@ struct ReportWorker {
 
     private mutating func print(_ writer: ReportWriter, _ report: Report, in snapshot: Snapshot) async throws -> [UInt8]
     {
-        let organization = try await snapshot.organization(report.organization)
+        let letterhead = try await snapshot.letterhead(of: snapshot.identity(of: report.organization))
         let printable = writer.printable(
             report,
-            organization: organization?.name,
+            on: letterhead,
             isTest: await reports.ledger.isTestMode
         )
         try await commit(lease: Self.printingLease) { report, _ in report.progress = writer.progress }

@@ -1,5 +1,6 @@
 internal import DomainCalendar
 internal import DomainCore
+internal import DomainNotifications
 internal import DomainQueries
 internal import KVStore
 
@@ -20,7 +21,7 @@ struct ReportWriter: Sendable {
     private var tableBytes = 0
     /// Nil unless it is a default report.
     private var totals: ReportTotals?
-    /// The columns of a PDF file. That of a default report names the event without its id.
+    /// The columns of a PDF file. That of a default report has no ids.
     private let printed: [Int]
 
     /// Bounds the memory and the rendering time of a PDF file whose cells are long.
@@ -34,7 +35,9 @@ struct ReportWriter: Sendable {
         let isPDF = report.format == .pdf
         let builtIn = report.content.reference.flatMap { DefaultReport(rawValue: $0) }
         totals = builtIn.map { ReportTotals($0) }
-        printed = plan.columns.enumerated().filter { builtIn == nil || $1.name != "eventId" }.map(\.offset)
+        printed = plan.columns.enumerated().filter { builtIn == nil || !["id", "eventId"].contains($1.name) }.map(
+            \.offset
+        )
         progress = report.progress.cursor == nil ? ReportProgress() : report.progress
         query = try queries.start(
             plan,
@@ -98,20 +101,27 @@ struct ReportWriter: Sendable {
         return parts
     }
 
-    func printable(_ report: Report, organization: String?, isTest: Bool) -> PrintableReport {
-        let time = query.formatter.text(.time(at.instant))
-        let notes = [
-            organization, "Period: \(report.periodText)", "Data as of \(time) (at \(at))",
-            "Time zone: \(NamedTimeZone(storedOrUTC: report.timeZone).label)",
-        ]
+    func printable(_ report: Report, on letterhead: Letterhead, isTest: Bool) -> PrintableReport {
+        let time = Language.english.text(of: at.instant, in: NamedTimeZone(storedOrUTC: report.timeZone))
+        let notes = ["Period: \(report.periodText)", "Data as of \(time)"]
         return PrintableReport(
+            letterhead: letterhead,
             title: report.content.title,
-            notes: notes.compactMap { $0 } + (totals?.lines(after: query) ?? []) + report.warnings.map(\.text),
-            columns: printed.map { plan.columns[$0] }.map { ($0.name, $0.type == .integer || $0.type == .money) },
+            notes: notes + (totals?.lines(after: query) ?? []) + report.warnings.map(\.text),
+            columns: printed.map { plan.columns[$0] }.map {
+                (title(of: $0.name), $0.type == .integer || $0.type == .money)
+            },
             rows: table,
             time: at.instant,
             isTest: isTest
         )
+    }
+
+    /// The author of a query names its columns.
+    private func title(of column: String) -> String {
+        guard totals != nil else { return column }
+        let titles = ["at": "Date", "usedAt": "Admitted", "source": "Paid with", "associate": "Helper"]
+        return titles[column] ?? column.prefix(1).uppercased() + column.dropFirst()
     }
 }
 

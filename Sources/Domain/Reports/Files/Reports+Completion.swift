@@ -116,25 +116,25 @@ extension Notices {
         [
             .english: .init(
                 "Report failed: {name}",
-                "The report could not be created ({reason}).",
-                mail: "The report “{name}” could not be created ({reason}). Its page says what to do:\n\n{link}"
+                "The report could not be created.",
+                mail: "The report “{name}” could not be created. Its page says what to do:\n\n{link}"
             ),
             .german: .init(
                 "Bericht fehlgeschlagen: {name}",
-                "Der Bericht konnte nicht erstellt werden ({reason}).",
+                "Der Bericht konnte nicht erstellt werden.",
                 mail:
-                    "Der Bericht „{name}“ konnte nicht erstellt werden ({reason}). Auf seiner Seite steht, was zu tun "
+                    "Der Bericht „{name}“ konnte nicht erstellt werden. Auf seiner Seite steht, was zu tun "
                     + "ist:\n\n{link}"
             ),
             .spanish: .init(
                 "Informe fallido: {name}",
-                "No se ha podido crear el informe ({reason}).",
-                mail: "No se ha podido crear el informe «{name}» ({reason}). Su página indica qué hacer:\n\n{link}"
+                "No se ha podido crear el informe.",
+                mail: "No se ha podido crear el informe «{name}». Su página indica qué hacer:\n\n{link}"
             ),
             .french: .init(
                 "Échec du rapport : {name}",
-                "Le rapport n'a pas pu être créé ({reason}).",
-                mail: "Le rapport « {name} » n'a pas pu être créé ({reason}). Sa page indique quoi faire :\n\n{link}"
+                "Le rapport n'a pas pu être créé.",
+                mail: "Le rapport « {name} » n'a pas pu être créé. Sa page indique quoi faire :\n\n{link}"
             ),
         ]
     )

@@ -16,6 +16,7 @@ extension ReportsCapability {
             role >= .manager || report.recipients.contains(id)
         else { return nil }
         var content = MailContent()
+        content.organization = report.organization
         guard report.status == .ready else { return content }
         let fate = AttachmentFate(report, to: user, at: mail.address)
         content.paragraphs = [fate.text(in: mail.language)] + report.warnings.map(\.text)
@@ -64,7 +65,7 @@ private enum AttachmentFate {
         case (.unconfirmed, .german): "Bestätigen Sie Ihre E-Mail-Adresse, um Berichte als Anhang zu erhalten."
         case (.unconfirmed, .spanish): "Confirme su dirección de correo para recibir los informes como adjuntos."
         case (.unconfirmed, .french): "Confirmez votre adresse e-mail pour recevoir les rapports en pièce jointe."
-        case (.unconfirmed, _): "Confirm your e-mail address to receive reports as attachments."
+        case (.unconfirmed, _): "Confirm your email address to receive reports as attachments."
         }
     }
 }

@@ -37,6 +37,7 @@ struct SupportMail {
         if mail.text("news") == SupportNotices.received {
             content.arguments["details"] = "We will answer as soon as we can."
         } else {
+            content.greeting = .omitted
             let links = try await attachFiles(to: &content)
             content.arguments["details"] = ([found.subject, message?.text].compactMap(\.self) + links).joined(
                 separator: "\n\n"
@@ -66,15 +67,15 @@ struct SupportMail {
     private var footer: String {
         let site = mail.settings.siteURL
         guard mail.user != nil else {
-            if takesReplies { return "To add something, reply to this mail." }
+            if takesReplies { return "To add something, reply to this email." }
             return
-                "Replies to this mail are not read. To add something, quote case \(found.number) here:\n\(site)/support/ask"
+                "Replies to this email are not read. To add something, quote case \(found.number) here:\n\(site)/support/ask"
         }
         let page = "\(site)/support/cases/\(found.id)"
         if agentsReplyAddress == nil { return page }
-        if message?.isInternal == true { return page + "\n\nA reply to this mail becomes an internal note." }
+        if message?.isInternal == true { return page + "\n\nA reply to this email becomes an internal note." }
         return page
-            + "\n\nA reply to this mail is sent to the requester, unless it begins with \(InboundMessage.noteMark)."
+            + "\n\nA reply to this email is sent to the requester, unless it begins with \(InboundMessage.noteMark)."
     }
 
     /// Attaches the files of an answer that fit into a requester's mail, and returns a paragraph for each other file.
@@ -92,7 +93,7 @@ struct SupportMail {
             let path =
                 mail.user == nil
                 ? SupportFileLinks.path(to: file.id, of: message, in: found, mail.tokens) : "/files/\(file.id)"
-            paragraphs.append("\(file.name):\n" + (path.map { mail.settings.siteURL + $0 } ?? "too large for a mail"))
+            paragraphs.append("\(file.name):\n" + (path.map { mail.settings.siteURL + $0 } ?? "too large for an email"))
         }
         return paragraphs
     }

@@ -48,7 +48,10 @@ package enum TicketMail {
         guard isOffer || mail.isOne(of: carriers), stored.record.status != .cancelled else { return content }
         if !isOffer, try await tickets(in: mail).isEmpty, !mail.isOne(of: [Notices.eventMoved]) { return content }
 
-        if let text = words.dateAndPlace(of: stored.record.details) { content.paragraphs.append(text) }
+        let zone = try await mail.snapshot.profile(of: stored.record.organizationID)?.timeZone
+        if let text = words.dateAndPlace(of: stored.record.details, in: mail.language, orZone: zone) {
+            content.paragraphs.append(text)
+        }
         // A guest's link is added by the capability that signs it.
         if !user.isGuest {
             let path = mail.subject.type == "event" ? "/me/tickets" : "/\(mail.subject.type)s/\(mail.subject.id)"

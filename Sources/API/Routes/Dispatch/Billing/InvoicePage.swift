@@ -29,6 +29,8 @@ struct InvoicePage {
             let (name, amount) = (line.name.htmlEscaped, line.amount.text(in: language).htmlEscaped)
             return "<tr\(line.isSum ? " class=\"sum\"" : "")><th scope=\"row\">\(name)</th><td>\(amount)</td></tr>"
         }
+        let letterhead = document.letterhead
+        let lines = letterhead.lines.map { "<br><bdi>\($0.htmlEscaped)</bdi>" }.joined()
         let notice = isTestMode ? "<p class=\"test\">\(language.testNotice)</p>" : ""
         return """
             <!doctype html>
@@ -36,6 +38,7 @@ struct InvoicePage {
             <head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
             <title>\(title)</title><style>\(Self.style)</style></head>
             <body><main>\(notice)
+            <p><strong><bdi>\(letterhead.name.htmlEscaped)</bdi></strong>\(lines)</p>
             <h1>\(title)</h1>
             <dl>\(facts.joined(separator: "\n"))</dl>
             <table>
@@ -44,7 +47,7 @@ struct InvoicePage {
             </table>
             <p>\(document.note.htmlEscaped)</p>
             </main>
-            <footer><bdi>\(document.platform.htmlEscaped)</bdi> · \(document.site.htmlEscaped)</footer>
+            <footer><bdi>\(letterhead.name.htmlEscaped)</bdi> · \(letterhead.site.htmlEscaped)</footer>
             </body></html>
 
             """

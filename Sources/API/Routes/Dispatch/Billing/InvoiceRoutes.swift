@@ -89,8 +89,9 @@ package struct InvoiceRoutes: RouteGroup {
         (amounts.baseFee, amounts.time, amounts.surcharge) = (bill.baseFee, bill.time, bill.surcharge)
         (amounts.discount, amounts.tax, amounts.tip) = (bill.discount, bill.tax, bill.tip)
         let language = try await platform.notifications.inbox.language(of: reader)
-        var document = InvoiceDocument(amounts, in: DocumentLanguage(language))
-        (document.platform, document.site) = (platform.name, platform.site)
+        let letterhead = try await platform.letterheads.printable(invoice.letterhead ?? Letterhead(nil))
+        var document = InvoiceDocument(amounts, on: letterhead, in: DocumentLanguage(language))
+        document.timeZone = invoice.letterhead?.timeZone
         (document.number, document.corrects) = (invoice.number.description, invoice.correction?.number.description)
         (document.seller, document.buyer) = (invoice.sellerName, invoice.buyerName)
         (document.order, document.service) = (invoice.order.description, invoice.serviceName)

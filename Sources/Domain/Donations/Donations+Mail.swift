@@ -1,0 +1,40 @@
+internal import DomainAccounts
+package import DomainCore
+internal import DomainEvents
+package import DomainNotifications
+package import KVStore
+
+extension DonationsCapability: NoticeOriginProvider {
+    package static func origin(
+        of subject: NoticeSubject,
+        for user: UserID,
+        _ snapshot: Snapshot
+    ) async throws -> NoticeOrigin? {
+        guard subject.type == "donation", let found = try await snapshot.donation(DonationID(subject.id), of: user)
+        else { return nil }
+        return try await snapshot.noticeOrigin(of: found.record.legs.map(\.event))
+    }
+}
+
+extension DonationsCapability: MailDecorator {
+    /// Makes a receipt's mail a letter, with the donor's name and the organizers' own thanks.
+    package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
+        guard let donation = try await mail.receiptedDonation() else { return }
+        // The address need not be confirmed: the mail has cost a payment, and the attached receipt has the name anyway.
+        let account = try await mail.snapshot.disclose(.acting(donation.donor))
+        if let name = donation.guest?.name ?? account.name { content.greeting = .named(name) }
+        var thanks: [String] = []
+        for case let event? in try await mail.snapshot.events(donation.legs.map(\.event)) where !event.isHidden {
+            if let text = event.details.thankYou, !thanks.contains(text) { thanks.append(text) }
+        }
+        content.arguments["thanks"] = thanks.map { "\n\n" + $0 }.joined()
+    }
+}
+
+extension MailContext {
+    /// Returns the donation if this is the mail with its receipt.
+    package func receiptedDonation() async throws -> Donation? {
+        guard notice.rawValue == Notices.donationReceipt.rawValue, let user else { return nil }
+        return try await snapshot.donation(DonationID(subject.id), of: user)?.record
+    }
+}

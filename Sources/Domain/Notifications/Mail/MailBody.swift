@@ -1,0 +1,96 @@
+internal import DomainAccounts
+internal import DomainCore
+
+/// Lays out a mail's text on its letterhead, as plain text and as HTML.
+///
+/// Styles are inline, because mail programs drop style sheets. The logo is linked: attached, it could add 350 KB to
+/// each mail.
+struct MailBody {
+    let subject: String
+    let text: String
+    let content: MailContent
+
+    private static let ink = "#12303a"
+    private static let soft = "#48616a"
+    /// A longer line is a sentence, and does not fit on a button.
+    private static let labelLimit = 52
+
+    private var letterhead: Letterhead { content.letterhead }
+
+    private var signature: [String] {
+        (letterhead.heading.map { [$0] + letterhead.lines } ?? []).map { DirectionalText.isolated($0) }
+    }
+
+    var plain: String {
+        let parts = [text] + content.paragraphs + [signature.joined(separator: "\n")] + content.footnotes
+        return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
+    }
+
+    var html: String {
+        let accent = letterhead.color?.darkened().description ?? Self.ink
+        let button =
+            "display:inline-block;padding:10px 18px;border-radius:6px;background:\(accent);color:#fff;text-decoration:none"
+        let body = paragraphs([text] + content.paragraphs, firstLink: button, otherLinks: "color:\(accent)")
+        let quiet = "color:\(Self.soft)"
+        let footer =
+            Self.paragraph(signature.map(\.htmlEscaped))
+            + paragraphs(content.footnotes, firstLink: quiet, otherLinks: quiet)
+        return """
+            <!doctype html>
+            <html lang="\(content.language.rawValue)"><head><meta charset="utf-8">
+            <meta name="viewport" content="width=device-width"><title>\(subject.htmlEscaped)</title></head>
+            <body style="margin:0;background:#fff;color:\(Self.ink)">
+            <div style="max-width:36em;margin:auto;padding:16px;font:16px/1.5 sans-serif;word-break:break-word">
+            \(header)\(body)<div style="margin-top:32px;font-size:13px;\(quiet)">
+            \(footer)</div></div>
+            </body></html>
+
+            """
+    }
+
+    private var header: String {
+        guard let name = letterhead.heading ?? content.senderName, !name.isEmpty else { return "" }
+        var logo = ""
+        if let site = content.siteURL, let path = letterhead.logo?.path {
+            let style = "display:block;max-width:240px;object-fit:contain;margin-bottom:8px"
+            logo = "<img src=\"\((site + path).htmlEscaped)\" alt=\"\" height=\"56\" style=\"\(style)\">"
+        }
+        let rule = "border-bottom:3px solid \(letterhead.color?.description ?? "#ffc83d")"
+        return
+            "<p style=\"padding-bottom:12px;font-size:20px;\(rule)\">\(logo)<strong>\(name.htmlEscaped)</strong></p>\n"
+    }
+
+    /// A line that is only a URL becomes a link. One to this site is labelled; any other shows where it leads.
+    private func paragraphs(_ texts: [String], firstLink: String, otherLinks: String) -> String {
+        var (html, style) = ("", firstLink)
+        var lines: [String] = []
+        let all = texts.joined(separator: "\n\n") + "\n"
+        for line in all.split(separator: "\n", omittingEmptySubsequences: false) {
+            let escaped = String(line).htmlEscaped
+            if line.isEmpty {
+                html += Self.paragraph(lines)
+                lines = []
+            } else if !(line.hasPrefix("https://") || line.hasPrefix("http://")) || line.contains(" ") {
+                lines.append(escaped)
+            } else if let site = content.siteURL, line.hasPrefix(site + "/") {
+                let label = takeLabel(from: &lines)
+                lines.append("<a href=\"\(escaped)\" style=\"\(style)\">\(label)</a>")
+                style = otherLinks
+            } else {
+                lines.append("<a href=\"\(escaped)\">\(escaped)</a>")
+            }
+        }
+        return html
+    }
+
+    private func takeLabel(from lines: inout [String]) -> String {
+        guard let last = lines.last, last.hasSuffix(":"), (3...Self.labelLimit).contains(last.count) else {
+            return content.language.choose(en: "Open", de: "Öffnen", es: "Abrir", fr: "Ouvrir")
+        }
+        return String(lines.removeLast().dropLast(last.hasSuffix(" :") ? 2 : 1))
+    }
+
+    private static func paragraph(_ lines: [String]) -> String {
+        lines.isEmpty ? "" : "<p>\(lines.joined(separator: "<br>\n"))</p>\n"
+    }
+}
