@@ -12,7 +12,7 @@ package enum Pages {
     /// Groups that belong to no single domain capability.
     private static let shared: [any PageGroup.Type] = [
         StartPages.self, PDFPages.self, OrganizerPages.self, DashboardPages.self, ConsolePages.self,
-        ReconciliationPages.self, PayoutQueuePages.self, DebtPages.self,
+        ReconciliationPages.self, PayoutQueuePages.self, DebtPages.self, ConsoleOverviewPages.self, LedgerPages.self,
         PersonalDataPages.self,
     ]
 

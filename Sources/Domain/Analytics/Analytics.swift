@@ -53,6 +53,7 @@ package struct Analytics: Sendable {
         let totals = try await causes.totals(of: events.map(\.id), at: snapshot.timestamp)
         let refunds = try await snapshot.counters(events.map { EventFunds.openRefunds(of: $0.id) })
         let tickets = try await TicketCounts.read(of: events, in: snapshot)
+        let sales = try await snapshot.ticketMoney(of: events)
         return events.enumerated().map { index, event in
             EventFigures(
                 id: event.id,
@@ -63,6 +64,7 @@ package struct Analytics: Sendable {
                 offline: totals[event.id]?.offline ?? .zero(event.currency),
                 combined: totals[event.id]?.combined ?? .zero(event.currency),
                 combinedGifts: totals[event.id].map { $0.count + $0.offlineCount } ?? 0,
+                sales: sales[event.id] ?? .zero(event.currency),
                 sold: tickets[index].sold,
                 used: tickets[index].used,
                 available: tickets[index].available,
@@ -73,14 +75,15 @@ package struct Analytics: Sendable {
 
     // MARK: History
 
-    package func activity(of id: EventID, for user: UserID) async throws -> EventActivity {
+    /// - Parameter zone: The time zone of the days, if the event has none. Nil for UTC.
+    package func activity(of id: EventID, for user: UserID, zone: String? = nil) async throws -> EventActivity {
         let snapshot = try await services.database.snapshot()
-        return try await activity(of: organized(id, by: user, snapshot), snapshot)
+        return try await activity(of: organized(id, by: user, snapshot), zone, snapshot)
     }
 
-    package func analytics(of id: EventID, for user: UserID) async throws -> EventAnalytics {
+    package func analytics(of id: EventID, for user: UserID, zone: String? = nil) async throws -> EventAnalytics {
         let snapshot = try await services.database.snapshot()
-        let activity = try await activity(of: organized(id, by: user, snapshot), snapshot)
+        let activity = try await activity(of: organized(id, by: user, snapshot), zone, snapshot)
         let counts = try await census.counts(of: id, on: activity.today, in: snapshot)
         let minimum = settings[.analyticsMinimumGroup]
         return EventAnalytics(
@@ -90,8 +93,9 @@ package struct Analytics: Sendable {
         )
     }
 
-    private func activity(of event: Event, _ snapshot: Snapshot) async throws -> EventActivity {
-        let zone = NamedTimeZone(storedOrUTC: event.details.timeZone)
+    private func activity(of event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> EventActivity
+    {
+        let zone = NamedTimeZone(storedOrUTC: event.details.timeZone ?? fallbackZone)
         let zero = Money.zero(event.currency)
         var days: [CalendarDate: EventActivity.Day] = [:]
         func update(_ period: QuarterHour, _ change: (inout EventActivity.Day) -> Void) {

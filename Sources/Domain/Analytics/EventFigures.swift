@@ -20,6 +20,8 @@ package struct EventFigures: Hashable, Sendable {
     /// ``raised`` and ``gifts`` together with offline gifts.
     package let combined: Money
     package let combinedGifts: Int64
+    /// The ticket money, after refunds and chargebacks.
+    package let sales: Money
     package let sold: Int64
     package let used: Int64
     /// The places that can be reserved, or nil if they are unlimited.

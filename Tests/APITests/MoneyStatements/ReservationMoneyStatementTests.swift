@@ -29,7 +29,7 @@ import Testing
             try await Self.expectEventPages(of: sale, in: state, books, scene)
             try await scene.expectBalance(of: "Tickets", books)
             try await Self.expectGuestList(in: state, books, scene)
-            try await Self.expectNoGift(in: state, scene)
+            try await Self.expectNoGift(in: state, books, scene)
             try await scene.expectReport(from: "tickets", books)
             Self.expectMails(in: state, books, scene)
             try await Self.expectPDFs(of: sale, in: state, books, scene)
@@ -179,8 +179,13 @@ import Testing
     }
 
     /// Ticket money is neither raised nor a gift.
-    private static func expectNoGift(in state: PaymentState, _ scene: StatementScene) async throws {
-        try await scene.expectRaised(0, isCancelled: state == .cancelled || state == .freeAndCancelled)
+    private static func expectNoGift(in state: PaymentState, _ books: BookedMoney, _ scene: StatementScene) async throws
+    {
+        try await scene.expectRaised(
+            0,
+            ticketMoney: books.kept,
+            isCancelled: state == .cancelled || state == .freeAndCancelled
+        )
         for file in ["gifts.csv", "donors.csv"] {
             let rows = try await scene.table("/organizations/\(scene.organization)/\(file)")
             #expect(rows.isEmpty, "\(rows)")
@@ -202,7 +207,7 @@ import Testing
         let amount = "\(Dollars.decimal(books.refunded)) USD"
         #expect(refunds.allSatisfy { $0.contains(amount) != state.isFree }, "\(refunds)")
         #expect(refunds.contains { $0.contains("your wallet") } == (books.toWallet > 0), "\(refunds)")
-        #expect(state != .refundedToWallet || !refunds.contains { $0.contains("where it came from") })
+        #expect(state != .refundedToWallet || !refunds.contains { $0.contains("original payment method") })
     }
 
     private static func expectPDFs(

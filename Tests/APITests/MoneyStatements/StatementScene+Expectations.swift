@@ -61,7 +61,7 @@ extension StatementScene {
 
     /// Checks the pages that show what the event has raised by gifts. The start page has the same card as the search,
     /// but caches it by real time.
-    func expectRaised(_ raised: Int64, isCancelled: Bool) async throws {
+    func expectRaised(_ raised: Int64, ticketMoney: Int64 = 0, isCancelled: Bool) async throws {
         let amount = Dollars.short(raised)
         for address in ["/causes/\(event)", "/embed/causes/\(event)"] {
             let page = try await organizerPage(address).text
@@ -79,7 +79,8 @@ extension StatementScene {
         for address in ["/organize", "/dashboards/\(organization)"] {
             let page = try await organizerPage(address).text
             #expect(page.contains("Roofs"), "\(page)")
-            Dollars.check(page, exactly: [raised])
+            #expect(page.contains("\(Dollars.short(ticketMoney)) from tickets") == (ticketMoney > 0), "\(page)")
+            Dollars.check(page, exactly: [raised, ticketMoney])
         }
         for address in ["/organize/\(event)", "/organize/\(event)/analytics"] {
             let page = try await organizerPage(address).text

@@ -146,12 +146,12 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
-            let page = try await browser.open("/console")
+            let page = try await browser.open("/console/cluster")
             #expect(page.text.contains("The cluster works") && page.text.contains("Node 1 Ready"), "\(page.text)")
             let checked = try await browser.send(page.form("/console/verification"))
             #expect(checked.text.contains("The money adds up"), "\(checked.text)")
             let drained = try await browser.send(browser.open("/console/nodes/1/drain").form())
-            #expect(drained.address == "/console")
+            #expect(drained.address == "/console/cluster")
             #expect(server.cluster.state.withLockedValue { $0.orders } == ["drain 1"])
             server.cluster.state.withLockedValue { $0.failure = .refused("node 2 is down") }
             let refused = try await browser.send(browser.open("/console/nodes/1/drain").form())

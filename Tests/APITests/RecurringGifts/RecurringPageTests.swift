@@ -192,7 +192,7 @@ import Testing
             let links = [
                 #"<a href="/me/gifts">Gifts</a>"#,
                 #"<a href="/me/recurring" aria-current="page">Recurring gifts</a>"#,
-                #"<a href="/me/statements">Statements</a>"#, #"<a href="/me/wallet">Wallet</a>"#,
+                #"<a href="/me/statements">Annual statements</a>"#,
             ]
             #expect(try await browser.open("/me/recurring").html.contains(links.joined(separator: " ")))
         }

@@ -69,6 +69,21 @@ import Testing
         }
     }
 
+    @Test func thePageCapsACodesTotalDiscount() async throws {
+        try await CharityWorld.run { world in
+            let sale = try await Sale(world, code: #"{"code": "OTHER", "percentOff": 5}"#)
+            let (browser, path) = (try await world.browser(world.owner), "/organize/\(world.event)/codes")
+            let typed = ["code": "HALF", "percent": "50", "budget": "plenty"]
+            let wrong = try await browser.send(browser.open(path).form(), typed)
+            #expect(wrong.status == 422)
+            #expect(try await browser.send(wrong.form(), ["budget": "7.50"]).text.contains("$7.50 off in total"))
+            #expect(try await sale.price("HALF") == "500")
+            #expect(try await sale.price("HALF") == "promo-exhausted")
+            _ = try await browser.send(browser.open(path + "/edit?code=HALF").form(), ["budget": ""])
+            #expect(try await sale.price("HALF") == "500")
+        }
+    }
+
     @Test(arguments: [("percent", "20"), ("amount", "2.00")])
     func thePageChangesEndsAndRevivesACode(field: String, value: String) async throws {
         try await CharityWorld.run { world in

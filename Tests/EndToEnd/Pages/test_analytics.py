@@ -26,12 +26,14 @@ def test_analytics_follow_gifts_without_a_reload(scene):
     with scene.visitor(organizer, width=390) as visitor:
         page = visitor.page
         visitor.go("/")
-        page.locator("a[href='/organize']").first.click()
-        visitor.follow("Dashboard")
+        visitor.open_workspace()
+        visitor.follow("Organize in your own name")
+        visitor.navigate("Overview")
         visitor.sees("Benches for the park", "0 gifts")
         donor.give(event, 1_250)
         visitor.sees("$12.50 1 gift")
         visitor.follow("Benches for the park")
+        visitor.navigate("Analytics")
         visitor.follow("90 days")
         visitor.sees("$12.50 in 90 days", "too few people")
         donor.give(event, 2_000)

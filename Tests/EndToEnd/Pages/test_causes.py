@@ -84,7 +84,7 @@ def write_draft(organizer, name):
     page = organizer.page
     organizer.go("/")
     page.get_by_role("link", name="For organizers").click()
-    organizer.follow("New event")
+    organizer.follow("New cause or event")
     page.get_by_label("Name", exact=True).fill(name)
     page.get_by_label("Currency").fill("usd")
     page.get_by_label("How much you need").fill("1,000")

@@ -106,12 +106,12 @@ class Treasurer:
         v.fill("Time zone", "europe/london")
         v.fill("Bank account", IBAN.lower().replace(" ", ""))
         v.press("Set it up")
-        assert v.heading() == self.name, f"the organization is not set up: {v.text()[:300]}"
+        assert self.name in v.menus(), f"the organization is not set up: {v.text()[:300]}"
         self.organization = v.page.url.rpartition("/")[2]
 
     def invite_a_colleague(self):
         v, name = self.v, f"{self.person.username}-colleague"
-        v.follow("Team")
+        v.navigate("Team")
         v.fill("E-mail address", f"{name}@example.org")
         v.tick("Door staff")
         v.press("Send the invitation")
@@ -123,12 +123,13 @@ class Treasurer:
                 colleague.fill(label, text)
             colleague.press("Create the account")
             colleague.press("Accept the invitation")
-            colleague.sees(self.name, "whose door you staff")
+            colleague.sees("whose door you staff")
+            assert self.name in colleague.menus()
 
     def write_the_story(self):
         v = self.v
-        v.follow("Overview")
-        v.follow("New event")
+        v.navigate("Overview")
+        v.follow("New cause or event")
         v.fill(re.compile("^Name$"), "New robes")
         v.press("Save as a draft")
         v.fill(re.compile("^Story$"), "Ours are **forty years** old.")
@@ -144,7 +145,7 @@ class Treasurer:
     def set_up_an_evening(self):
         v = self.v
         self.for_organizers()
-        v.follow("New event")
+        v.follow("New cause or event")
         v.fill(re.compile("^Name$"), "Summer concert")
         self.fill_evening("Begins", datetime.datetime.now(datetime.UTC).date() + datetime.timedelta(days=60))
         v.fill(re.compile("^Place$"), "St Mary's")
@@ -157,7 +158,7 @@ class Treasurer:
         v.sees("Adult", "Under 16")
 
     def share_it(self):
-        self.v.follow("Share", exact=True)
+        self.v.navigate("Share")
         with self.scene.visitor(width=PHONE, script=self.v.has_script) as stranger:
             stranger.go(self.v.page.locator(".share-url a").get_attribute("href"))
             stranger.sees("Summer concert", "7 pm")
@@ -170,10 +171,8 @@ class Treasurer:
 
     def record_a_cheque(self):
         v = self.v
-        self.for_organizers()
-        v.follow(self.name)
-        v.follow("Gifts and donors")
-        v.follow("Record a gift")
+        v.open_workspace()
+        v.navigate("Donors", "Record a gift")
         v.select(re.compile("^Cause$"), self.cause)
         v.fill(re.compile("^Amount$"), "250")
         v.fill(re.compile("^Name$"), "Grace Cheque")
@@ -181,12 +180,12 @@ class Treasurer:
         v.sees("The gift is recorded")
 
     def see_who_gave(self):
-        self.v.follow("Donors", exact=True)
+        self.v.navigate("Donors")
         self.v.sees("Dora Giver", "Grace Cheque")
 
     def thank_them(self):
         v = self.v
-        v.follow("Messages")
+        v.navigate("Messages")
         v.fill("Subject", "The robes are ordered")
         v.fill(re.compile("^Message$"), "Thank you all.")
         v.press("Send the message")
@@ -195,7 +194,7 @@ class Treasurer:
 
     def export_the_gifts(self):
         v = self.v
-        v.follow("Gifts", exact=True)
+        v.navigate("Gifts")
         with v.page.expect_download() as download:
             v.follow("Export as CSV")
         text = download.value.path().read_text(encoding="utf-8-sig")
@@ -219,8 +218,8 @@ class Treasurer:
 def approve_the_payout(scene, treasurer, **mode):
     with scene.visitor(scene.sample.hana, width=PHONE, **mode) as admin:
         admin.go("/")
-        admin.activate(admin.page.get_by_role("link", name="Cluster", exact=True))
-        admin.follow("Payouts")
+        admin.activate(admin.page.get_by_role("link", name="Console", exact=True))
+        admin.navigate("Money")
         admin.follow("for New robes")
         admin.sees(treasurer.name, "Registered charity 1123456", IBAN, "The same")
         scene.inspect(admin, "payout-to-an-organization")
@@ -259,9 +258,9 @@ def test_a_treasurer_does_twelve_tasks(scene):
     logged = {"profile-changed", "invitation-accepted", "offline-gift-recorded", "gifts-exported", "gift-refunded"}
     assert logged <= log, f"the log lacks {logged - log}"
     with scene.visitor(treasurer.person, width=PHONE) as visitor:
-        visitor.go("/organize")
-        visitor.follow(treasurer.name)
-        visitor.follow("Statements")
+        visitor.go("/")
+        visitor.open_workspace()
+        visitor.navigate("Donors", "Annual statements")
         visitor.page.get_by_label("Tax year").select_option(index=0)
         visitor.press("Mail the statements")
     for subject in ["Receipt for your", "Your gifts to"]:

@@ -1,5 +1,7 @@
 """The console's settings and the inbox, and journeys through them at phone width that follow only links."""
 
+import re
+
 from harness import wait_for
 
 from .sample import HOSTILE, Person
@@ -38,8 +40,8 @@ def test_a_setting_is_changed_and_rolled_back(scene):
     with scene.visitor(hana, width=PHONE, script=False) as admin:
         page = admin.page
         admin.go("/")
-        page.get_by_role("link", name="Cluster", exact=True).click()
-        admin.follow("Change the cluster’s settings")
+        page.get_by_role("link", name="Console", exact=True).click()
+        admin.navigate("Settings")
         admin.follow("security.tokenSeconds")
         page.get_by_label("Value").fill("5")
         admin.press("Save")
@@ -68,14 +70,13 @@ def test_a_receipt_is_found_in_the_inbox(scene):
     with scene.visitor(person, width=PHONE) as reader:
         reader.go("/")
         reader.page.get_by_role("link", name="Rita Reader").click()
-        reader.sees("Inbox (2")
-        reader.follow("Inbox")
+        reader.navigate(re.compile(r"^Inbox\s+\(2"))
         scene.inspect(reader, "inbox")
         reader.page.locator("main .rows a[href^='/me/gifts/']").click()
         reader.page.wait_for_url("**/me/gifts/*")
         reader.sees("Books for the inbox")
         reader.page.go_back()
         reader.press("Mark all as read")
-        assert "Inbox (" not in " ".join(reader.text().split()), "notifications are still counted as unread"
+        assert "Inbox (" not in reader.menus(), "notifications are still counted as unread"
         reader.follow("Choose what we tell you")
         reader.sees("Meetings", "Support cases", "Reports")

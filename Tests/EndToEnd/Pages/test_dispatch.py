@@ -20,7 +20,8 @@ def step(number, name):
 
 
 def start_at(visitor, link):
-    visitor.go("/")
+    # A node may take a second to notice that helpers are offered.
+    wait_for(lambda: f">{link}</a>" in visitor.go("/").text(), f"the start page has the link {link}")
     visitor.page.get_by_role("link", name=link, exact=True).click()
     visitor.page.wait_for_load_state()
 
@@ -148,7 +149,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             for window, person in ((ada, requester), (ivo, helper)):
                 wait_for(lambda p=person: p.get("/v1/notifications")["items"][0]["kind"] == "order-closed", "a notice")
                 window.page.locator("header .account").click()
-                window.follow("Inbox")
+                window.navigate(re.compile("^Inbox"))
                 window.page.locator(f"main a[href='/orders/{order}']").first.click()
                 wait_for_heading(window, "How was it with")
         with step(19, "feedback comes from both, and from a social network"):
@@ -169,7 +170,8 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
     requester = Person(cluster, "deskada", "Ada")
     with phone(scene, manager, 30) as mia, phone(scene, helper, 30) as ivo, phone(scene, requester, 30) as ada:
         start_at(mia, "For organizers")
-        mia.follow("Helpers and orders")
+        mia.follow("Organize in your own name")
+        mia.navigate("More", "Helpers and orders")
         mia.follow("New service")
         fill(mia, {"Name": "Repairs", "Base fee": "20", "Name of the zone": "Town", "Radius, in kilometres": "2,5"})
         mia.press("Use my location as the centre")
@@ -181,7 +183,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         if ivo.page.get_by_label("Password").count():
             ivo.page.get_by_label("Password").fill(PASSWORD)
         ivo.press("Confirm the address")
-        mia.follow("Helpers", exact=True)
+        mia.navigate("Helpers")
         mia.follow("Add a helper")
         fill(mia, {"Email address or user name": "Ivo <DeskIvo@example.org>"})
         mia.press("Add the helper")
@@ -211,7 +213,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ada.press("Pay $20")
         ivo.press("I did not get it")
         appears(ada, "A manager decides")
-        mia.follow("Orders", exact=True)
+        mia.navigate("Orders")
         mia.sees("Cash disputed")
         mia.follow("Repairs")
         mia.press("The cash was paid")
@@ -227,13 +229,13 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         work()
         ivo.press("I have received the cash")
         ivo.follow("Your shift")
-        ivo.follow("Balance")
+        ivo.navigate("Earnings")
         ivo.press("Repay from my wallet")
         ivo.sees("you owe nothing")
-        ivo.follow("Shift")
+        ivo.navigate("Shift")
         work()
         mia.follow("All orders")
-        mia.follow("Requests")
+        mia.navigate("Requests")
         mia.follow("Repairs")
         unfold(mia, "Waive the bill")
         fill(mia, {"Reason": "On the house"})
@@ -245,7 +247,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ivo.follow("See the offer")
         ivo.press("Not this time")
         mia.follow("All orders")
-        mia.follow("Invoices")
+        mia.navigate("Invoices")
         mia.follow(re.compile(r"^\d{4}$"))
         mia.follow("Credit note")
         mia.sees("-000002", "Refunded $5.00")
@@ -294,12 +296,12 @@ def test_dispatch_codes_and_posts_are_kept_by_an_admin(scene):
     helper.post(f"/v1{order}/cash", {"received": True})
     social_post(scene.cluster, "posts", "Thanks to the nice helper!")
     with scene.visitor(scene.sample.hana, width=PHONE) as admin:
-        start_at(admin, "Cluster")
-        admin.follow("promo codes and social posts")
+        start_at(admin, "Console")
+        admin.navigate("Helpers")
         fill(admin, {"Code": "spring", "Discount": "15 %", "At most per order": "5", "Budget": "200"})
         admin.press("Create the code")
         admin.sees("SPRING", "at most $5 per order")
-        admin.follow("Quarantined posts")
+        admin.navigate("Social posts")
         admin.page.get_by_label("Order number").first.fill(order)
         admin.press("Attach it")
         admin.follow("Matched posts")

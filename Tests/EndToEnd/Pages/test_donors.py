@@ -25,7 +25,8 @@ def charity(scene, username):
 
 def open_gifts(visitor, organization):
     visitor.go("/organize")
-    visitor.activate(visitor.page.locator(f'main a[href="/organizations/{organization}/gifts"]').first)
+    visitor.activate(visitor.page.locator(f'main a[href="/organizations/{organization}"]').first)
+    visitor.navigate("Donors", "Gifts")
 
 
 def offline(scene, cause):
@@ -36,7 +37,7 @@ def record_a_cheque(scene, username, **options):
     treasurer, organization, cause = charity(scene, username)
     with scene.visitor(treasurer, width=PHONE, **options) as tess:
         open_gifts(tess, organization)
-        tess.follow("Record a gift")
+        tess.navigate("Record a gift")
         tess.fill("Amount", "12 50")
         tess.fill("Name", "Zoë O'Neil <b>")
         tess.fill("E-mail address", "zoe@example.org")
@@ -51,7 +52,7 @@ def record_a_cheque(scene, username, **options):
         assert tess.context.request.get(receipt).body().startswith(b"%PDF"), "the receipt is no PDF"
         assert offline(scene, cause) == 12_050, "the total lacks the cheque"
 
-        tess.follow("Donors", exact=True)
+        tess.navigate("Donors")
         tess.fill("Find a donor", "zoe o’neil")
         tess.press("Search")
         scene.inspect(tess, "donors")
@@ -59,7 +60,7 @@ def record_a_cheque(scene, username, **options):
         tess.sees("zoe@example.org", "€120.50")
         scene.inspect(tess, "donor")
 
-        tess.follow("Gifts", exact=True)
+        tess.navigate("Gifts")
         scene.inspect(tess, "received-gifts")
         export = tess.page.get_by_role("link", name="Export as CSV").get_attribute("href")
         rows = list(csv.DictReader(io.StringIO(tess.context.request.get(export).body().decode("utf-8-sig"))))
@@ -91,7 +92,7 @@ def test_a_treasurer_imports_a_german_spreadsheet(scene):
     with scene.visitor(treasurer, width=PHONE) as tess:
 
         def upload():
-            tess.follow("Import", exact=True)
+            tess.navigate("Import")
             scene.inspect(tess, "gift-imports")
             tess.page.get_by_label("File").set_input_files(file)
             tess.press("Show the preview")
@@ -122,14 +123,14 @@ def test_a_treasurer_thanks_the_donors(scene):
         treasurer.post(f"{root}/offline-gifts", gift)
     with scene.visitor(treasurer, width=PHONE) as tess:
         open_gifts(tess, organization)
-        tess.follow("Messages", exact=True)
+        tess.navigate("Messages")
         tess.sees("after an admin of this site has approved")
         scene.cluster.operator.must("POST", f"{root}/approve")
-        tess.follow("Messages", exact=True)
+        tess.navigate("Messages")
         tess.fill("Subject", "The well is dug")
         tess.fill("Message", "Thank you!\nIt gives water.")
         tess.press("Send the message")
         wait_for(lambda: treasurer.get(f"{root}/messages")["items"][0]["status"] == "sent", "sending")
-        tess.follow("Messages", exact=True)
+        tess.navigate("Messages")
         tess.sees("The well is dug", "1 recipient")
         scene.inspect(tess, "organizer-messages")

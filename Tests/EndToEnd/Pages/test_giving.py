@@ -184,7 +184,7 @@ def help_themselves(scene, username, script, has_pointer):
         counts["card"] = walk.take_count()
 
         walk.go("link", "Selma")
-        walk.go("link", "Statements")
+        walk.go("link", "Annual statements")
         with page.expect_response(lambda response: ".pdf" in response.url) as opened:
             walk.use("link", str(datetime.datetime.now(datetime.UTC).year))
         statement = visitor.context.request.get(opened.value.url)

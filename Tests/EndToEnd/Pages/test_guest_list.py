@@ -52,7 +52,7 @@ def test_guests_answer_the_organizers_questions(scene):
     event, _ = evening(scene, "Quiz supper")
     with scene.visitor(scene.sample.gil, width=390, script=False) as organizer:
         organizer.go(f"/organize/{event}")
-        organizer.follow("Guests", exact=True)
+        organizer.navigate("Guests")
         organizer.follow("Questions", exact=True)
         organizer.tick("Each ticket needs a name")
         organizer.page.get_by_label("Question", exact=True).fill("Meal")

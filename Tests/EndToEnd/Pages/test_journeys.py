@@ -277,7 +277,7 @@ def test_operators_see_the_cluster(scene):
     with scene.visitor(s.ada) as visitor:
         assert visitor.go("/console").status == 403, "an unauthorized user can open the console"
     with scene.visitor(s.hana) as visitor:
-        visitor.go("/console")
+        visitor.go("/console/cluster")
         visitor.sees("The cluster works")
         victim = scene.cluster[scene.cluster.balancer.order[-1]]
         victim.kill()
@@ -291,7 +291,7 @@ def test_operators_see_the_cluster(scene):
 def test_live_updates_keep_the_partition_table_open(scene):
     """On a phone, the console's table stays open, scrolled and focused while its content is replaced."""
     with scene.visitor(scene.sample.hana, width=390) as visitor:
-        visitor.go("/console")
+        visitor.go("/console/cluster")
         visitor.page.get_by_text("Show all partitions as a table").click()
         table = visitor.page.get_by_role("region", name="Partitions", include_hidden=True)
         table.evaluate("table => { table.focus(); table.scrollLeft = 40; table.dataset.old = ''; }")

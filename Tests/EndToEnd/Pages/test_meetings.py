@@ -66,8 +66,9 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
     with scene.visitor(person, width=PHONE) as chair, scene.visitor(width=PHONE, script=False) as guest:
         page = chair.page
         chair.go("/")
-        page.get_by_role("link", name="Chris Chair").click()
-        chair.follow("Meetings", exact=True)
+        page.get_by_role("link", name="For organizers").click()
+        chair.follow("Organize in your own name")
+        chair.navigate("More", "Meetings")
         chair.follow("New meeting")
         page.get_by_label("Name", exact=True).fill("Garden committee")
         # The first date is over, so that it takes feedback.
@@ -96,7 +97,7 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
             guest.page.get_by_role("link", name="plan.txt").click()
         assert download.value.path().read_bytes() == b"Beans", "the guest's download differs from the upload"
 
-        chair.follow("Dates", exact=True)
+        chair.navigate("Dates")
         page.locator(".rows a").first.click()
         chair.follow("Change this date")
         page.get_by_label("Begins").fill(local(6, 9))
@@ -104,22 +105,22 @@ def test_a_weekly_meeting_is_created_answered_moved_and_rated(scene):
         chair.sees("9 am to 10 am", "Moved from")
         scene.inspect(chair, "a moved date")
 
-        guest.follow("Dates", exact=True)
+        guest.navigate("Dates")
         guest.sees("9 am to 10 am", "Moved from", "6 pm to 7 pm")
-        guest.follow("Overview")
+        guest.navigate("Overview")
         guest.follow("Give feedback")
         guest.page.get_by_label("Very good").check()
         guest.page.get_by_label("Comment").fill("More tea next time")
         guest.press("Send feedback")
         guest.sees("Your feedback is saved")
 
-        chair.follow("Feedback", exact=True)
+        chair.navigate("Feedback")
         chair.sees("4 of 5", "More tea next time")
         assert "Gus" not in chair.text(), "the feedback names its author"
-        chair.follow("Attendees", exact=True)
+        chair.navigate("Attendees")
         chair.sees("1 coming")
 
-        chair.follow("All meetings")
+        chair.navigate("Meetings")
         chair.follow("Show your meetings in your calendar")
         chair.press("Create my calendar address")
         feed = page.request.get(page.get_by_label("Your calendar address").input_value()).text()

@@ -39,7 +39,7 @@ def test_pictures(scene, options):
         ("screen", None, f"/causes/{hall}/screen", 1280, 720), ("story", s.fay, f"/organize/{hall}/story", 390, 780),
         ("event", None, f"/events/{s.table}", 1280, 880), ("organizer", s.fay, f"/organize/{s.well}", 1280, 880),
         ("tickets", s.ada, "/me/tickets", 390, 780), ("door", s.gil, f"/events/{s.table}/door", 390, 780),
-        ("cluster", s.hana, "/console", 1280, 800),
+        ("cluster", s.hana, "/console/cluster", 1280, 800),
     ]:
         with scene.visitor(person, width=width) as visitor:
             visitor.page.set_viewport_size({"width": width, "height": height})

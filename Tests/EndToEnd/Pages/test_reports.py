@@ -44,7 +44,8 @@ def test_reports_are_downloaded_written_and_scheduled(scene):
         page = visitor.page
         visitor.go("/")
         page.get_by_role("link", name="For organizers").first.click()
-        visitor.follow("Reports", exact=True)
+        visitor.follow("Organize in your own name")
+        visitor.navigate("Money", "Reports")
         page.get_by_label("Report", exact=True).select_option(label="Donations")
         page.get_by_label("Period").select_option(label="This year")
         visitor.press("Create the report")
@@ -57,7 +58,7 @@ def test_reports_are_downloaded_written_and_scheduled(scene):
         found = [(row["donor"], row["amount"], row["message"][:5]) for row in rows]
         assert found == [("Jörg Groß", "12.50", "'=1+1"), ("Jörg Groß", "20.00", "")], f"the file has {found}"
 
-        visitor.follow("Queries")
+        visitor.navigate("Queries")
         visitor.follow("New query")
         query = page.get_by_label("Query", exact=True)
         query.fill("select at, donor, message, currency,\n  amuont from gifts")

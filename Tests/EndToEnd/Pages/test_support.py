@@ -42,7 +42,7 @@ def pages(sample):
 
 def open_support(visitor):
     visitor.go("/")
-    visitor.page.get_by_role("link", name="Help", exact=True).click()
+    visitor.page.get_by_role("link", name="Support", exact=True).click()
     visitor.page.get_by_role("heading", name="Support").wait_for()
 
 
@@ -61,8 +61,8 @@ def test_a_support_case_is_raised_discussed_and_closed(scene, hana):
     asker, helper = Person(scene.cluster, "asker", "Jo Asker"), Person(scene.cluster, "agent", "Al Agent")
     with scene.visitor(hana, width=PHONE) as admin:
         admin.go("/")
-        admin.page.get_by_role("link", name="Cluster", exact=True).click()
-        admin.follow("Support agents and teams")
+        admin.page.get_by_role("link", name="Console", exact=True).click()
+        admin.navigate("People", "Support agents")
         admin.page.get_by_label("User name").fill(helper.username)
         admin.press("Make an agent")
         admin.sees("Al Agent")

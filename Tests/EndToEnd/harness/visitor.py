@@ -114,6 +114,18 @@ class Visitor:
     def follow(self, name, exact=False):
         self.activate(self.page.locator("main").get_by_role("link", name=name, exact=exact).first)
 
+    def navigate(self, *names):
+        """Follows links in the menus above the page. If both rows have a name, the lower one is meant."""
+        for name in names:
+            self.activate(self.page.locator(".menus .menu").get_by_role("link", name=name, exact=True).last)
+
+    def open_workspace(self):
+        """Follows the header's link to the user's organization."""
+        self.activate(self.page.locator("header .workspace"))
+
+    def menus(self):
+        return " ".join(self.page.locator(".menus").inner_text().split())
+
     def activate(self, element):
         if self.keyboard:
             self.tab_to(element)

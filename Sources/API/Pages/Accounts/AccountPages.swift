@@ -32,7 +32,6 @@ struct AccountPages: PageGroup {
     // MARK: Overview
 
     private struct Overview {
-        let nav = AccountNav(current: .overview)
         let name: String
         let gifts: [GiftRow]
         let hasMoreGifts: Bool
@@ -111,7 +110,6 @@ struct AccountPages: PageGroup {
             let isThis: Bool
         }
 
-        let nav = AccountNav(current: .settings)
         let isBounced: Bool
         let languages: [LanguageChoice]
         let topics: [TopicRow]
@@ -134,6 +132,7 @@ struct AccountPages: PageGroup {
         form.suggest(profile.name, for: "name")
         form.suggest(profile.email, for: "email")
         form.suggest(profile.location ?? "", for: "location")
+        form.suggest(profile.dateOfBirth?.description, for: "dateOfBirth")
         form.suggest(chosen.chosen.phone ?? "", for: "phone")
         form.put(Self.version(account.version.rawValue, chosen.version.rawValue, form, isSent), for: "version")
         let now = platform.services.now
@@ -190,14 +189,24 @@ struct AccountPages: PageGroup {
         let name: String
         let email: String
         let location: String?
+        let dateOfBirth: CalendarDate?
         let phone: PhoneNumber?
         let language: Language
 
-        static func read(_ form: inout Form, storedEmail: String) -> Self {
+        private static func dateOfBirth(_ form: inout Form, now: Instant) -> CalendarDate? {
+            guard let date = form.optional("dateOfBirth", tr("Date of birth"), .date) else { return nil }
+            if date.year < 1900 || date > CalendarDate(daysSince1970: Int(now.milliseconds / 86_400_000)) {
+                form.refuse("dateOfBirth", tr("Date of birth"), tr("Please enter a date from 1900 to today."))
+            }
+            return date
+        }
+
+        static func read(_ form: inout Form, storedEmail: String, now: Instant) -> Self {
             Self(
                 name: form.required("name", tr("Your name"), .text(1...200, bytes: UserSchemas.textBytes)),
                 email: form.required("email", tr("E-mail"), .email(replacing: storedEmail)),
                 location: form.optional("location", tr("Where you live"), .text(1...200, bytes: UserSchemas.textBytes)),
+                dateOfBirth: dateOfBirth(&form, now: now),
                 phone: form.optional("phone", tr("Phone"), .phone),
                 language: form.required("language", tr("Language"), .choice(Language.self))
             )
@@ -206,9 +215,9 @@ struct AccountPages: PageGroup {
 
     @Sendable private func changeSettings(_ call: PageCall) async throws -> PageReply {
         let user = try call.user()
-        // Check the address now: the profile update would reject it only after the preferences have been saved.
+        // Check the profile now: the profile update would reject it only after the preferences have been saved.
         let storedEmail = try await users.accounts.user(user).record.profile.email
-        let settings = try call.read { form in Settings.read(&form, storedEmail: storedEmail) }
+        let settings = try call.read { Settings.read(&$0, storedEmail: storedEmail, now: platform.services.now) }
         let versions = (call.form.text("version") ?? "").split(separator: ".").compactMap { UInt64($0) }
         guard versions.count == 2 else { throw Problem.preconditionFailed(nil) }
         var verified: Accounts.LoginCandidate?
@@ -235,6 +244,8 @@ struct AccountPages: PageGroup {
             profile.name = settings.name
             profile.email = settings.email
             profile.location = settings.location
+            // A form from a node of an earlier release lacks the field.
+            if !call.form.names(like: "dateOfBirth").isEmpty { profile.dateOfBirth = settings.dateOfBirth }
         }
         return .redirect("/me/settings?saved")
     }

@@ -7,11 +7,19 @@ extension AccountsCapability: PageProvider {
         SignInPages.self, AccountPages.self, AddressPages.self, PrivateProfilePages.self, SecondFactorPages.self,
         ConsentPages.self,
     ]
-    static let accountLinks: [AccountLink] = [.overview, .invitations, .settings, .personalData]
+    static let menuEntries: [MenuEntry] = [.overview, .invitations, .settings, .personalData]
 }
 
-extension AccountLink {
-    static let overview = AccountLink(address: "/me", text: trKey("Overview"), rank: 0)
-    static let invitations = AccountLink(address: "/me/invitations", text: trKey("Invitations"), rank: 45)
-    static let settings = AccountLink(address: "/me/settings", text: trKey("Settings"), rank: 100)
+extension MenuEntry {
+    static let overview = MenuEntry(trKey("Overview"), "/me", in: .account, rank: 0)
+    static let invitations = MenuEntry(trKey("Invitations"), "/me/invitations", in: .account, rank: 45) { context in
+        try await context.hasAny { try await Invitations(context.platform.registry).list(of: $0, $1) }
+    }
+    static let settings = MenuEntry(
+        trKey("Settings"),
+        "/me/settings",
+        in: .account,
+        rank: 100,
+        covering: ["/me/private-profile", "/me/password", "/me/quotas", "/me/phone", "/me/second-factor"]
+    )
 }

@@ -33,7 +33,6 @@ struct ConsentPages: PageGroup {
     }
 
     private struct View: Sendable {
-        let nav = AccountNav(current: .invitations)
         let rows: [Row]
         let more: String?
     }
@@ -54,6 +53,6 @@ struct ConsentPages: PageGroup {
         case "decline": try await call.repeating { try await source.decline(subject, actor) }
         default: throw Problem.notFound()
         }
-        return .redirect(AccountLink.invitations.address)
+        return .redirect(MenuEntry.invitations.path)
     }
 }

@@ -25,7 +25,6 @@ struct PrivateProfilePages: PageGroup {
             let date: DispatchField
         }
 
-        let nav = AccountNav(current: .settings)
         let wasSaved: Bool
         let events: [Row]
     }

@@ -2,10 +2,8 @@ internal import Domain
 
 extension AnalyticsCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [OrganizationDashboardPages.self, EventAnalyticsPages.self]
-}
-
-extension AnalyticsCapability: OrganizerLinkProvider {
-    static func organizerLinks(for organization: OrganizationID) -> [OrganizerLink] {
-        [OrganizerLink("Dashboard", href: "/dashboards/\(organization)")]
-    }
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry("Overview", "/dashboards/{organization}", in: .organization, rank: 0),
+        MenuEntry("Analytics", "/organize/{event}/analytics", in: .event, rank: 70),
+    ]
 }

@@ -26,9 +26,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
             let share: Int
         }
 
-        let name: String
-        let nav: OrganizerNav
-        let periods: [OrganizerNav.Item]
+        let filters: [MenuLink]
         let zone: String
         let activity: ActivityView
         let ages: [Ages]
@@ -42,16 +40,14 @@ struct EventAnalyticsPages: OrganizerPageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let analytics = try await platform.analytics.analytics(of: event.id, for: call.user())
+        let analytics = try await platform.analytics.analytics(of: event.id, for: call.user(), zone: event.pageTimeZone)
         let (path, length) = ("/organize/\(event.id)/analytics", Self.length(call))
         let largest = analytics.ages.map(\.people).max() ?? 1
         let view = View(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .analytics),
-            periods: Self.lengths.map {
+            filters: Self.lengths.map {
                 .init(address: "\(path)?days=\($0)", text: "\($0) days", isCurrent: $0 == length)
             },
-            zone: NamedTimeZone(storedOrUTC: event.details.timeZone).label,
+            zone: NamedTimeZone(storedOrUTC: event.pageTimeZone).label,
             activity: ActivityView(analytics.activity, days: length, event.currency),
             ages: analytics.ages.map { count in
                 View.Ages(
@@ -85,6 +81,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let (user, length, analytics) = (try call.user(), Self.length(call), platform.analytics)
+        let zone = event.pageTimeZone
         return .feed(
             Feed { client in
                 var seen: EventFigures?
@@ -93,7 +90,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
                     let figures = try await analytics.figures(of: event.id, for: user)
                     guard figures != seen else { return }
                     seen = figures
-                    let activity = try await analytics.activity(of: event.id, for: user)
+                    let activity = try await analytics.activity(of: event.id, for: user, zone: zone)
                     let view = ActivityView(activity, days: length, event.currency)
                     for part in ["charts", "days"] {
                         let html = PageTemplates.render("event-analytics-" + part, view)

@@ -8,43 +8,34 @@ internal import KVStore
 /// The live figures of all events of an organization.
 struct OrganizationDashboardPages: PageGroup {
     private let analytics: Analytics
-    private let organizations: Organizations?
 
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
         analytics = platform.analytics
-        organizations = services.users?.organizations
     }
 
     var routes: [PageRoute] {
         [
-            PageRoute("/dashboards/{id}", for: .users, show: show),
-            PageRoute("/dashboards/{id}/live", for: .users, show: live),
+            PageRoute("/dashboards/{organization}", for: .users, show: show),
+            PageRoute("/dashboards/{organization}/live", for: .users, show: live),
         ]
     }
 
     private struct View: Sendable {
-        let name: String
-        let links: [OrganizerLink]
+        let organization: String
         let figures: OrganizationFigures
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let id: OrganizationID = try call.id("id")
+        let id: OrganizationID = try call.id("organization")
         let actor = try call.actor()
         let dashboard = try await analytics.dashboard(of: id, for: actor.user)
-        let name = id == .personal(actor.user) ? nil : try await organizations?.organization(id, actor).record.name
-        let path = "/dashboards/\(id)"
-        let view = View(
-            name: name.map { "Dashboard of \($0)" } ?? "Your dashboard",
-            links: OrganizerLink.all(for: id).filter { $0.href != path },
-            figures: OrganizationFigures(dashboard.events)
-        )
-        return .page("organization-dashboard", view, title: view.name, feed: path + "/live")
+        let view = View(organization: id.description, figures: OrganizationFigures(dashboard.events))
+        return .page("organization-dashboard", view, title: "Overview", feed: "/dashboards/\(id)/live")
     }
 
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
-        let id: OrganizationID = try call.id("id")
+        let id: OrganizationID = try call.id("organization")
         let user = try call.user()
         let first = try await analytics.dashboard(of: id, for: user)
         return .feed(
@@ -76,6 +67,7 @@ struct OrganizationFigures: Sendable {
         /// The amount raised, as a percentage of the highest one in the same currency.
         let share: Int
         let tickets: String?
+        let ticketMoney: String?
         let refunds: String?
     }
 
@@ -85,6 +77,8 @@ struct OrganizationFigures: Sendable {
     let raised: [String]
     let gifts: String
     let sold: String
+    /// One amount for each currency.
+    let sales: [String]
     let used: String
     let openRefunds: String
     /// The number of older events that are only in the sums.
@@ -106,6 +100,7 @@ struct OrganizationFigures: Sendable {
                 gifts: "\(text(event.combinedGifts)) \(event.combinedGifts == 1 ? "gift" : "gifts")",
                 share: Int(Double(max(0, event.combined.amount)) / Double(highest[event.combined.currency] ?? 1) * 100),
                 tickets: hasTickets ? "\(text(event.sold)) sold, \(text(event.used)) came in\(left)" : nil,
+                ticketMoney: event.sales.amount == 0 ? nil : MoneyText.short(event.sales),
                 refunds: event.openRefunds > 0 ? CountText.capital(CountText.of(event.openRefunds, "open refund")) : nil
             )
         }
@@ -113,6 +108,10 @@ struct OrganizationFigures: Sendable {
         raised = amounts.sorted { $0.key.code < $1.key.code }.map { MoneyText.short(Money(sum($0.value), $0.key)) }
         gifts = text(sum(events.map(\.combinedGifts)))
         sold = text(sum(events.map(\.sold)))
+        sales = Dictionary(grouping: events.map(\.sales).filter { $0.amount != 0 }, by: \.currency).sorted {
+            $0.key.code < $1.key.code
+        }
+        .map { MoneyText.short(Money(sum($0.value.map(\.amount)), $0.key)) }
         used = text(sum(events.map(\.used)))
         openRefunds = text(sum(events.map(\.openRefunds)))
         omitted = events.count > Self.maxRows ? CountText.of(Int64(events.count - Self.maxRows), "earlier event") : nil

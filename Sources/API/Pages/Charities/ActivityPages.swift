@@ -19,7 +19,6 @@ struct ActivityPages: OrganizerPageGroup {
     }
 
     private struct View: Sendable {
-        let head: OrganizationVisit.Head
         let rows: [Row]
         let zone: String
         let more: String?
@@ -38,11 +37,12 @@ struct ActivityPages: OrganizerPageGroup {
             var subject = entry.event.flatMap { events[$0]?.record.details.name }
             if entry.action.concernsMember, let user = entry.subject.map({ UserID($0) }), user != entry.actor {
                 // Only those who have acted or accepted are named. See `Teams.Member.name`.
-                subject = actors[user] ?? members.first { $0.membership.user == user }?.name ?? "User \(user)"
+                subject =
+                    actors[user] ?? members.first { $0.membership.user == user }?.name ?? "an invited or former member"
             }
             let figures = [entry.count.map { "\($0)" }, entry.amount.map { MoneyText.exact($0) }].compactMap(\.self)
             return Row(
-                who: actors[entry.actor] ?? "User \(entry.actor)",
+                who: actors[entry.actor] ?? "A former member",
                 phrase: entry.action.phrase,
                 subject: subject,
                 figure: figures.isEmpty ? nil : figures.joined(separator: " · "),
@@ -50,7 +50,6 @@ struct ActivityPages: OrganizerPageGroup {
             )
         }
         let view = View(
-            head: visit.head(.activity),
             rows: rows,
             zone: NamedTimeZone(storedOrUTC: zone).label,
             more: call.next(page)

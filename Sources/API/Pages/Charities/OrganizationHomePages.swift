@@ -22,13 +22,11 @@ struct OrganizationHomePages: OrganizerPageGroup {
     }
 
     private struct Overview: Sendable {
-        let head: OrganizationVisit.Head
         let isManager: Bool
         let newEvent: String
         let publicPage: String?
         /// Whether the caller can, and should, complete the profile.
         let lacksProfile: Bool
-        let links: [OrganizerLink]
         let events: [Row]
         let more: String?
     }
@@ -50,12 +48,10 @@ struct OrganizationHomePages: OrganizerPageGroup {
             )
         }
         let view = Overview(
-            head: visit.head(.overview),
             isManager: isManager,
             newEvent: "/organize/new?organization=\(visit.id)",
             publicPage: visit.identity?.path,
             lacksProfile: visit.role == .owner && visit.identity.map { $0.profile.address == nil } == true,
-            links: isManager ? OrganizerLink.all(for: visit.id) : [],
             events: rows,
             more: call.next(page)
         )
@@ -70,7 +66,6 @@ struct OrganizationHomePages: OrganizerPageGroup {
     // MARK: Notifications
 
     private struct Alerts: Sendable {
-        let head: OrganizationVisit.Head
         let zone: String
         let isSaved: Bool
     }
@@ -80,7 +75,6 @@ struct OrganizationHomePages: OrganizerPageGroup {
         var form = call.form
         form.suggest(try await platform.organizerAlerts.frequency(for: visit.id, visit.actor).name, for: "frequency")
         let view = Alerts(
-            head: visit.head(.notifications),
             zone: NamedTimeZone(storedOrUTC: visit.identity?.profile.timeZone).label,
             isSaved: call.query["saved"] != nil
         )

@@ -19,8 +19,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     }
 
     private struct View: Sendable {
-        let head: OrganizationVisit.Head?
         let months: [OrganizationForm.Month]
+        let countries: [SelectOption]
         let site: String
         let logo: String?
         let isNew: Bool
@@ -32,8 +32,16 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
         var form = call.form
         form.suggest("1", for: "taxYearDay")
+        form.suggest(OrganizationForm.defaultColor, for: "color")
         let months = OrganizationForm.months(form)
-        let view = View(head: nil, months: months, site: platform.site, logo: nil, isNew: true, isSaved: false)
+        let view = View(
+            months: months,
+            countries: SelectOption.countries(chosen: form.text("country")),
+            site: platform.site,
+            logo: nil,
+            isNew: true,
+            isSaved: false
+        )
         return .page("organization-new", view, title: "Set up an organization", form: form)
     }
 
@@ -41,7 +49,7 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let (input, actor) = (try call.read(OrganizationForm.read), try call.actor())
         guard platform.services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        let logo = try await convertedLogo(call)
+        let logo = try await call.convertedLogo()
         let key = try call.key(for: .createOrganization, choosing: .string(input.name))
         let answer = try await call.runIdempotent {
             try await organizations.create(name: input.name, actor, once: key, answer: TeamRoutes.created)
@@ -59,8 +67,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         var form = call.form
         OrganizationForm.suggest(details, try await platform.profiles.bankAccount(of: visit.id, visit.actor), in: &form)
         let view = View(
-            head: visit.head(.profile),
             months: OrganizationForm.months(form),
+            countries: SelectOption.countries(chosen: form.text("country")),
             site: platform.site,
             logo: OrganizerByline(details.identity).logo,
             isNew: false,
@@ -73,20 +81,10 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         guard visit.identity != nil else { throw Problem.notFound() }
         let input = try call.read(OrganizationForm.read)
-        let logo = try await convertedLogo(call)
+        let logo = try await call.convertedLogo()
         try await store(input, logo, of: visit.id, call)
+        await platform.reloadSiteIdentity()
         return .redirect(visit.home + "/profile?saved=1")
-    }
-
-    private func convertedLogo(_ call: PageCall) async throws -> [UInt8]? {
-        guard let upload = call.uploads.first(where: { !$0.content.isEmpty }) else { return nil }
-        do {
-            return try await PictureConverter.shared.logo(bytes: upload.content).content
-        } catch let refusal as PictureRefusal {
-            var form = call.form
-            form.refuse("logo", "Logo", refusal.sentence)
-            throw FormRejection(form: form)
-        }
     }
 
     /// Each step does nothing if its part is unchanged. The one that can be refused comes first.
@@ -112,6 +110,19 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         try await call.repeating { try await profiles.setBankAccount(input.bankAccount, of: id, actor) }
         if logo != nil || call.form.isTicked("removeLogo") {
             try await call.repeating { try await profiles.setLogo(logo, of: id, actor) }
+        }
+    }
+}
+
+extension PageCall {
+    func convertedLogo() async throws -> [UInt8]? {
+        guard let upload = uploads.first(where: { !$0.content.isEmpty }) else { return nil }
+        do {
+            return try await PictureConverter.shared.logo(bytes: upload.content).content
+        } catch let refusal as PictureRefusal {
+            var form = form
+            form.refuse("logo", "Logo", refusal.sentence)
+            throw FormRejection(form: form)
         }
     }
 }

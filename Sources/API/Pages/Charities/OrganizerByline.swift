@@ -9,6 +9,9 @@ struct OrganizerByline: Sendable {
     let logo: String?
     let privacy: String?
     let terms: String?
+    let refunds: String?
+    let color: BrandColor?
+    let timeZone: String?
 
     init(_ identity: OrganizationIdentity) {
         name = identity.name
@@ -16,6 +19,9 @@ struct OrganizerByline: Sendable {
         logo = identity.profile.logo.map { "/o/\(identity.id)/logo?v=\($0)" }
         privacy = identity.profile.hasPrivacyNotice ? identity.path + "/privacy" : nil
         terms = identity.profile.hasTerms ? identity.path + "/terms" : nil
+        refunds = identity.profile.hasRefundPolicy ? identity.path + "/refunds" : nil
+        color = identity.profile.color
+        timeZone = identity.profile.timeZone
     }
 
     /// Returns nil, without a read, for a personal event.

@@ -6,6 +6,8 @@ internal import Hummingbird
 internal import KVStore
 
 /// `/o/{slug}`: an organization's causes and events, and its legal texts. The id works in place of the slug.
+///
+/// The legal pages of the site itself are those of its owner.
 struct PublicOrganizationPages: PageGroup {
     private let platform: Platform
     private let budget: MemoryBudget
@@ -19,15 +21,31 @@ struct PublicOrganizationPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/o/{slug}", show: show),
-            PageRoute("/o/{slug}/privacy") { try await showText(\.privacyNotice, tr("Privacy notice"), $0) },
-            PageRoute("/o/{slug}/terms") { try await showText(\.terms, tr("Terms"), $0) },
             PageRoute("/o/{slug}/logo", show: showLogo),
+            PageRoute("/contact", show: showContact),
+        ] + texts(under: "/o/{slug}") { try await identity($0) } + texts(under: "") { _ in try await siteOwner() }
+    }
+
+    private func texts(
+        under root: String,
+        of owner: @escaping @Sendable (PageCall) async throws -> OrganizationIdentity
+    ) -> [PageRoute] {
+        [
+            PageRoute(root + "/privacy") { try await showText(\.privacyNotice, tr("Privacy notice"), of: owner($0)) },
+            PageRoute(root + "/terms") { try await showText(\.terms, tr("Terms"), of: owner($0)) },
+            PageRoute(root + "/refunds") { try await showText(\.refundPolicy, tr("Refund policy"), of: owner($0)) },
         ]
+    }
+
+    private func siteOwner() async throws -> OrganizationIdentity {
+        guard let owner = try await platform.services.database.snapshot().site().owner else { throw Problem.notFound() }
+        return owner
     }
 
     private func identity(_ call: PageCall) async throws -> OrganizationIdentity {
         guard let identity = try await platform.profiles.find(call.part("slug")) else { throw Problem.notFound() }
         try await platform.profiles.requireVisible(identity.id, to: try? call.actor())
+        PageScope.update { $0.host = OrganizerByline(identity) }
         return identity
     }
 
@@ -62,7 +80,7 @@ struct PublicOrganizationPages: PageGroup {
             organization: OrganizerByline(identity),
             lines: identity.lines,
             contact: contact,
-            mailto: contact.map { URLText.encoded($0).replacing("%40", with: "@") },
+            mailto: contact.map(Self.mailto),
             causes: causes.map { CauseCard($0, totals[$0.id]) },
             events: events.compactMap { event in event.details.starts.map { AgendaRow(event, $0, now: now) } },
             isEmpty: events.isEmpty && page.next == nil,
@@ -82,6 +100,24 @@ struct PublicOrganizationPages: PageGroup {
         return coming + causes + over.reversed()
     }
 
+    private static func mailto(_ address: String) -> String { URLText.encoded(address).replacing("%40", with: "@") }
+
+    private struct Contact: Sendable {
+        let lines: [String]
+        let email: String?
+        let mailto: String?
+    }
+
+    @Sendable private func showContact(_ call: PageCall) async throws -> PageReply {
+        let identity = try await siteOwner()
+        let email = identity.profile.contactEmail
+        return .page(
+            "contact",
+            Contact(lines: identity.lines, email: email, mailto: email.map(Self.mailto)),
+            title: tr("Contact")
+        )
+    }
+
     private struct Text: Sendable {
         let organization: OrganizerByline
         let headline: String
@@ -93,9 +129,9 @@ struct PublicOrganizationPages: PageGroup {
     private func showText(
         _ part: KeyPath<OrganizationTexts, String?>,
         _ headline: String,
-        _ call: PageCall
+        of owner: OrganizationIdentity
     ) async throws -> PageReply {
-        let details = try await platform.profiles.details(of: identity(call).id)
+        let details = try await platform.profiles.details(of: owner.id)
         guard let text = details.texts[keyPath: part] else { throw Problem.notFound() }
         let isLink = (text.hasPrefix("https://") || text.hasPrefix("http://")) && !text.contains(where: \.isWhitespace)
         let view = Text(
@@ -109,7 +145,7 @@ struct PublicOrganizationPages: PageGroup {
 
     @Sendable private func showLogo(_ call: PageCall) async throws -> PageReply {
         try await platform.profiles.requireVisible(call.id("slug"), to: nil)
-        let png = try await platform.profiles.logo(of: call.id("slug"))
+        let png = try await platform.profiles.logo(of: call.id("slug"), version: call.query["v"].flatMap { UInt64($0) })
         let caching = call.query["v"] == nil ? "no-cache" : "public, max-age=31536000, immutable"
         return .other(try Response(logo: png, cacheControl: caching, budget))
     }

@@ -47,7 +47,6 @@ struct TeamPages: OrganizerPageGroup {
     }
 
     private struct Team: Sendable {
-        let head: OrganizationVisit.Head
         let members: [MemberRow]
         let isOwner: Bool
         let invitations: [InvitationRow]
@@ -64,7 +63,6 @@ struct TeamPages: OrganizerPageGroup {
                 .map(\.record) : []
         let clock = EventTimeFormatter(zone: identity.profile.timeZone, now: platform.services.now)
         let view = Team(
-            head: visit.head(.team),
             members: try await platform.teams.members(of: visit.id, visit.actor).map { MemberRow($0, visit) },
             isOwner: visit.role == .owner,
             invitations: open.map { invitation in
@@ -103,7 +101,6 @@ struct TeamPages: OrganizerPageGroup {
     // MARK: One member
 
     private struct Member: Sendable {
-        let head: OrganizationVisit.Head
         let member: MemberRow
         let isOwner: Bool
     }
@@ -119,7 +116,7 @@ struct TeamPages: OrganizerPageGroup {
         guard let member = try await member(call, visit) else { throw Problem.notFound() }
         var form = call.form
         form.suggest(member.membership.role.name, for: "role")
-        let view = Member(head: visit.head(.team), member: MemberRow(member, visit), isOwner: visit.role == .owner)
+        let view = Member(member: MemberRow(member, visit), isOwner: visit.role == .owner)
         return .page("organization-member", view, title: "\(view.member.name) in \(visit.name)", form: form)
     }
 

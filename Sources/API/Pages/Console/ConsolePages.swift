@@ -6,7 +6,7 @@ internal import Hummingbird
 internal import KVStore
 internal import ServiceLifecycle
 
-/// The operator console: the web equivalent of `galactl status`, `verify`, `jobs` and `node drain`.
+/// The console's cluster pages: the web equivalent of `galactl status`, `verify`, `jobs` and `node drain`.
 struct ConsolePages: PageGroup {
     private static let pollInterval = Duration.seconds(2)
     private static let maxStreamDuration = Duration.seconds(900)
@@ -23,7 +23,7 @@ struct ConsolePages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/console", for: .admins, show: show),
+            PageRoute("/console/cluster", for: .admins, show: show),
             PageRoute("/console/live", for: .admins, show: live),
             PageRoute("/console/nodes/{node}/drain", for: .admins, show: showDrain, send: drain),
             PageRoute(sendingTo: "/console/verification", for: .admins, verify),
@@ -35,7 +35,6 @@ struct ConsolePages: PageGroup {
     private struct View: Sendable {
         let now: ClusterView
         let load: LoadSample.View
-        let dead: String?
         let time: String
         let hasMoney: Bool
     }
@@ -44,30 +43,21 @@ struct ConsolePages: PageGroup {
         let view = View(
             now: ClusterView(await inspector.report()),
             load: LoadSample([]).view(since: nil),
-            dead: try await deadJobs(),
-            time: time,
+            time: time(in: PageScope.current.timeZone),
             hasMoney: platform != nil
         )
         return .page("console", view, title: "Cluster", feed: "/console/live")
     }
 
-    /// Returns the number of dead jobs as text; nil if there are none or the read fails.
-    private func deadJobs() async throws -> String? {
-        guard let jobs = platform?.jobs else { return nil }
-        let limit = PageRequest.usualLimit
-        let dead = ListCursor(pageSize: limit + 1) { try await jobs.list(.dead, $0) }
-        guard let count = try? await dead.collect(limit: limit + 1).items.count, count > 0 else { return nil }
-        return count > limit ? "More than \(limit)" : "\(count)"
-    }
-
-    /// The cluster's time, such as `15:41:07 UTC`. It is rendered here because `page.js` only has the browser's clock.
-    private var time: String {
-        guard let now = platform?.services.now else { return "" }
-        return now.description.dropFirst(11).prefix(8) + " UTC"
+    /// The cluster's time, such as `15:41:07 Berlin time`. `page.js` only has the browser's clock.
+    private func time(in zone: String?) -> String {
+        guard let now = platform?.services.now, let local = LocalTime.text(now, in: zone) else { return "" }
+        return "\(local.suffix(5)):\(now.description.dropFirst(17).prefix(2)) \(TimeText.zone(zone))"
     }
 
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
-        .feed(
+        let zone = PageScope.current.timeZone
+        return .feed(
             Feed { client in
                 let clock = ContinuousClock()
                 let end = clock.now + Self.maxStreamDuration
@@ -79,7 +69,7 @@ struct ConsolePages: PageGroup {
                     let parts = [
                         ("nodes", PageTemplates.render("console-nodes", ClusterView(await inspector.report()))),
                         ("load", PageTemplates.render("console-load", reading.view(since: last))),
-                        ("time", time),
+                        ("time", time(in: zone)),
                     ]
                     for (name, text) in parts { try client.send(text, as: .text, id: "\(count)", event: name) }
                     last = reading
@@ -118,12 +108,12 @@ struct ConsolePages: PageGroup {
             switch error {
             case .notFound: throw Problem.notFound()
             case .refused(let why): throw FormRejection(form: call.form.withNotice(CountText.capital(why)), status: 409)
-            case .noLeader: throw Problem(KeyValueError.noLeader, location: "/console")
+            case .noLeader: throw Problem(KeyValueError.noLeader, location: "/console/cluster")
             // The console shows the node's actual state.
             case .outcomeUnknown: break
             }
         }
-        return .redirect("/console")
+        return .redirect("/console/cluster")
     }
 
     // MARK: Verification
@@ -162,7 +152,7 @@ struct ConsolePages: PageGroup {
         let view = Checked(
             holds: report.holds,
             headline: report.holds ? "The money adds up" : "The money does not add up",
-            lead: "Looked at as it was at \(report.at.instant.description.dropFirst(11).prefix(8)) UTC.",
+            lead: "Looked at as it was at \(report.at.instant.consoleText).",
             sums: report.sums.map { sum in
                 let text = { (amount: Int128) in MoneyText.exact(Money(Int64(clamping: amount), sum.currency)) }
                 return Sum(currency: sum.currency.code, debits: text(sum.debits), credits: text(sum.credits))

@@ -44,11 +44,14 @@ struct DebtPages: PageGroup {
         let moreSettlements: String?
     }
 
+    private func name(of debtor: Debtor) async throws -> String {
+        try await debts.name(of: debtor).map { "\($0) (\(debtor.kindText))" } ?? "A former \(debtor.kindText)"
+    }
+
     private func row(_ debtor: Debtor, _ money: Money) async throws -> Row {
-        let name = try await debts.name(of: debtor)
-        return Row(
+        Row(
             link: "/console/debts/\(debtor.path)/\(money.currency)",
-            debtor: name.map { "\($0) (\(debtor.text))" } ?? CountText.capital(debtor.text),
+            debtor: try await name(of: debtor),
             amount: MoneyText.exact(money),
             sign: MoneyText.sign(money.currency)
         )
@@ -59,7 +62,9 @@ struct DebtPages: PageGroup {
         var rows: [Row] = []
         for debt in page.items { rows.append(try await row(debt.debtor, debt.money)) }
         let settled = try await debts.settlements(call.page(ofList: "settlements", limit: 20))
-        let settlements = settled.items.map { settlement in
+        var names: [String] = []
+        for settlement in settled.items { names.append(try await name(of: settlement.debtor)) }
+        let settlements = zip(settled.items, names).map { settlement, name in
             let what =
                 switch settlement.kind {
                 case .writeOff: "Written off"
@@ -68,7 +73,7 @@ struct DebtPages: PageGroup {
                 }
             return SettlementRow(
                 what: what,
-                debtor: settlement.debtor.text,
+                debtor: name,
                 when: settlement.made.consoleText,
                 reason: settlement.reason,
                 amount: MoneyText.exact(settlement.money)
@@ -157,11 +162,11 @@ extension Debtor {
         }
     }
 
-    fileprivate var text: String {
+    fileprivate var kindText: String {
         switch self {
-        case .user(let id): "user \(id)"
-        case .associate(let id): "helper \(id)"
-        case .event(let id): "event \(id)"
+        case .user: "user"
+        case .associate: "helper"
+        case .event: "event"
         }
     }
 }

@@ -41,7 +41,7 @@ struct PayoutQueuePages: PageGroup {
             id = payout.id.description
             amount = MoneyText.exact(payout.money) + (review.isTestMode ? " (test)" : "")
             event = payout.associate == nil ? review.eventName ?? "Event \(payout.event)" : "Earnings of a helper"
-            requester = review.requesterName.map { "\($0) (user \(payout.requester))" } ?? "User \(payout.requester)"
+            requester = review.requesterName ?? "an operator or a former user"
             when = payout.made.consoleText
             warnings = review.warnings.map(\.detail)
             (state, tone) =
@@ -90,12 +90,14 @@ struct PayoutQueuePages: PageGroup {
         let review = try await payouts.review(payouts.payout(call.id("payout"), for: admin, isPrivileged: true))
         let (payout, row) = (review.payout, Row(review))
         let recipient = try await recipient(of: payout, call.actor())
+        let names = try await AdminNames([payout.requester, payout.decider].compactMap(\.self), platform.services)
         let facts: [(String, String?)] = [
             ("Event", payout.associate == nil ? row.event : nil),
             ("From", payout.associate != nil ? row.event : payout.purse == .sales ? "Tickets" : "Gifts"),
             ("Organization", recipient?.organization), ("To the bank account", payout.bankAccount),
-            ("Saved bank account", recipient?.account), ("Requested by", row.requester), ("Requested at", row.when),
-            ("Decided by", payout.decider.map { "User \($0)" }), ("Reason", payout.reason),
+            ("Saved bank account", recipient?.account), ("Requested by", names[payout.requester]),
+            ("Requested at", row.when),
+            ("Decided by", payout.decider.map { names[$0] }), ("Reason", payout.reason),
             ("Bank reference", payout.bankReference),
         ]
         let view = Details(

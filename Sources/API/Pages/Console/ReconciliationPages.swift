@@ -131,6 +131,7 @@ struct ReconciliationPages: PageGroup {
         let stored = try await ledger.storedMode()
         let earlier = try await ledger.earlierTestMoney().flatMap { $0.count > 0 ? $0 : nil }
         let page = earlier == nil ? nil : try await BuiltInTopUps(services).list(call.page(limit: 100))
+        let names = try await AdminNames(page?.items.map(\.user) ?? [], services)
         let outcome = earlier?.decision == .accept ? "accepted" : "written off"
         let view = TestMoneyView(
             isTest: (stored ?? ledger.gatewayMode) == .test,
@@ -138,7 +139,7 @@ struct ReconciliationPages: PageGroup {
             sum: earlier?.total.all.map(MoneyText.exact).joined(separator: " and "),
             outcome: earlier?.unreviewed.all.isEmpty == true ? outcome : nil,
             topUps: (page?.items ?? []).map {
-                TopUpRow(user: $0.user.description, amount: MoneyText.exact($0.money), when: $0.begun.consoleText)
+                TopUpRow(user: names[$0.user], amount: MoneyText.exact($0.money), when: $0.begun.consoleText)
             },
             more: page.flatMap(call.next)
         )
@@ -165,6 +166,9 @@ struct ConsoleFact: Sendable {
 }
 
 extension Instant {
-    /// Such as `2031-09-20 16:00 UTC`.
-    var consoleText: String { "\(description.prefix(10)) \(description.dropFirst(11).prefix(5)) UTC" }
+    /// Such as `2031-09-20 16:00 Berlin time`.
+    var consoleText: String {
+        let zone = PageScope.current.timeZone
+        return (LocalTime.text(self, in: zone) ?? "").replacing("T", with: " ") + " " + TimeText.zone(zone)
+    }
 }

@@ -71,13 +71,13 @@ struct AskPages: PageGroup {
 
     @Sendable private func showServices(_ call: PageCall) async throws -> PageReply {
         var form = call.form
-        let place = call.query["place"] == nil ? nil : form.place("place", "Where")
+        let place = call.query["place"] == nil ? nil : form.place("place", tr("Where"))
         let minutes = Self.minutes(&form)
         var view = Services(
             place: DispatchField(
                 "place",
-                "Where?",
-                hint: "Coordinates such as 47.3769, 8.5417, or a link from a map",
+                tr("Where?"),
+                hint: tr("Coordinates such as 47.3769, 8.5417, or a link from a map"),
                 in: form
             ),
             durations: Set(Self.durations + [minutes]).sorted().map {
@@ -102,7 +102,7 @@ struct AskPages: PageGroup {
                         name: item.service.details.name,
                         provider: provider?.name,
                         price: DispatchText.price(item.service.details.terms),
-                        availability: item.arrivalMinutes.map { "\(max(1, $0)) min away" } ?? "Nobody is free",
+                        availability: item.arrivalMinutes.map { tr("\(max(1, $0)) min away") } ?? tr("Nobody is free"),
                         tone: item.free > 0 ? "good" : "",
                         estimate: MoneyText.exact(item.estimate.money)
                     )
@@ -112,7 +112,7 @@ struct AskPages: PageGroup {
             view.more = call.next(page, keeping: url)
         }
         let status: HTTPResponse.Status = form.faults.isEmpty ? .ok : .unprocessableContent
-        return .page("helpers", view, title: "Ask for a helper", status: status, form: form)
+        return .page("helpers", view, title: tr("Ask for a helper"), status: status, form: form)
     }
 
     // MARK: Asking
@@ -221,7 +221,7 @@ struct AskPages: PageGroup {
             throw call.form.rejecting("The service has changed meanwhile. Please check the price, and ask again")
         } catch let error as DomainError where error.matches(.unpaidOrder) {
             let lead = "An earlier order is not paid yet. Please pay it, then come back and send this form again."
-            let links = [ResultView.Link(AccountLink.orders.address, "See your orders")]
+            let links = [ResultView.Link(MenuEntry.orders.path, "See your orders")]
             return ResultView(.off, "There is a bill to pay first", lead, links).page(status: .conflict)
         }
     }

@@ -21,7 +21,7 @@ struct AssociateMoneyPages: DispatchPageGroup {
             let fields: [DispatchField]
         }
 
-        let tabs = AssociatePages.tabs(current: AssociateMoneyPages.path)
+        let zone: String
         let balances: [Balance]
         let payouts: [MoneyPages.PayoutRow]
         let more: String?
@@ -54,8 +54,13 @@ struct AssociateMoneyPages: DispatchPageGroup {
                 )
             )
         }
-        let clock = EventTimeFormatter(zone: nil, now: now)
-        let view = View(balances: balances, payouts: page.items.map { .init($0, clock) }, more: call.next(page))
+        let clock = EventTimeFormatter(zone: PageScope.current.timeZone, now: now)
+        let view = View(
+            zone: TimeText.zone(clock.zone),
+            balances: balances,
+            payouts: page.items.map { .init($0, clock) },
+            more: call.next(page)
+        )
         return .page("associate-money", view, title: "Your balance", form: form)
     }
 

@@ -19,12 +19,6 @@ struct AssociatePages: DispatchPageGroup {
         ]
     }
 
-    static func tabs(current: String) -> [DispatchTab] {
-        [(path, "Shift"), (AssociateMoneyPages.path, "Balance"), (AccountLink.orders.address, "Orders")].map {
-            DispatchTab(href: $0.0, text: $0.1, isCurrent: $0.0 == current)
-        }
-    }
-
     private static func state(of status: AssociateStatus) -> String {
         let order = status.order.map { "\($0.order.id).\($0.order.status.name)" }
         return "\(status.isOnline).\(status.offer?.id.description ?? order ?? "free")"
@@ -48,7 +42,6 @@ struct AssociatePages: DispatchPageGroup {
             let isInvitation: Bool
         }
 
-        let tabs = AssociatePages.tabs(current: AssociatePages.path)
         let headline: String
         let isOnline: Bool
         let reach: String

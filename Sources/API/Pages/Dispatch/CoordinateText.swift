@@ -12,13 +12,13 @@ enum CoordinateText {
         var sentence: String {
             switch self {
             case .unreadable:
-                "Please enter a latitude and a longitude, such as 47.3769, 8.5417, or paste a link from a map. "
-                    + "Street addresses cannot be looked up."
+                tr("Please enter a latitude and a longitude, such as 47.3769, 8.5417, or paste a link from a map.")
+                    + " " + tr("Street addresses cannot be looked up.")
             case .linkWithoutCoordinates:
-                "This link has no coordinates in it. Open it, press and hold the place on the map, and copy the two "
-                    + "numbers that appear."
-            case .latitudeOutOfRange: "The latitude comes first, and is between −90 and 90."
-            case .longitudeOutOfRange: "The longitude comes second, and is between −180 and 180."
+                tr("This link has no coordinates in it.") + " "
+                    + tr("Open it, press and hold the place on the map, and copy the two numbers that appear.")
+            case .latitudeOutOfRange: tr("The latitude comes first, and is between −90 and 90.")
+            case .longitudeOutOfRange: tr("The longitude comes second, and is between −180 and 180.")
             }
         }
     }

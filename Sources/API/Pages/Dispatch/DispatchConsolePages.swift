@@ -19,14 +19,6 @@ struct DispatchConsolePages: DispatchPageGroup {
         ]
     }
 
-    static func tabs(current: Int) -> [DispatchTab] {
-        [
-            (path, "Promo codes"), (postsPath, "Quarantined posts"), (postsPath + "?status=matched", "Matched posts"),
-            (DispatchModerationPages.servicesPath, "Services"), (DispatchModerationPages.ordersPath, "Unpaid orders"),
-        ]
-        .enumerated().map { DispatchTab(href: $1.0, text: $1.1, isCurrent: $0 == current) }
-    }
-
     // MARK: Promo codes
 
     private struct Codes: Sendable {
@@ -41,7 +33,6 @@ struct DispatchConsolePages: DispatchPageGroup {
             let canEnd: Bool
         }
 
-        let tabs = DispatchConsolePages.tabs(current: 0)
         let rows: [Row]
         let more: String?
         let fields: [DispatchField]
@@ -149,7 +140,7 @@ struct DispatchConsolePages: DispatchPageGroup {
             let field: DispatchField
         }
 
-        let tabs: [DispatchTab]
+        let filters: [MenuLink]
         let status: String
         let rows: [Row]
         let more: String?
@@ -175,7 +166,14 @@ struct DispatchConsolePages: DispatchPageGroup {
         }
         let more = call.next(page, keeping: "\(Self.postsPath)?status=\(status.name)")
         let view = Posts(
-            tabs: Self.tabs(current: status == .matched ? 2 : 1),
+            filters: [
+                MenuLink(address: Self.postsPath, text: "Quarantined posts", isCurrent: status != .matched),
+                MenuLink(
+                    address: Self.postsPath + "?status=matched",
+                    text: "Matched posts",
+                    isCurrent: status == .matched
+                ),
+            ],
             status: status.name,
             rows: rows,
             more: more

@@ -3,9 +3,9 @@ internal import APIRoutes
 internal import Domain
 internal import KVStore
 
-/// The organization of a manager's page, and its navigation. For the partial `dispatch-desk`.
+/// The organization of a manager's page.
 struct DispatchDesk: Sendable {
-    enum Tab: String, CaseIterable {
+    enum List: String, CaseIterable {
         case services, helpers, requests, orders, invoices
 
         /// The router's path pattern.
@@ -18,10 +18,9 @@ struct DispatchDesk: Sendable {
     let name: String
     let firstYear: Int
     let path: String
-    let tabs: [DispatchTab]
 
     /// - Throws: 404 unless the caller manages the organization in the path.
-    init(_ tab: Tab, _ call: PageCall, _ platform: Platform) async throws {
+    init(_ list: List, _ call: PageCall, _ platform: Platform) async throws {
         let (id, actor): (OrganizationID, Actor) = (try call.id("organization"), try call.actor())
         let organizations = Organizations(platform.services)
         let role = try await organizations.role(of: actor.user, in: id, platform.services.database.snapshot())
@@ -36,10 +35,7 @@ struct DispatchDesk: Sendable {
         }
         name = record?.name ?? "Personal"
         firstYear = TimeText.parts(record?.createdAt ?? platform.services.now).date.year
-        path = tab.path(id)
-        tabs = Tab.allCases.map {
-            DispatchTab(href: $0.path(id), text: CountText.capital($0.rawValue), isCurrent: $0 == tab)
-        }
+        path = list.path(id)
     }
 }
 
@@ -47,7 +43,7 @@ struct DispatchDesk: Sendable {
 struct DispatchListView: Sendable {
     let desk: DispatchDesk
     let heading: String
-    var filters: [DispatchTab] = []
+    var filters: [MenuLink] = []
     let rows: [DispatchRow]
     /// Shown if there are no rows.
     let none: String

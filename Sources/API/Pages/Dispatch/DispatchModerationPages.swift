@@ -27,17 +27,16 @@ struct DispatchModerationPages: DispatchPageGroup {
             let isHidden: Bool
         }
 
-        let tabs = DispatchConsolePages.tabs(current: 3)
         let rows: [Row]
         let more: String?
     }
 
     @Sendable private func showServices(_ call: PageCall) async throws -> PageReply {
         let page = try await platform.dispatchServices.all(for: call.actor(), call.page(limit: 100))
-        let providers = try await database.snapshot().organizations(page.items.map(\.organization))
+        let providers = try await database.snapshot().displayNames(of: page.items.map(\.organization))
         let rows = zip(page.items, providers).map { service, provider in
             let detail =
-                "\(provider?.name ?? "User \(service.organization)"), \(DispatchText.price(service.details.terms))"
+                "\(provider ?? "An operator"), \(DispatchText.price(service.details.terms))"
             return ServiceList.Row(
                 id: "\(service.id)",
                 name: service.details.name,
@@ -65,7 +64,6 @@ struct DispatchModerationPages: DispatchPageGroup {
             let reason: DispatchField
         }
 
-        let tabs = DispatchConsolePages.tabs(current: 4)
         let user: DispatchField
         var rows: [Row] = []
         var none: String?

@@ -48,8 +48,12 @@ struct DispatchRequestPages: DispatchPageGroup {
         facts.add(request.details, now: now)
         let back =
             found.isForManager
-            ? ResultView.Link(DispatchDesk.Tab.requests.path(request.terms.organization), "All requests", isQuiet: true)
-            : ResultView.Link(AccountLink.orders.address, "Your orders", isQuiet: true)
+            ? ResultView.Link(
+                DispatchDesk.List.requests.path(request.terms.organization),
+                "All requests",
+                isQuiet: true
+            )
+            : ResultView.Link(MenuEntry.orders.path, "Your orders", isQuiet: true)
         let view = View(
             name: request.terms.serviceName,
             headline: headline,

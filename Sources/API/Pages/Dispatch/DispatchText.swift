@@ -39,8 +39,8 @@ enum DispatchText {
         let text = { MoneyText.short(Money($0, terms.currency)) }
         let parts =
             (terms.baseFee > 0 ? [text(terms.baseFee)] : [])
-            + (terms.minuteFee > 0 ? ["\(text(terms.minuteFee * 60)) an hour"] : [])
-        return parts.isEmpty ? "Free" : parts.joined(separator: " plus ")
+            + (terms.minuteFee > 0 ? [tr("\(text(terms.minuteFee * 60)) an hour")] : [])
+        return parts.isEmpty ? CountText.capital(tr("free")) : parts.joined(separator: " " + tr("plus") + " ")
     }
 
     /// Returns when cancelling costs money, or nil if it never does.
@@ -126,13 +126,6 @@ struct DispatchRow: Sendable {
     var amount: String?
     var state: String?
     var tone = ""
-}
-
-/// A link in a row of tabs, for the partial `dispatch-tabs`.
-struct DispatchTab: Sendable {
-    let href: String
-    let text: String
-    let isCurrent: Bool
 }
 
 /// Reloads a page in browsers without JavaScript, which get no live updates. The layout reads it from a view's member

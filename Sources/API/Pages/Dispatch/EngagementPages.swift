@@ -19,7 +19,7 @@ struct EngagementPages: PageGroup {
     }
 
     var routes: [PageRoute] {
-        let path = DispatchDesk.Tab.helpers.pattern
+        let path = DispatchDesk.List.helpers.pattern
         return [
             PageRoute(path, for: .users, show: showAll),
             PageRoute(path + "/new", for: .users, show: showEditor, send: save),

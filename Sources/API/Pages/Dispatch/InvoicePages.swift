@@ -20,7 +20,7 @@ struct InvoicePages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(DispatchDesk.Tab.invoices.pattern, for: .users, show: showAll),
+            PageRoute(DispatchDesk.List.invoices.pattern, for: .users, show: showAll),
             PageRoute("/invoices/{invoice}", for: .users, show: show),
             document("/invoices/{invoice}/print", .invoice),
             document("/invoices/{invoice}/invoice.pdf", .invoicePDF),
@@ -76,9 +76,9 @@ struct InvoicePages: PageGroup {
         let (invoices, current) = (platform.invoices, TimeText.parts(now).date.year)
         let year = call.query["year"].flatMap { Int($0) }.flatMap { (1970...9_999).contains($0) ? $0 : nil }
         let page = try await invoices.list(of: desk.organization, year: year, for: actor, call.page(limit: 50))
-        let all = DispatchTab(href: desk.path, text: "All years", isCurrent: year == nil)
+        let all = MenuLink(address: desk.path, text: "All years", isCurrent: year == nil)
         let years = (min(desk.firstYear, current)...current).reversed().map {
-            DispatchTab(href: "\(desk.path)?year=\($0)", text: "\($0)", isCurrent: $0 == year)
+            MenuLink(address: "\(desk.path)?year=\($0)", text: "\($0)", isCurrent: $0 == year)
         }
         return DispatchListView(
             desk: desk,

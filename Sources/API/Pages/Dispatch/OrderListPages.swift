@@ -11,17 +11,17 @@ struct OrderListPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(AccountLink.orders.address, for: .users, show: showOwn),
-            PageRoute(DispatchDesk.Tab.orders.pattern, for: .users, show: showOrders),
-            PageRoute(DispatchDesk.Tab.requests.pattern, for: .users, show: showRequests),
+            PageRoute(MenuEntry.orders.path, for: .users, show: showOwn),
+            PageRoute(DispatchDesk.List.orders.pattern, for: .users, show: showOrders),
+            PageRoute(DispatchDesk.List.requests.pattern, for: .users, show: showRequests),
         ]
     }
 
-    private static func filters(_ path: String, adding more: [String] = [], current: String?) -> [DispatchTab] {
+    private static func filters(_ path: String, adding more: [String] = [], current: String?) -> [MenuLink] {
         let names = OrderList.allCases.map(\.name) + more
-        return [DispatchTab(href: path, text: "Recent", isCurrent: !names.contains(current ?? ""))]
+        return [MenuLink(address: path, text: "Recent", isCurrent: !names.contains(current ?? ""))]
             + names.map {
-                DispatchTab(href: "\(path)?list=\($0)", text: CountText.capital($0), isCurrent: $0 == current)
+                MenuLink(address: "\(path)?list=\($0)", text: CountText.capital($0), isCurrent: $0 == current)
             }
     }
 
@@ -30,14 +30,13 @@ struct OrderListPages: DispatchPageGroup {
     }
 
     private struct Own: Sendable {
-        let nav = AccountNav(current: .orders)
-        let filters: [DispatchTab]
+        let filters: [MenuLink]
         var rows: [DispatchRow] = []
         var more: String?
     }
 
     @Sendable private func showOwn(_ call: PageCall) async throws -> PageReply {
-        let (actor, path, list) = (try call.actor(), AccountLink.orders.address, Self.list(call))
+        let (actor, path, list) = (try call.actor(), MenuEntry.orders.path, Self.list(call))
         var view = Own(filters: Self.filters(path, adding: ["requests"], current: call.query["list"]))
         if call.query["list"] == "requests" {
             let page = try await platform.dispatchRequests.list(.own, for: actor.user, call.page(limit: Self.pageSize))

@@ -103,9 +103,9 @@ struct OrderPageView: Sendable {
         bill = order.status == .cancelled ? nil : Self.bill(of: order)
         let back =
             switch view.role {
-            case .requester: ResultView.Link(AccountLink.orders.address, "Your orders")
+            case .requester: ResultView.Link(MenuEntry.orders.path, "Your orders")
             case .associate: ResultView.Link(AssociatePages.path, "Your shift")
-            case .manager: ResultView.Link(DispatchDesk.Tab.orders.path(order.organization), "All orders")
+            case .manager: ResultView.Link(DispatchDesk.List.orders.path(order.organization), "All orders")
             }
         links = [back, .init(order.id.page + "/history", "History")]
         isLive = !order.status.isFinal

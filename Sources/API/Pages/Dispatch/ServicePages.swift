@@ -10,7 +10,7 @@ struct ServicePages: DispatchPageGroup {
     let platform: Platform
 
     var routes: [PageRoute] {
-        let path = DispatchDesk.Tab.services.pattern
+        let path = DispatchDesk.List.services.pattern
         return [
             PageRoute("/dispatch/{organization}", for: .users, show: showDesk),
             PageRoute(path, for: .users, show: showAll),

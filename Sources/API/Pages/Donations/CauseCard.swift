@@ -3,7 +3,7 @@ internal import Domain
 
 /// A cause's progress towards its goal, drawn as a cord of twenty lamps.
 struct CauseProgress: Sendable {
-    /// The lit percentage of the cord, rounded down to whole lamps.
+    /// The lit percentage of the cord, rounded down to whole lamps. The first gift lights one.
     let lit: Int
     /// For example `$12,480`.
     let raised: String
@@ -23,7 +23,7 @@ struct CauseProgress: Sendable {
             return
         }
         isReached = amount >= target
-        lit = isReached ? 100 : Int(Double(amount) / Double(target) * 20) * 5
+        lit = isReached ? 100 : max(amount > 0 ? 1 : 0, Int(Double(amount) / Double(target) * 20)) * 5
     }
 }
 

@@ -55,7 +55,7 @@ struct CauseFeed: Sendable {
         tr(max(0, totals.count + totals.offlineCount), "{n} gift", "{n} gifts")
     }
 
-    /// Renders the latest gifts for signed-in users and the screen. Names only the donors who asked for it.
+    /// Renders the latest gifts. Names only the donors who asked for it.
     func gifts(of event: Event) async throws -> String { try await Self.gifts(of: event, platform) }
 
     private struct GiftRows {
@@ -99,8 +99,7 @@ struct CauseFeed: Sendable {
     /// Returns a feed that sends the current state and then all later changes.
     ///
     /// - Parameter actor: Nil for a visitor who has not signed in.
-    /// - Parameter showsGifts: Whether such a visitor gets the latest gifts too.
-    func follow(_ event: EventID, for actor: Actor?, showsGifts: Bool = false) async throws -> Feed {
+    func follow(_ event: EventID, for actor: Actor?) async throws -> Feed {
         try await platform.events.event(event, visibleTo: actor)
         let first = try await platform.causes.totals(of: event).at
         let language = PageLanguage.current
@@ -108,10 +107,10 @@ struct CauseFeed: Sendable {
             let key = PartsKey(snapshot: EventSnapshotKey(event: event, moment: moment), language: language)
             let parts = try await self.parts.value(of: key)
             try await platform.events.requireVisible(parts.event, to: actor)
-            var all = [
+            let all = [
                 ("total", parts.total), ("count", parts.count), ("cord", parts.cord), ("matching", parts.matching),
+                ("gifts", parts.gifts),
             ]
-            if actor != nil || showsGifts { all.append(("gifts", parts.gifts)) }
             for (name, markup) in all { try client.send(markup, as: .text, id: "\(moment.rawValue)", event: name) }
         }
         return Feed { client in

@@ -20,6 +20,16 @@ struct CausePages: PageGroup {
         let organizer: OrganizerByline?
         let country: CountryProfile?
         let giftAidCharity: String?
+        /// The markup of the latest gifts.
+        let gifts: String
+    }
+
+    /// The causes that one form can give to.
+    private struct Siblings: Hashable, Sendable {
+        let organization: OrganizationID
+        let currency: Currency
+
+        init(of event: Event) { (organization, currency) = (event.organizationID, event.currency) }
     }
 
     private let platform: Platform
@@ -31,14 +41,13 @@ struct CausePages: PageGroup {
     init?(_ services: PageServices) {
         guard let platform = services.platform else { return nil }
         self.platform = platform
-        feed = CauseFeed(platform)
+        let feed = CauseFeed(platform)
+        self.feed = feed
         let totals = TotalsBatcher { events in try await platform.causes.totals(of: events) }
-        let others = FallbackCache<Currency, [Event]>(platform.services, freshFor: .seconds(10)) { currency in
-            try await platform.events.openCauses(
-                in: currency,
-                limit: Self.othersShown + 1,
-                .listed(under: platform.policy)
-            )
+        let others = FallbackCache<Siblings, [Event]>(platform.services, freshFor: .seconds(10)) { siblings in
+            var filter = Events.Filter.listed(under: platform.policy)
+            filter.organizations = [siblings.organization]
+            return try await platform.events.openCauses(in: siblings.currency, limit: Self.othersShown + 1, filter)
         }
         cache = FallbackCache(platform.services) { id in
             async let event = platform.events.event(id)
@@ -46,15 +55,18 @@ struct CausePages: PageGroup {
             let stored = try await event
             async let country = platform.receipts.profile(of: stored.record.namedOrganization)
             let isOpen = stored.record.status == .open
-            let more = try await isOpen ? others.value(of: stored.record.currency).value : []
+            let more = try await isOpen ? others.value(of: Siblings(of: stored.record)).value : []
+            let organizer = try await OrganizerByline(stored.record, platform)
+            let scope = PageScope(site: PageScope.current.site, host: organizer)
             return Cause(
                 event: stored.record,
                 made: stored.record.made ?? stored.version.instant,
                 totals: try await found,
                 others: Array(more.filter { $0.id != id }.prefix(Self.othersShown)),
-                organizer: try await OrganizerByline(stored.record, platform),
+                organizer: organizer,
                 country: try await country,
-                giftAidCharity: try await GiftAidFields.charity(of: stored.record, platform)
+                giftAidCharity: try await GiftAidFields.charity(of: stored.record, platform),
+                gifts: try await scope.bind { try await feed.gifts(of: stored.record) }
             )
         } isCacheable: { cause in
             !cause.event.isHidden
@@ -90,6 +102,7 @@ struct CausePages: PageGroup {
         let organizer: OrganizerByline?
         let lead: String?
         let story: [String]
+        let hasStory: Bool
         let progress: CauseProgress
         let count: String
         let when: String?
@@ -97,7 +110,7 @@ struct CausePages: PageGroup {
         let status: String
         let giftForm: GiftFormView?
         let matching: MatchingView
-        let gifts: String?
+        let gifts: String
         let oldSince: Moment?
         let happening: String?
     }
@@ -107,11 +120,11 @@ struct CausePages: PageGroup {
         let cause = try await cache.value(of: id)
         let (event, currency) = (cause.value.event, cause.value.event.currency)
         try await platform.events.requireVisible(event, to: try? call.actor())
-        var (wallet, gifts): (Money?, String?) = (nil, nil)
+        PageScope.update { $0.host = cause.value.organizer }
+        var wallet: Money?
         if cause.oldSince == nil, let user = call.optionalUser {
-            async let balances = platform.wallets.balances(of: user)
-            gifts = try await feed.gifts(of: event)
-            wallet = try await balances.first { $0.available.currency == currency }?.available ?? .zero(currency)
+            let balances = try await platform.wallets.balances(of: user)
+            wallet = balances.first { $0.available.currency == currency }?.available ?? .zero(currency)
         }
         let paragraphs = event.details.description?.paragraphs ?? []
         var form = call.form
@@ -133,6 +146,7 @@ struct CausePages: PageGroup {
             organizer: cause.value.organizer,
             lead: paragraphs.first,
             story: Array(paragraphs.dropFirst()),
+            hasStory: paragraphs.count > 1 || event.details.story != nil,
             progress: CauseProgress(event, cause.value.totals),
             count: CauseFeed.count(cause.value.totals),
             when: event.details.starts.map {
@@ -142,7 +156,7 @@ struct CausePages: PageGroup {
             status: Self.status(of: event),
             giftForm: giftForm,
             matching: MatchingView(cause.value.totals, isOpen: event.acceptsDonations),
-            gifts: gifts,
+            gifts: cause.value.gifts,
             oldSince: cause.oldSince,
             happening: event.details.starts == nil ? nil : "/events/\(id)"
         )

@@ -20,7 +20,7 @@ struct GiftFormView: Sendable {
     let intervals: [Preset]
     let sign: String
     let others: [Other]
-    /// Nil if the visitor has no wallet.
+    /// Nil if the wallet is empty and a card pays.
     let wallet: String?
     let hasCards: Bool
     /// The hint about the card fee; nil if none can be covered.
@@ -70,7 +70,8 @@ struct GiftFormView: Sendable {
             let field = FormField(name: name, value: filled.text(name) ?? "", error: error)
             return Other(id: "\(other.id)", name: other.details.name, field: field)
         }
-        self.wallet = wallet.map { MoneyText.exact($0) }
+        let offersWallet = wallet?.amount ?? 0 > 0 || filled.text("source") == "wallet"
+        self.wallet = offersWallet ? MoneyText.exact(wallet ?? .zero(currency)) : nil
         let cardFee = platform.cardFee
         fee = hasCards && cardFee.isOffered ? Self.feeHint(of: form, for: event, fee: cardFee) : nil
         giftAid = giftAidCharity.map { GiftAidFields(charity: $0, filled) }

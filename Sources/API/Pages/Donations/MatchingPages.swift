@@ -28,8 +28,6 @@ struct MatchingPages: OrganizerPageGroup {
     }
 
     private struct View: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let pledges: [Row]
         let sign: String
         let isOpen: Bool
@@ -56,8 +54,6 @@ struct MatchingPages: OrganizerPageGroup {
             )
         }
         let view = View(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .matching),
             pledges: rows,
             sign: MoneyText.sign(event.currency),
             isOpen: event.status == .open

@@ -29,7 +29,7 @@ struct SharedCausePages: PageGroup {
             PageRoute("/embed/causes/{event}", show: showBox),
             PageRoute("/causes/{event}/screen", show: showScreen),
             PageRoute("/causes/{event}/screen/live") { call in
-                .feed(try await feed.follow(call.id("event"), for: try? call.actor(), showsGifts: true))
+                .feed(try await feed.follow(call.id("event"), for: try? call.actor()))
             },
         ]
     }
@@ -108,7 +108,10 @@ struct SharedCausePages: PageGroup {
             amounts: event.offeredAmounts.map { .init(value: MoneyText.plain($0), text: MoneyText.short($0)) },
             isOpen: event.acceptsDonations
         )
-        let frame = PageFrame(PageContent(template: "cause-box", view: box, title: box.name, style: "bare"))
+        let frame = PageFrame(
+            PageContent(template: "cause-box", view: box, title: box.name, style: "bare"),
+            brand: PageBrand(PageScope.current.site, host: try await OrganizerByline(event, platform))
+        )
         var headers = PageDispatcher.headers
         headers[.pagePolicy] = headers[.pagePolicy]?.replacing("; frame-ancestors 'none'", with: "")
         headers[.cacheControl] = Self.caching(call, seconds: 30)
@@ -131,6 +134,7 @@ struct SharedCausePages: PageGroup {
 
     @Sendable private func showScreen(_ call: PageCall) async throws -> PageReply {
         let event = try await event(call)
+        try await PageScope.host([event], platform)
         async let gifts = feed.gifts(of: event)
         let totals = try await platform.causes.totals(of: event.id)
         // The guests in the room have their tickets already.

@@ -47,10 +47,11 @@ struct EventPages: PageGroup {
         )
         view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
         view.admitsGuests = !call.isSignedIn && (view.hasPrices ? platform.acceptsCards : platform.guests.hasMail)
-        view.organizer = try await OrganizerByline(event, platform)
+        try await PageScope.host([event], platform)
+        view.organizer = PageScope.current.host
         if !view.isCancelled { view.progress = CauseProgress(event, try await totals.totals(of: id)) }
         let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
-        return .page("event", view, title: event.details.name, about: about.isEmpty ? tr("An event on Gala") : about)
+        return .page("event", view, title: event.details.name, about: about.isEmpty ? event.details.name : about)
             .previewing(event, at: view.path, site: platform.site)
     }
 

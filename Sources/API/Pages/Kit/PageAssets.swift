@@ -30,7 +30,8 @@ enum PageAssets {
     static func response(_ context: APIContext) throws(Problem) -> Response {
         guard let name = context.parameters.get("name"), let fileExtension = name.split(separator: ".").last,
             let type = types[String(fileExtension)],
-            let text = CoverImages.picture(name) ?? BuiltInFiles.text("Assets/" + name)
+            let text = CoverImages.picture(name) ?? BrandPalette.named(name)?.styleSheet
+                ?? BuiltInFiles.text("Assets/" + name)
         else { throw .notFound() }
         let isCurrent = context.parameters.get("version") == version && !BuiltInFiles.mayChange
         var headers: HTTPFields = [

@@ -1,9 +1,9 @@
 package import APIKit
 package import APIRoutes
-package import Domain
+internal import Domain
 internal import HTTPTypes
 package import Hummingbird
-package import KVStore
+internal import KVStore
 internal import NIOCore
 
 /// Dispatches page requests: authenticates the visitor, checks form submissions, runs the handler and renders its
@@ -30,8 +30,8 @@ package struct PageDispatcher: Sendable {
     let limit: UserRateLimit
     private let guests: GuestAdmission?
     /// Nil on a node without a platform.
-    private let ledger: LedgerIdentity?
-    private let database: Database?
+    private let platform: Platform?
+    private let pageHeaders: PageHeaders?
 
     package init(
         sessions: PageSessions,
@@ -39,24 +39,29 @@ package struct PageDispatcher: Sendable {
         bodies: RequestBodies,
         limit: UserRateLimit,
         guests: GuestAdmission?,
-        ledger: LedgerIdentity?,
-        database: Database?
+        platform: Platform?
     ) {
         self.sessions = sessions
         self.inspector = inspector
         self.bodies = bodies
         self.limit = limit
         self.guests = guests
-        self.database = database
-        self.ledger = ledger
+        self.platform = platform
+        pageHeaders = platform.map(PageHeaders.init)
     }
 
     // MARK: Pages
 
     /// Handles a page request. Never throws: errors are rendered as pages.
     func respond(to route: PageRoute, _ request: Request, _ context: APIContext) async -> Response {
-        guard route.isTranslated else { return await dispatch(route, request, context) }
-        return await translating(request) { await dispatch(route, request, context) }
+        await PageScope(site: site, entries: route.menuEntries).bind {
+            guard route.isTranslated else { return await dispatch(route, request, context) }
+            return await translating(request) { await dispatch(route, request, context) }
+        }
+    }
+
+    private var site: SiteIdentity {
+        get async { await platform?.siteIdentity() ?? .unnamed }
     }
 
     /// Renders a response in the visitor's language, and remembers a language that the URL names.
@@ -95,6 +100,7 @@ package struct PageDispatcher: Sendable {
                 call.form.fileBytesLimit = route.attachments?.bytesLimit
                 guard let show = route.show else { throw Problem.notFound() }
                 if let other = try signInRedirect(route.access, call) { return await response(other, call) }
+                if let platform { try await PageScope.enterPath(of: call, platform) }
                 return await response(try await show(call), call)
             }
             return try await handleSubmission(route, request, context, visitor, query)
@@ -145,6 +151,7 @@ package struct PageDispatcher: Sendable {
         if guests == nil, let other = try signInRedirect(route.sending, call, keeping: route.kept) {
             return await response(other, call)
         }
+        if let platform { try await PageScope.enterPath(of: call, platform) }
         do {
             // The CSRF token is not this session's, as after signing in since the page was opened.
             guard visitor.caller == nil || call.form.hasValidToken else {
@@ -187,6 +194,7 @@ package struct PageDispatcher: Sendable {
         if case .everybody = access { return nil }
         if let sessionError = call.visitor.sessionError { throw sessionError }
         guard let caller = call.context.caller else {
+            if let page = CheckoutReturn.page(for: call) { return page }
             if call.request.uri.path.hasPrefix("/guest/") || sessions.needsSignInLink(call.request) {
                 return .redirect("/guest")
             }
@@ -224,7 +232,10 @@ package struct PageDispatcher: Sendable {
             form: Form(for: visitor),
             query: [:]
         )
-        var response = await response(PageReply(kind: .content(content)), call)
+        // A new scope, so that a refusal shows nothing of what the handler has read.
+        var response = await PageScope(site: site).bind {
+            await self.response(PageReply(kind: .content(content)), call)
+        }
         for name in [HTTPField.Name.retryAfter, .allow] { response.headers[name] = problem.headers[name] }
         response.headers[.cacheControl] = "no-store"
         return response
@@ -252,7 +263,8 @@ package struct PageDispatcher: Sendable {
 
     private func page(_ content: PageContent, _ call: PageCall) async -> Response {
         let returnPath = call.request.isRead ? call.request.uri.description : call.request.uri.path
-        let frame = PageFrame(
+        let scope = PageScope.current
+        var frame = PageFrame(
             title: content.title,
             about: content.about,
             address: call.request.uri.path,
@@ -263,14 +275,22 @@ package struct PageDispatcher: Sendable {
             viewer: call.visitor.caller.map { .init(name: call.visitor.name, isAdmin: $0.role == .admin) },
             signIn: returnPath.hasPrefix("/sign-") || returnPath == "/"
                 ? "/sign-in" : "/sign-in?next=" + URLText.encoded(returnPath),
-            cluster: ClusterStatusLine(await inspector.report()),
+            brand: PageBrand(scope.site, host: scope.host),
             template: content.template,
             page: content.view,
             preview: content.preview,
-            isTestMode: await ledger?.lastKnownMode == .test,
-            unreadNotifications: await AccountNav.unread(for: call.visitor.caller?.user, on: content, database),
+            isTestMode: await platform?.payments.ledger.lastKnownMode == .test,
+            scope: PageFrame.Scope(scope),
             languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(for: call.request) : []
         )
+        if let platform, let pageHeaders {
+            let context = MenuContext(platform: platform, actor: try? call.actor(), site: scope.site, scope: scope)
+            async let navigation = PageNavigation.make(context, call)
+            if content.status.code < 500, await isMajorityUp {
+                frame.header = await pageHeaders.header(for: call.visitor.caller, on: scope.site)
+            }
+            frame.navigation = await navigation
+        }
         var headers = Self.headers
         headers[.contentLanguage] = frame.language
         if let seconds = content.refreshSeconds { headers[.refresh] = "\(seconds)" }
@@ -278,6 +298,14 @@ package struct PageDispatcher: Sendable {
         let text = frame.text
         content.didRender?(text, headers)
         return Response(status: content.status, headers: headers, body: .init(byteBuffer: text))
+    }
+
+    /// Without a majority, the header's reads would only delay the pages that still work, such as the console.
+    private var isMajorityUp: Bool {
+        get async {
+            let nodes = await inspector.report().nodes.filter { $0.state != .gone }
+            return 2 * nodes.count(where: { $0.state == .down }) <= nodes.count
+        }
     }
 }
 

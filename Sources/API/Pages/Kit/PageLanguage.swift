@@ -25,7 +25,12 @@ enum PageLanguage {
         "/support",
     ]
 
-    static func isTranslated(_ path: String) -> Bool { !englishPaths.contains { path.utf8.starts(with: $0.utf8) } }
+    /// The exceptions, to which the header and the footer lead every visitor.
+    private static let entrances = ["/helpers", "/support/ask"]
+
+    static func isTranslated(_ path: String) -> Bool {
+        entrances.contains(path) || !englishPaths.contains { path.utf8.starts(with: $0.utf8) }
+    }
 
     static func of(_ request: Request) -> Language {
         switched(in: request) ?? request.cookie(named: cookieName).flatMap { Language(rawValue: String($0)) }

@@ -44,6 +44,7 @@ internal import Hummingbird
 /// - **Validation errors** appear next to their fields, and the input is preserved. `call.read` throws if a field
 ///   breaks its rule; a service's rejection appears above the fields. `show` then runs again, with ``PageCall/form`` as
 ///   submitted.
+/// - **Navigation** is drawn by the layout. A ``MenuEntry`` lists the page in a menu.
 /// - **Sign-in.** A visitor who must sign in first returns to the page, with the fields listed in `keeping`.
 /// - **Texts** for donors and guests are marked for translation: `[[…]]` in templates, `tr("…")` in Swift.
 /// - **Other errors** are rendered as error pages. Handlers throw the same errors as API routes.
@@ -79,6 +80,8 @@ struct PageRoute: Sendable {
     var uploadBytesLimit: Int?
     /// Whether the page follows the visitor's language.
     private(set) var isTranslated: Bool
+    /// The entries under which the page is shown.
+    let menuEntries: [MenuEntry]
 
     /// The same route, always in English. Most such routes need only their path; see ``PageLanguage``.
     var inEnglish: PageRoute {
@@ -112,6 +115,7 @@ struct PageRoute: Sendable {
         self.show = show
         self.send = send
         isTranslated = PageLanguage.isTranslated(path)
+        menuEntries = MenuEntry.covering(path)
     }
 
     /// Creates a POST-only route for a form or button on another page.
@@ -131,6 +135,7 @@ struct PageRoute: Sendable {
         show = nil
         self.send = send
         isTranslated = PageLanguage.isTranslated(path)
+        menuEntries = MenuEntry.covering(path)
     }
 }
 
@@ -145,6 +150,8 @@ protocol PageGroup: Sendable {
 /// The pages' dependencies: the same services that the API routes use.
 package final class PageServices: Sendable {
     let api: APIServices
+    /// The API's route groups, for their set-up checks.
+    let groups: [any RouteGroup]
     let sessions: PageSessions
     let inspector: any ClusterInspector
     let operations: any ClusterOperator
@@ -152,12 +159,14 @@ package final class PageServices: Sendable {
 
     package init(
         api: APIServices,
+        groups: [any RouteGroup],
         sessions: PageSessions,
         inspector: any ClusterInspector,
         operations: any ClusterOperator,
         bodies: RequestBodies
     ) {
         self.api = api
+        self.groups = groups
         self.sessions = sessions
         self.inspector = inspector
         self.operations = operations

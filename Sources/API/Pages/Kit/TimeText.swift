@@ -1,8 +1,8 @@
 internal import APIKit
 internal import Domain
 
-/// Formats times for display. An event's times use its time zone. Others use UTC, and `page.js` converts them to the
-/// browser's zone.
+/// Formats times for display. An event's times use its time zone. Others use that of the ``PageScope``, and
+/// `page.js` converts them to the browser's zone.
 enum TimeText {
     /// The date and time components of an instant in a time zone. Its texts are in the page's language.
     struct Parts: Hashable, Sendable {
@@ -52,7 +52,7 @@ enum TimeText {
     }
 
     /// - Parameter zone: An IANA time zone name; nil for UTC.
-    static func parts(_ instant: Instant, in zone: String? = nil) -> Parts {
+    static func parts(_ instant: Instant, in zone: String? = PageScope.current.timeZone) -> Parts {
         let seconds = Int(instant.milliseconds / 1_000)
         let local = seconds + Int(TimeZoneRules(storedOrUTC: zone).offsetSeconds(at: Int64(seconds)))
         let day = local >= 0 ? local / 86_400 : -1
@@ -93,12 +93,13 @@ extension CalendarDate {
 struct Moment: Sendable {
     /// RFC 3339, for `page.js`.
     let exact: String
-    /// For example `8 June, 3.41 pm UTC`.
+    /// For example `8 June, 3.41 pm Berlin time`.
     let text: String
 
     init(_ instant: Instant, now: Instant) {
         exact = instant.description
-        let parts = TimeText.parts(instant)
-        text = "\(parts.day(now: TimeText.parts(now))), \(parts.time) UTC"
+        let zone = PageScope.current.timeZone
+        let parts = TimeText.parts(instant, in: zone)
+        text = "\(parts.day(now: TimeText.parts(now, in: zone))), \(parts.time) \(TimeText.zone(zone))"
     }
 }

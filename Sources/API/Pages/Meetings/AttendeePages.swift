@@ -52,7 +52,7 @@ struct AttendeePages: MeetingPageGroup {
             )
         }
         let view = View(
-            head: MeetingHead(visit, at: .attendees, call),
+            head: MeetingHead(visit, call),
             tally: try await meetings.tally(of: visit.view).words,
             canInvite: meeting.status == .scheduled,
             lacksMail: !platform.notifications.hasMail,

@@ -33,7 +33,7 @@ struct AttendeeReplyPages: MeetingPageGroup {
             let when = TimeText.span(message.createdAt, nil, in: visit.meeting.timeZone, now: visit.view.now)
             return Row(name: author.name, when: when, sender: message.sender, text: message.text)
         }
-        let view = Messages(head: MeetingHead(visit, at: .messages, call), rows: rows, more: call.next(page))
+        let view = Messages(head: MeetingHead(visit, call), rows: rows, more: call.next(page))
         return .page("meeting-messages", view, title: "Messages about " + visit.meeting.name)
     }
 
@@ -51,7 +51,7 @@ struct AttendeeReplyPages: MeetingPageGroup {
             let value = $0.occurrence.description
             return MeetingForm.Option(value: value, text: visit.when($0), isChosen: value == call.form.text("date"))
         }
-        let view = Entry(head: MeetingHead(visit, at: nil, call), attendee: attendee.name, dates: dates)
+        let view = Entry(head: MeetingHead(visit, call), attendee: attendee.name, dates: dates)
         return .page("meeting-entry", view, title: "Enter an answer: " + visit.meeting.name)
     }
 

@@ -37,7 +37,6 @@ struct CalendarPages: PageGroup {
             let webcal: String
         }
 
-        let nav = AccountNav(current: .meetings)
         let subscription: Feed?
         let done: String?
     }

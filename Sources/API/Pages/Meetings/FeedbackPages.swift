@@ -20,7 +20,7 @@ struct FeedbackPages: MeetingPageGroup {
         let date: String?
         let when: String?
         let ratings: [MeetingForm.Option]
-        let others: [AccountNav.Item]
+        let others: [MenuLink]
     }
 
     private static let ratings = ["Poor", "Fair", "Good", "Very good", "Excellent"]
@@ -36,7 +36,7 @@ struct FeedbackPages: MeetingPageGroup {
             form.suggest(given.comment, for: "comment")
         }
         let view = Rating(
-            head: MeetingHead(visit, at: nil, call),
+            head: MeetingHead(visit, call),
             date: chosen?.occurrence.description,
             when: chosen.map(visit.when),
             ratings: zip(1..., Self.ratings).reversed().map { number, text in
@@ -47,7 +47,7 @@ struct FeedbackPages: MeetingPageGroup {
                 )
             },
             others: open.filter { $0 != chosen }.map {
-                AccountNav.Item(
+                MenuLink(
                     address: "\(visit.base)/rate?date=\($0.occurrence)",
                     text: visit.when($0),
                     isCurrent: false
@@ -105,7 +105,7 @@ struct FeedbackPages: MeetingPageGroup {
             )
         }
         let view = All(
-            head: MeetingHead(visit, at: .feedback, call),
+            head: MeetingHead(visit, call),
             ratingCount: "\(summary.count)",
             average: summary.averageHundredths.map(MeetingSchemas.averageText),
             rows: rows,

@@ -39,6 +39,8 @@ struct MeetingEditorPages: MeetingPageGroup {
     }
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
+        var chosen = call.form
+        if case .organization(let id)? = Self.owner(&chosen) { try await PageScope.enter(id, call, platform) }
         var form = call.form
         form.suggest("60", for: "duration")
         form.suggest("1440", for: "reminder")
@@ -114,7 +116,7 @@ struct MeetingEditorPages: MeetingPageGroup {
         var form = call.form
         if call.request.isRead { MeetingForm.suggest(visit.meeting.details, in: &form) }
         let view = Editor(
-            head: MeetingHead(visit, at: .details, call),
+            head: MeetingHead(visit, call),
             version: visit.version,
             owners: [],
             picker: RecurrencePicker(form),
@@ -136,7 +138,7 @@ struct MeetingEditorPages: MeetingPageGroup {
         var form = call.form
         if call.request.isRead { MeetingForm.suggest(visit.meeting.details(from: first.occurrence), in: &form) }
         let view = Editor(
-            head: MeetingHead(visit, at: nil, call),
+            head: MeetingHead(visit, call),
             version: visit.version,
             owners: [],
             picker: RecurrencePicker(form),
@@ -181,7 +183,7 @@ struct MeetingEditorPages: MeetingPageGroup {
         form.suggest(visit.meeting.minutes, for: "minutes")
         if call.request.isRead { form.keep(try await platform.attachments.files(visit.meeting.attachments)) }
         let view = Notes(
-            head: MeetingHead(visit, at: .notes, call),
+            head: MeetingHead(visit, call),
             version: visit.version,
             isSeries: visit.meeting.recurrence != nil
         )

@@ -30,13 +30,11 @@ struct MeetingListPages: MeetingPageGroup {
     }
 
     private struct View: Sendable {
-        let nav = AccountNav(current: .meetings)
-        let shelves: [AccountNav.Item]
+        let filters: [MenuLink]
         let organization: String?
         let words: String
         let rows: [Row]
         let nothing: String?
-        let canModerate: Bool
         let more: String?
     }
 
@@ -58,6 +56,7 @@ struct MeetingListPages: MeetingPageGroup {
         var filter = MeetingFilter()
         filter.statuses = shelf.statuses
         filter.organization = call.query["organization"].flatMap { OrganizationID($0) }
+        if let id = filter.organization { try await PageScope.enter(id, call, platform) }
         filter.words = words.isEmpty ? nil : words
         func list(_ page: PageRequest) async throws -> Page<(start: Instant, row: Row)> {
             try await meetings.list(filter, for: call.user(), page).map { Self.entry(MeetingVisit($0, call)) }
@@ -76,9 +75,9 @@ struct MeetingListPages: MeetingPageGroup {
             page.next != nil
             ? "None in this part of the list." : words.isEmpty ? "No meetings here." : "No meeting matches."
         let view = View(
-            shelves: Shelf.allCases.map {
+            filters: Shelf.allCases.map {
                 let text = CountText.capital($0.rawValue)
-                return AccountNav.Item(
+                return MenuLink(
                     address: "/meetings?show=\($0.rawValue)\(kept)",
                     text: text,
                     isCurrent: $0 == shelf
@@ -88,7 +87,6 @@ struct MeetingListPages: MeetingPageGroup {
             words: words,
             rows: rows,
             nothing: rows.isEmpty ? nothing : nil,
-            canModerate: try call.actor().isAdmin,
             more: call.next(page).map { "\($0)&show=\(shelf.rawValue)\(kept)" }
         )
         return .page("meetings", view, title: "Your meetings")

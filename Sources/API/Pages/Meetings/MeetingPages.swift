@@ -1,6 +1,7 @@
 internal import APIKit
 internal import APIRoutes
 internal import Domain
+internal import KVStore
 
 /// The main page of a meeting, on which attendees answer. Opening it changes nothing, because mail scanners open links.
 struct MeetingPages: MeetingPageGroup {
@@ -11,10 +12,11 @@ struct MeetingPages: MeetingPageGroup {
     private struct View: Sendable {
         let head: MeetingHead
         let facts: OccurrenceFacts
+        let organizer: String?
         let repeats: String?
         /// The page of the occurrence that `facts` describes, in a series.
         let next: String?
-        let parts: [AccountNav.Item]
+        let parts: [MenuLink]
         let places: String?
         let rsvp: AnswerForm?
         let canRate: Bool
@@ -36,8 +38,9 @@ struct MeetingPages: MeetingPageGroup {
             call.part("token").isEmpty ? FileLink(file) : FileLink(file, below: visit.base)
         }
         let view = View(
-            head: MeetingHead(visit, at: .overview, call),
+            head: MeetingHead(visit, call),
             facts: OccurrenceFacts(current, visit, label: isSeries && meeting.status == .scheduled ? "Next" : "When"),
+            organizer: try await platform.services.database.snapshot().displayName(of: meeting.organization),
             repeats: isSeries ? visit.timetable.series.summary : nil,
             next: isSeries ? visit.address(of: current) : nil,
             parts: try await otherParts(of: visit, call),
@@ -55,11 +58,11 @@ struct MeetingPages: MeetingPageGroup {
     }
 
     /// Returns links to the earlier and the later part of a series, if the visitor can read them.
-    private func otherParts(of visit: MeetingVisit, _ call: PageCall) async throws -> [AccountNav.Item] {
+    private func otherParts(of visit: MeetingVisit, _ call: PageCall) async throws -> [MenuLink] {
         let parts = [
             (visit.meeting.previous, "Earlier dates and files"), (visit.meeting.next, "This series continues"),
         ]
-        var items: [AccountNav.Item] = []
+        var items: [MenuLink] = []
         for case (let id?, let text) in parts {
             let token = call.part("token").isEmpty ? nil : meetings.token(for: id, visit.view)
             do {

@@ -1,6 +1,7 @@
 internal import APIKit
 internal import APIRoutes
 internal import Domain
+internal import Hummingbird
 internal import KVStore
 
 /// A group of meeting pages.
@@ -27,7 +28,18 @@ extension MeetingPageGroup {
     }
 
     func visit(_ call: PageCall) async throws -> MeetingVisit {
-        MeetingVisit(try await meetings.view(as: call.meetingCaller()), call)
+        try await visit(meetings.view(as: call.meetingCaller()), call)
+    }
+
+    /// Also gives the page the meeting's menu, within that of its organization.
+    func visit(_ view: MeetingView, _ call: PageCall) async throws -> MeetingVisit {
+        let visit = MeetingVisit(view, call)
+        let (organization, path) = (visit.meeting.organization, call.request.uri.path)
+        if visit.view.role != .attendee, organization != call.optionalUser.map(OrganizationID.personal) {
+            try await PageScope.enter(organization, call, platform)
+        }
+        PageScope.update { $0.record = .init(name: visit.meeting.name, links: visit.links(current: path)) }
+        return visit
     }
 
     /// - Throws: 403 if the caller may read the meeting, but not change it.
@@ -67,16 +79,29 @@ struct MeetingVisit: Sendable {
 
     /// For example `Berlin time`.
     var zone: String { TimeText.zone(meeting.timeZone) }
+
+    /// Returns the links to the meeting's pages.
+    fileprivate func links(current path: String) -> [MenuLink] {
+        var pages = [(suffix: "", text: "Overview")]
+        if meeting.recurrence != nil { pages.append(("/dates", "Dates")) }
+        if isOrganizer {
+            pages += [("/attendees", "Attendees"), ("/messages", "Messages"), ("/feedback", "Feedback")]
+            if meeting.status != .archived { pages.append(("/notes", "Notes and files")) }
+            if isEditable { pages.append(("/edit", "Edit")) }
+        }
+        return pages.map { page in
+            let address = base + page.suffix
+            let isCurrent = page.suffix.isEmpty ? path == address : path.hasPrefix(address)
+            return MenuLink(address: address, text: page.text, isCurrent: isCurrent)
+        }
+    }
 }
 
-/// The heading and navigation of a meeting's pages, for the partial `meeting-head`.
+/// The heading of a meeting's pages, for the partial `meeting-head`.
 struct MeetingHead: Sendable {
-    enum Tab { case overview, dates, attendees, messages, notes, feedback, details }
-
     let name: String
     let base: String
     let status: MeetingLabel?
-    let items: [AccountNav.Item]
     /// The confirmation of the change that led here.
     let done: String?
 
@@ -85,27 +110,10 @@ struct MeetingHead: Sendable {
         "invited": "They are invited.", "removed": "Removed.", "rated": "Thank you. Your feedback is saved.",
     ]
 
-    init(_ visit: MeetingVisit, at current: Tab?, _ call: PageCall) {
+    init(_ visit: MeetingVisit, _ call: PageCall) {
         let meeting = visit.meeting
         (name, base, status) = (meeting.name, visit.base, MeetingLabel(meeting))
         done = call.query["done"].flatMap { Self.confirmations[$0] }
-        var tabs: [(tab: Tab?, address: String, text: String)] = [(.overview, base, "Overview")]
-        if meeting.recurrence != nil { tabs.append((.dates, base + "/dates", "Dates")) }
-        if visit.isOrganizer {
-            tabs += [
-                (.attendees, base + "/attendees", "Attendees"), (.messages, base + "/messages", "Messages"),
-                (.feedback, base + "/feedback", "Feedback"),
-            ]
-            if meeting.status != .archived { tabs.append((.notes, base + "/notes", "Notes and files")) }
-            if visit.isEditable { tabs.append((.details, base + "/edit", "Edit")) }
-        }
-        if call.part("token").isEmpty { tabs.append((nil, "/meetings", "All meetings")) }
-        items =
-            tabs.count == 1 && current == .overview
-            ? []
-            : tabs.map {
-                AccountNav.Item(address: $0.address, text: $0.text, isCurrent: current != nil && $0.tab == current)
-            }
     }
 }
 

@@ -8,15 +8,17 @@ extension MeetingsCapability: PageProvider {
         FeedbackPages.self, InvitationFilePages.self, CalendarPages.self, AttendeeReplyPages.self,
         MeetingModerationPages.self,
     ]
-    static let accountLinks: [AccountLink] = [.meetings]
-}
-
-extension MeetingsCapability: OrganizerLinkProvider {
-    static func organizerLinks(for organization: OrganizationID) -> [OrganizerLink] {
-        [OrganizerLink("Meetings", href: "/meetings?organization=\(organization)")]
-    }
-}
-
-extension AccountLink {
-    static let meetings = AccountLink(address: "/meetings", text: trKey("Meetings"), rank: 50)
+    static let menuEntries: [MenuEntry] = [
+        MenuEntry(
+            trKey("Meetings"),
+            "/meetings",
+            in: .account,
+            rank: 50,
+            covering: ["/meetings/", "/account/calendar"]
+        ) { context in
+            try await context.hasAny { try await context.platform.meetings.list(MeetingFilter(), for: $0, $1) }
+        },
+        MenuEntry("Meetings", "/meetings?organization={organization}", in: .more, rank: 20, role: .member),
+        MenuEntry("Meetings", "/console/meetings", in: .moderation, rank: 30),
+    ]
 }

@@ -52,7 +52,7 @@ struct OccurrencePages: MeetingPageGroup {
         }
         let first = visit.timetable.occurrences(limit: 1).first
         let view = All(
-            head: MeetingHead(visit, at: .dates, call),
+            head: MeetingHead(visit, call),
             summary: "\(visit.timetable.series.summary). Times are in \(visit.zone).",
             rows: rows,
             hasEarlier: !showsAll && first.map { $0.endsAt <= visit.view.now } == true,
@@ -84,7 +84,7 @@ struct OccurrencePages: MeetingPageGroup {
 
     private func find(_ call: PageCall) async throws -> (visit: MeetingVisit, found: OccurrenceView) {
         let (view, found) = try await meetings.occurrence(call.meetingOccurrence(), as: call.meetingCaller())
-        return (MeetingVisit(view, call), found)
+        return (try await visit(view, call), found)
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
@@ -93,7 +93,7 @@ struct OccurrencePages: MeetingPageGroup {
         let canRate = meetings.occurrencesOpenForFeedback(visit.view).contains(occurrence)
         let isComing = visit.meeting.status == .scheduled && occurrence.startsAt > visit.view.now
         let view = One(
-            head: MeetingHead(visit, at: nil, call),
+            head: MeetingHead(visit, call),
             facts: OccurrenceFacts(occurrence, visit),
             note: Self.movedFrom(occurrence, visit),
             isCancelled: occurrence.isCancelled,
@@ -140,7 +140,7 @@ struct OccurrencePages: MeetingPageGroup {
         form.suggest(found.agenda, for: "agenda")
         form.suggest(found.minutes, for: "minutes")
         let view = Editor(
-            head: MeetingHead(visit, at: nil, call),
+            head: MeetingHead(visit, call),
             when: visit.when(occurrence),
             zone: visit.zone,
             version: visit.version,

@@ -34,7 +34,7 @@ struct ModerationPages: PageGroup {
     }
 
     private struct All: Sendable {
-        let nav: ModerationNav
+        let filters: [MenuLink]
         let events: [Row]
         let isEmpty: Bool
         let more: String?
@@ -51,7 +51,7 @@ struct ModerationPages: PageGroup {
         )
         let query = call.form.query(["q", "only"])
         let view = All(
-            nav: ModerationNav(at: .events(only), platform.policy),
+            filters: filters(current: only),
             events: page.items.map(Self.row),
             isEmpty: page.items.isEmpty,
             more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query }
@@ -127,27 +127,15 @@ struct ModerationPages: PageGroup {
             }
         }
     }
-}
 
-/// The tabs of the moderation pages, for the template `moderation-nav`.
-struct ModerationNav: Sendable {
-    enum Tab: Equatable {
-        case events(Listing?)
-        case organizations
-        case users
-    }
-
-    let items: [OrganizerNav.Item]
-
-    init(at current: Tab, _ policy: SecurityPolicy) {
-        var tabs: [(Tab, path: String, text: String)] = [(.events(nil), "", "All events")]
-        if policy.listsApprovedOnly {
-            tabs.append((.events(.awaitingApproval), "?only=awaiting-approval", "To approve"))
+    private func filters(current: Listing?) -> [MenuLink] {
+        var lists: [(only: Listing?, query: String, text: String)] = [(nil, "", "All events")]
+        if platform.policy.listsApprovedOnly {
+            lists.append((.awaitingApproval, "?only=awaiting-approval", "To approve"))
         }
-        tabs += [
-            (.events(.hidden), "?only=hidden", "Hidden"), (.organizations, "/organizations", "Organizations"),
-            (.users, "/users", "Users"),
-        ]
-        items = tabs.map { .init(address: "/console/moderation" + $0.path, text: $0.text, isCurrent: $0.0 == current) }
+        lists.append((.hidden, "?only=hidden", "Hidden"))
+        return lists.map {
+            MenuLink(address: "/console/moderation" + $0.query, text: $0.text, isCurrent: $0.only == current)
+        }
     }
 }

@@ -24,7 +24,6 @@ struct OrganizationModerationPages: Sendable {
     }
 
     private struct All: Sendable {
-        let nav: ModerationNav
         let unknown: String?
         let hidden: [Row]
         let more: String?
@@ -40,8 +39,7 @@ struct OrganizationModerationPages: Sendable {
             let since = Moment(hidden.since, now: platform.services.now)
             rows.append(Row(id: hidden.organization.description, name: name, since: since))
         }
-        let nav = ModerationNav(at: .organizations, platform.policy)
-        let view = All(nav: nav, unknown: typed, hidden: rows, more: call.next(page))
+        let view = All(unknown: typed, hidden: rows, more: call.next(page))
         return .page("moderation-organizations", view, title: "Moderation of organizations")
     }
 

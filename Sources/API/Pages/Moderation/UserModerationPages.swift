@@ -3,7 +3,7 @@ internal import APIRoutes
 internal import Domain
 internal import KVStore
 
-/// The console's pages for blocking a user and for clearing their bounce mark.
+/// The console's pages for a user's block, bounce mark, admin role and second factor.
 struct UserModerationPages: PageGroup {
     private static let pageSize = 30
 
@@ -29,8 +29,14 @@ struct UserModerationPages: PageGroup {
         let since: Moment
     }
 
+    private struct Admin: Sendable {
+        let id: String
+        let username: String
+        let name: String
+    }
+
     private struct All: Sendable {
-        let nav: ModerationNav
+        let admins: [Admin]
         let unknown: String?
         let blocked: [Row]
         let more: String?
@@ -48,7 +54,7 @@ struct UserModerationPages: PageGroup {
             )
         }
         let view = All(
-            nav: ModerationNav(at: .users, platform.policy),
+            admins: try await admins(),
             unknown: typed,
             blocked: rows,
             more: call.next(page)
@@ -56,9 +62,21 @@ struct UserModerationPages: PageGroup {
         return .page("moderation-users", view, title: "Moderation of users")
     }
 
-    /// An id takes precedence, so that no user can shield another by taking their id as a user name.
+    private func admins() async throws -> [Admin] {
+        let snapshot = try await platform.services.database.snapshot()
+        let agents = try await ListCursor { try await snapshot.agents($0) }.collect()
+        return try await snapshot.users(agents).compactMap(\.self).filter { $0.roles.contains(.admin) }
+            .map { Admin(id: "\($0.id)", username: "\($0.username)", name: $0.profile.name) }
+    }
+
+    /// A user name comes last, so that nobody can pose as another user by taking their id or address as a name.
     private func find(_ text: String) async throws -> UserID? {
         if let id = UserID(text), try await user(id) != nil { return id }
+        if Profile.isAddress(text),
+            let id = try await platform.services.database.snapshot().userID(confirmed: FoldedAddress(text))
+        {
+            return id
+        }
         guard let name = Username(text) else { return nil }
         return try await users.accounts.user(named: name)?.record.id
     }
@@ -74,6 +92,10 @@ struct UserModerationPages: PageGroup {
         let email: String
         let isBlocked: Bool
         let isBounced: Bool
+        let messages: String
+        let hasAccount: Bool
+        let hasAdminRole: Bool
+        let hasSecondFactor: Bool
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
@@ -84,7 +106,11 @@ struct UserModerationPages: PageGroup {
             name: user.profile.name,
             email: user.profile.email,
             isBlocked: try await users.accounts.isBlocked(user.id),
-            isBounced: try await platform.notifications.inbox.preferences(of: user.id).isBounced
+            isBounced: try await platform.notifications.inbox.preferences(of: user.id).isBounced,
+            messages: "/console/deliveries?q=" + URLText.encoded(user.profile.email),
+            hasAccount: !user.id.isGuest,
+            hasAdminRole: user.roles.contains(.admin),
+            hasSecondFactor: try await users.accounts.secondFactor(of: user.id, in: nil).isActive
         )
         return .page("moderation-user", view, title: "Moderate \(user.username)")
     }
@@ -96,9 +122,31 @@ struct UserModerationPages: PageGroup {
             case "block": users.revocations.note(try await users.accounts.block(user, actor))
             case "unblock": try await users.accounts.unblock(user, actor)
             case "clear-bounce": try await platform.notifications.bounces.clear(for: user)
+            case "make-admin":
+                try Self.requireConfirmation(call)
+                try await changeRoles(of: user, actor) { $0.union(.admin) }
+            case "remove-admin": try await changeRoles(of: user, actor) { $0.subtracting(.admin) }
+            case "remove-second-factor":
+                try Self.requireConfirmation(call)
+                users.revocations.note(try await users.accounts.resetSecondFactor(of: user, actor))
             default: throw FormRejection(form: call.form.withNotice("Please choose an action"))
             }
         }
         return .redirect("/console/moderation/users/\(user)")
+    }
+
+    private static func requireConfirmation(_ call: PageCall) throws(FormRejection) {
+        guard call.form.isTicked("sure") else {
+            throw FormRejection(form: call.form.withNotice("Please tick the box to confirm"))
+        }
+    }
+
+    private func changeRoles(of id: UserID, _ actor: Actor, _ change: (Roles) -> Roles) async throws {
+        let user = try await users.accounts.user(id)
+        let roles = change(user.record.roles)
+        // Setting roles ends the user's sessions, which a repeated submission must not do again.
+        guard roles != user.record.roles else { return }
+        let changed = try await users.accounts.setRoles(roles, of: id, ifVersion: user.version, actor)
+        users.revocations.note(changed.revocation)
     }
 }

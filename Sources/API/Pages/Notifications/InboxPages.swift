@@ -4,8 +4,15 @@ internal import Domain
 internal import HTTPTypes
 internal import KVStore
 
-extension AccountLink {
-    static let inbox = AccountLink(address: "/me/inbox", text: trKey("Inbox"), rank: 5)
+extension MenuEntry {
+    private static let maxUnread = 99
+
+    static let inbox = MenuEntry(trKey("Inbox"), "/me/inbox", in: .account, rank: 5).counting { context in
+        guard let user = context.actor?.user else { return nil }
+        let snapshot = try await context.platform.services.database.snapshot()
+        let count = try await snapshot.unreadNotifications(of: user, limit: maxUnread + 1)
+        return count == 0 ? nil : count > maxUnread ? "\(maxUnread)+" : "\(count)"
+    }
 }
 
 /// A user's notifications.
@@ -21,8 +28,8 @@ struct InboxPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(AccountLink.inbox.address, for: .users, show: list, send: markRead),
-            PageRoute(AccountLink.inbox.address + "/{notification}", for: .users, show: open),
+            PageRoute(MenuEntry.inbox.path, for: .users, show: list, send: markRead),
+            PageRoute(MenuEntry.inbox.path + "/{notification}", for: .users, show: open),
         ]
     }
 
@@ -35,7 +42,6 @@ struct InboxPages: PageGroup {
     }
 
     private struct View: Sendable {
-        let nav = AccountNav(current: .inbox)
         let rows: [Row]
         /// The newest notification on the page, if it is unread. One that arrives later then stays unread.
         let upTo: String?
@@ -66,25 +72,12 @@ struct InboxPages: PageGroup {
     /// Push and text messages link here, because only the pages know where a subject is shown.
     @Sendable private func open(_ call: PageCall) async throws -> PageReply {
         let (subject, kind) = try await inbox.subject(of: call.id("notification"), for: call.user())
-        return .redirect(NoticeLinks.link(to: subject, kind: kind) ?? AccountLink.inbox.address)
+        return .redirect(NoticeLinks.link(to: subject, kind: kind) ?? MenuEntry.inbox.path)
     }
 
     @Sendable private func markRead(_ call: PageCall) async throws -> PageReply {
         let id = try call.read { $0.required("upTo", tr("Notification"), .id(NotificationID.self)) }
         try await call.repeating { try await inbox.read(upTo: id, by: call.user()) }
-        return .redirect(AccountLink.inbox.address)
-    }
-}
-
-extension AccountNav {
-    private static let largestCount = 99
-
-    /// Returns the number of unread notifications if the page has this navigation. A failed read only omits it.
-    static func unread(for user: UserID?, on content: PageContent, _ database: Database?) async -> String? {
-        guard let user, let database,
-            Mirror(reflecting: content.view).children.contains(where: { $0.value is AccountNav }),
-            let count = try? await database.snapshot().unreadNotifications(of: user, limit: largestCount + 1), count > 0
-        else { return nil }
-        return count > largestCount ? "\(largestCount)+" : "\(count)"
+        return .redirect(MenuEntry.inbox.path)
     }
 }

@@ -1,4 +1,5 @@
 internal import APIKit
+internal import APIRoutes
 internal import Domain
 internal import HTTPTypes
 internal import Hummingbird
@@ -9,6 +10,7 @@ struct MailLinkPage: Sendable {
     private let view: any Sendable
     private let title: String
     private var isTestMode = false
+    private var site = SiteIdentity.unnamed
     private let language = PageLanguage.current
 
     private init(_ template: String, _ view: any Sendable = NoView(), title: String) {
@@ -22,9 +24,10 @@ struct MailLinkPage: Sendable {
         PageLanguage.$current.withValue(PageLanguage.of(request)) { make() }
     }
 
-    func marked(by ledger: LedgerIdentity) async -> MailLinkPage {
+    func framed(by platform: Platform) async -> MailLinkPage {
         var page = self
-        page.isTestMode = await ledger.lastKnownMode == .test
+        page.isTestMode = await platform.payments.ledger.lastKnownMode == .test
+        page.site = await platform.siteIdentity()
         return page
     }
 
@@ -37,7 +40,7 @@ struct MailLinkPage: Sendable {
         // The URL contains a token and must not leak.
         headers[.referrerPolicy] = "no-referrer"
         headers[.contentLanguage] = language.rawValue
-        var frame = PageFrame(content)
+        var frame = PageFrame(content, brand: PageBrand(site))
         frame.isTestMode = isTestMode
         return Response(status: .ok, headers: headers, body: .init(byteBuffer: frame.text))
     }

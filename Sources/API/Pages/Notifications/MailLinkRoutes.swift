@@ -16,19 +16,19 @@ struct MailLinkRoutes: RouteGroup {
     private static let token: [String: Schema] = ["token": .string(length: 1...100)]
 
     private let inbox: Inbox
-    private let ledger: LedgerIdentity
+    private let platform: Platform
 
     init?(_ services: APIServices) {
         guard let platform = services.platform else { return nil }
         inbox = platform.notifications.inbox
-        ledger = platform.payments.ledger
+        self.platform = platform
     }
 
     var routes: [Route] {
         [
             Route(.get("/password-reset"), "Serves the password form.", for: .nobody, usesStore: false, reply: .page) {
                 call in
-                await MailLinkPage.translated(for: call.request) { .passwordReset }.marked(by: ledger)
+                await MailLinkPage.translated(for: call.request) { .passwordReset }.framed(by: platform)
             },
             Route(
                 .get("/v1/unsubscribe/{token}"),
@@ -38,7 +38,7 @@ struct MailLinkRoutes: RouteGroup {
                 usesStore: false,
                 reply: .page
             ) { call in
-                await MailLinkPage.translated(for: call.request) { .unsubscribe }.marked(by: ledger)
+                await MailLinkPage.translated(for: call.request) { .unsubscribe }.framed(by: platform)
             },
             Route(
                 .post("/v1/unsubscribe/{token}"),
@@ -52,7 +52,7 @@ struct MailLinkRoutes: RouteGroup {
                 try await inbox.unsubscribe(token)
                 // Mail clients need no content, but a browser would not navigate on a 204.
                 guard call.request.headers[.accept]?.contains("text/html") == true else { return nil }
-                return await MailLinkPage.translated(for: call.request) { .unsubscribed }.marked(by: ledger)
+                return await MailLinkPage.translated(for: call.request) { .unsubscribed }.framed(by: platform)
             },
         ]
     }

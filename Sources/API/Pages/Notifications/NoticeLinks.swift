@@ -20,7 +20,7 @@ enum NoticeLinks {
 extension AccountsCapability: NoticeLinkProvider {
     static func link(to subject: NoticeSubject, kind: String) -> String? {
         switch subject.type {
-        case "user", "email-change", "password-reset": AccountLink.settings.address
+        case "user", "email-change", "password-reset": MenuEntry.settings.path
         case "organization": "/organize"
         default: nil
         }
@@ -39,8 +39,8 @@ extension PaymentsCapability: NoticeLinkProvider {
         switch subject.type {
         case "payout": "/organize"
         case "associate-payout": "/associate"
-        case "refund" where kind == "refund-to-wallet": AccountLink.wallet.address
-        case "payment", "refund": AccountLink.overview.address
+        case "refund" where kind == "refund-to-wallet": MenuEntry.wallet.path
+        case "payment", "refund": MenuEntry.overview.path
         default: nil
         }
     }
@@ -54,7 +54,7 @@ extension DonationsCapability: NoticeLinkProvider {
 
 extension RecurringGiftsCapability: NoticeLinkProvider {
     static func link(to subject: NoticeSubject, kind: String) -> String? {
-        subject.type == "recurring-gift" ? AccountLink.recurring.address : nil
+        subject.type == "recurring-gift" ? MenuEntry.recurring.path : nil
     }
 }
 
@@ -62,7 +62,7 @@ extension TicketsCapability: NoticeLinkProvider {
     static func link(to subject: NoticeSubject, kind: String) -> String? {
         switch subject.type {
         case "reservation": "/reservations/\(subject.id)"
-        case "ticket": AccountLink.tickets.address
+        case "ticket": MenuEntry.tickets.path
         default: nil
         }
     }

@@ -32,6 +32,10 @@ struct PushPages: PageGroup {
             publicKey: PushSubscriptionRoutes.decode(call.form.text("p256dh") ?? ""),
             secret: PushSubscriptionRoutes.decode(call.form.text("auth") ?? "")
         )
+        if call.form.text("renewal") != nil {
+            try await call.repeating { try await platform.notifications.webPush.renew(address, of: user, in: session) }
+            return .redirect(Self.settings)
+        }
         try await call.repeating {
             _ = try await platform.notifications.webPush.subscribe(
                 address,
@@ -63,9 +67,11 @@ struct PushPages: PageGroup {
             ("src", .string(PageAssets.root + "icon.svg")), ("sizes", .string("any")),
             ("type", .string("image/svg+xml")),
         ])
+        let brand = PageBrand(PageScope.current.site)
         let manifest = JSON.object([
-            ("id", .string("/")), ("name", .string(platform.name)), ("start_url", .string("/")),
-            ("display", .string("standalone")), ("theme_color", .string("#163f4b")), ("icons", .array([icon])),
+            ("id", .string("/")), ("name", .string(brand.isNamed ? brand.name : platform.name)),
+            ("start_url", .string("/")),
+            ("display", .string("standalone")), ("theme_color", .string(brand.themeColor)), ("icons", .array([icon])),
         ])
         return Self.file(manifest.text, "application/manifest+json")
     }

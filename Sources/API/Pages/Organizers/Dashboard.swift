@@ -10,6 +10,7 @@ struct Dashboard: Sendable {
     let lookup: OrganizerLookup
     let event: Event
     let user: UserID
+    private let zone: String?
     private let analytics: Analytics
 
     private var platform: Platform { lookup.platform }
@@ -18,6 +19,7 @@ struct Dashboard: Sendable {
         self.lookup = lookup
         self.event = event
         self.user = user
+        zone = event.pageTimeZone
         analytics = lookup.platform.analytics
     }
 
@@ -38,7 +40,7 @@ struct Dashboard: Sendable {
     }
 
     private func latest(sales: [VisibleReservation]) async throws -> DashboardView.Latest {
-        let clock = EventTimeFormatter(event, platform.services.now)
+        let clock = EventTimeFormatter(zone: zone, now: platform.services.now)
         let reader = try await platform.gifts(to: event, .donor)
         let gifts = try await ListCursor(pageSize: Self.latestCount) { try await reader.page(ReceivedGiftFilter(), $0) }
             .collect(limit: Self.latestCount) { !$0.isVoid }
@@ -81,7 +83,7 @@ struct Dashboard: Sendable {
     /// Returns the full view for the initial page load.
     func view() async throws -> DashboardView {
         let parts = try await parts()
-        let activity = try await analytics.activity(of: event.id, for: user)
+        let activity = try await analytics.activity(of: event.id, for: user, zone: zone)
         let chart = DayChart(
             "Gifts a day",
             DayWindow(activity, length: Self.chartDays),
@@ -91,7 +93,6 @@ struct Dashboard: Sendable {
         let hasGifts = activity.days.contains { $0.combinedGifts > 0 }
         return DashboardView(
             name: event.details.name,
-            nav: OrganizerNav(event.id, at: .overview),
             status: event.status == .open ? nil : event.status == .closed ? "Closed" : "Cancelled",
             unlisted: ListingNote(try await platform.events.listings(of: [event], under: platform.policy)[0]),
             figures: parts.figures,

@@ -34,11 +34,10 @@ struct DashboardPages: OrganizerPageGroup {
     /// nothing.
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let user = try call.user()
+        let dashboard = Dashboard(lookup, event, for: try call.user())
         let causes = lookup.platform.causes
         return .feed(
             Feed { client in
-                let dashboard = Dashboard(lookup, event, for: user)
                 var sent: [String: String] = [:]
                 let clock = ContinuousClock()
                 let end = clock.now + Self.maxStreamDuration

@@ -3,7 +3,6 @@ internal import Domain
 /// An event's figures, for the templates `dashboard` and `dashboard-…`. The latter are resent whenever they change.
 struct DashboardView: Sendable {
     let name: String
-    let nav: OrganizerNav
     let status: String?
     let unlisted: ListingNote?
     let figures: Figures

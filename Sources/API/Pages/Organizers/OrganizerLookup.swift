@@ -114,7 +114,7 @@ struct EventTimeFormatter: Sendable {
     let zone: String?
     let now: Instant
 
-    init(_ event: Event, _ now: Instant) { self.init(zone: event.details.timeZone, now: now) }
+    init(_ event: Event, _ now: Instant) { self.init(zone: event.pageTimeZone, now: now) }
 
     init(zone: String?, now: Instant) {
         self.zone = zone

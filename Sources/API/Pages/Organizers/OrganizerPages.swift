@@ -36,17 +36,12 @@ struct OrganizerPages: PageGroup {
         let name: String
         let when: String?
         let raised: String
+        let ticketMoney: String?
         let status: String?
         let unlisted: ListingNote?
     }
 
-    private struct Links: Sendable {
-        let name: String
-        let links: [OrganizerLink]
-    }
-
     private struct All: Sendable {
-        let organizations: [Links]
         let yours: YourOrganizations
         let events: [Row]
         let isEmpty: Bool
@@ -57,16 +52,14 @@ struct OrganizerPages: PageGroup {
     /// Lists the user's personal events and those of the organizations they manage, newest first.
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
-        let organizations =
-            [(id: OrganizationID.personal(actor.user), name: "Personal")]
-            + (try await managed(by: actor)).map { (id: $0.id, name: $0.name) }
         var filter = Events.Filter()
-        filter.organizations = Set(organizations.map(\.id))
+        filter.organizations = Set(try await managed(by: actor).map(\.id) + [.personal(actor.user)])
         filter.listings = Set(Listing.allCases)
         let page = try await platform.events.list(call.page(limit: Self.pageSize), filter)
         let events = page.items.map(\.record)
         let totals = try await platform.causes.totals(of: events.map(\.id))
         let now = platform.services.now
+        let sales = try await platform.services.database.snapshot().ticketMoney(of: events)
         let listings = try await platform.events.listings(of: events, under: platform.policy)
         let rows = zip(events, listings).map { event, listing in
             Row(
@@ -74,12 +67,12 @@ struct OrganizerPages: PageGroup {
                 name: event.details.name,
                 when: event.details.starts.map { TimeText.span($0, nil, in: event.details.timeZone, now: now) },
                 raised: MoneyText.short(totals[event.id]?.combined ?? .zero(event.currency)),
+                ticketMoney: sales[event.id].flatMap { $0.amount == 0 ? nil : MoneyText.short($0) },
                 status: event.status == .open ? nil : event.status == .closed ? "Closed" : "Cancelled",
                 unlisted: ListingNote(listing)
             )
         }
         let view = All(
-            organizations: organizations.map { Links(name: $0.name, links: OrganizerLink.all(for: $0.id)) },
             yours: try await YourOrganizations(of: actor.user, platform),
             events: rows,
             isEmpty: rows.isEmpty,
@@ -102,18 +95,12 @@ struct OrganizerPages: PageGroup {
 
     // MARK: Creating
 
-    private struct Choice: Sendable {
-        let id: String
-        let name: String
-        let isChosen: Bool
-    }
-
     private struct Editor: Sendable {
-        let nav: OrganizerNav?
         let headline: String
-        let name: String?
-        /// The organizations that can own the event; empty if there is no choice.
-        let organizations: [Choice]
+        /// The organizations that can own the event.
+        let organizations: [SelectOption]
+        var asksForWhom = false
+        var canMove = false
         /// The version being edited, so that concurrent changes are not silently overwritten.
         let version: String?
         let currency: String?
@@ -123,28 +110,21 @@ struct OrganizerPages: PageGroup {
 
     @Sendable private func showNew(_ call: PageCall) async throws -> PageReply {
         var form = call.form
-        form.suggest("USD", for: "currency")
-        let managed = try await managed(by: call.actor())
+        let managed = try await platform.recipients(for: call.user())
+        let isCharity = await platform.siteIdentity().isCharity
+        if isCharity, managed.isEmpty { throw Problem.forbidden }
         try await form.suggestOrganizer(among: managed, named: call.query["organization"], platform)
-        let chosen = form.text("organization")
-        let choices = managed.map { organization in
-            Choice(
-                id: organization.id.description,
-                name: organization.name,
-                isChosen: chosen == organization.id.description
-            )
-        }
+        form.suggest(Country.of(call.request)?.currency?.code ?? "USD", for: "currency")
         let view = Editor(
-            nav: nil,
-            headline: "A new event",
-            name: nil,
-            organizations: choices,
+            headline: "New cause or event",
+            organizations: SelectOption.organizations(managed, chosen: form.text("organization")),
+            asksForWhom: !isCharity,
             version: nil,
             currency: nil,
             button: "Create it",
             canEnd: false
         )
-        return .page("event-editor", view, title: "A new event", form: form)
+        return .page("event-editor", view, title: "New cause or event", form: form)
     }
 
     @Sendable private func make(_ call: PageCall) async throws -> PageReply {
@@ -157,6 +137,11 @@ struct OrganizerPages: PageGroup {
         )
         draft.isDraft = call.form.isTicked("draft")
         draft.derivesSlug = !draft.isDraft
+        let charity = await platform.siteIdentity().charity
+        if draft.details.timeZone == nil, let owner = event.organization ?? charity {
+            let identity = try await platform.services.database.snapshot().identity(of: owner)
+            draft.details.timeZone = identity?.profile.timeZone
+        }
         let key = try call.key(for: .createEvent, choosing: .array([event.json, .bool(draft.isDraft)]))
         let answer: RecordedResponse
         do {
@@ -169,7 +154,8 @@ struct OrganizerPages: PageGroup {
             let lead = "One of our servers is being replaced. What you typed is here, and the event is made once."
             return ConfirmingView("We are saving your event", lead, call).reply
         }
-        return .redirect("/organize/\(try answer.made(EventID.self))/" + (draft.isDraft ? "story" : "tickets"))
+        let next = draft.isDraft ? "/story" : draft.details.starts == nil ? "" : "/tickets"
+        return .redirect("/organize/\(try answer.made(EventID.self))" + next)
     }
 
     // MARK: Editing
@@ -180,10 +166,9 @@ struct OrganizerPages: PageGroup {
         var form = call.form
         EventForm.suggest(event, in: &form)
         let view = Editor(
-            nav: OrganizerNav(event.id, at: .details),
             headline: event.details.name,
-            name: event.details.name,
             organizations: [],
+            canMove: await platform.siteIdentity().charity != event.organizationID,
             version: "\(stored.version.rawValue)",
             currency: event.currency.code,
             button: "Save",

@@ -26,8 +26,6 @@ struct StoryPages: OrganizerPageGroup {
             let field: FormField
         }
 
-        let name: String
-        let nav: OrganizerNav
         let version: String
         let cover: EventCover
         let limits: String
@@ -43,8 +41,6 @@ struct StoryPages: OrganizerPageGroup {
         var form = call.form
         StoryForm.suggest(event, in: &form)
         let view = Editor(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .story),
             version: "\(stored.version.rawValue)",
             cover: EventCover(event),
             limits: "\(FileLink.size(PictureConverter.bytesLimit)) and \(PictureConverter.pixelsLimit / 1_000_000)",
@@ -130,8 +126,6 @@ struct StoryPages: OrganizerPageGroup {
     }
 
     private struct Sharing: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let preview: String
         let canPublish: Bool
         let unlisted: ListingNote?
@@ -144,8 +138,6 @@ struct StoryPages: OrganizerPageGroup {
         let event = try await lookup.event(call).record
         let title = event.details.name.htmlEscaped
         let view = Sharing(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .share),
             preview: event.pagePath,
             canPublish: event.isDraft && event.status == .open,
             unlisted: ListingNote(try await platform.events.listings(of: [event], under: platform.policy)[0]),

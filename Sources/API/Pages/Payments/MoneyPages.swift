@@ -62,8 +62,6 @@ struct MoneyPages: OrganizerPageGroup {
     }
 
     private struct View: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let sign: String
         let debt: String?
         /// The part of the ticket money that buyers can still get back.
@@ -71,6 +69,9 @@ struct MoneyPages: OrganizerPageGroup {
         let purses: [Fund]
         let deductsFees: Bool
         let hasSales: Bool
+        /// The page of the gateway's deposits, if they go to the event's own charity. It then needs no payouts.
+        let deposits: String?
+        let banked: String?
         let payouts: [PayoutRow]
         let refunds: [RefundRow]
         let morePayouts: String?
@@ -96,19 +97,20 @@ struct MoneyPages: OrganizerPageGroup {
             call.page(ofList: "refunds", limit: 20)
         )
         let clock = EventTimeFormatter(event, platform.services.now)
+        let isPaidDirectly = await platform.siteIdentity().charity == event.organizationID
         let hasSales = balance.sales.received > 0
         let purses =
             [Fund("Gifts", balance.gifts, payable: outlook.payableGifts, event.currency)]
             + (hasSales ? [Fund("Tickets", balance.sales, payable: outlook.payableSales, event.currency)] : [])
         let view = View(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .money),
             sign: MoneyText.sign(event.currency),
-            debt: text(balance.debt),
+            debt: isPaidDirectly ? nil : text(balance.debt),
             refundable: text(outlook.refundableSales),
             purses: purses,
             deductsFees: platform.payments.deductsFees,
             hasSales: hasSales,
+            deposits: isPaidDirectly ? "/organizations/\(event.organizationID)/books/payouts" : nil,
+            banked: isPaidDirectly ? nil : text(outlook.banked),
             payouts: payouts.items.map { PayoutRow($0, clock) },
             refunds: refunds.items.map { RefundRow($0, clock) },
             morePayouts: call.next(payouts, ofList: "payouts"),

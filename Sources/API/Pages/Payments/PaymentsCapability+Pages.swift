@@ -1,11 +1,17 @@
 internal import APIKit
+internal import APIRoutes
 internal import Domain
 
 extension PaymentsCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [WalletPages.self, CheckoutPages.self, MoneyPages.self]
-    static let accountLinks: [AccountLink] = [.wallet]
+    static let menuEntries: [MenuEntry] = [
+        .wallet, MenuEntry("Money", "/organize/{event}/money", in: .event, rank: 60),
+    ]
 }
 
-extension AccountLink {
-    static let wallet = AccountLink(address: "/me/wallet", text: trKey("Wallet"), rank: 40)
+extension MenuEntry {
+    static let wallet = MenuEntry(trKey("Wallet"), "/me/wallet", in: .account, rank: 40) { context in
+        guard context.platform.acceptsCards else { return true }
+        return try await context.hasAny { try await context.platform.wallets.entries(of: $0, $1) }
+    }
 }

@@ -35,11 +35,11 @@ struct WalletPages: PageGroup {
             let isChosen: Bool
         }
 
-        let nav = AccountNav(current: .wallet)
         let balances: [BalanceRow]
         let entries: [EntryRow]
         let next: String?
         let currencies: [Choice]
+        let offersTopUp: Bool
         let takesCards: Bool
         /// The URL of the provider's card entry page, once the amount is known.
         let provider: String?
@@ -58,11 +58,16 @@ struct WalletPages: PageGroup {
         for code in ["USD", "EUR", "GBP"] + [chosen] where !codes.contains(code) && Currency(code) != nil {
             codes.append(code)
         }
+        // A charity's site offers no top-ups, but debts and helpers are paid from the wallet.
+        let needsTopUp =
+            balances.contains { $0.debt > 0 } || call.query["add"] != nil || form.text("amount") != nil
+            || !form.faults.isEmpty
         let view = View(
             balances: balances.map { BalanceRow($0) },
             entries: try await EntryRow.rows(page, platform),
             next: call.next(page),
             currencies: codes.map { .init(code: $0, isChosen: $0 == chosen) },
+            offersTopUp: await !platform.siteIdentity().isCharity || needsTopUp,
             takesCards: takesCards,
             provider: provider(call, form),
             card: form.text("card"),

@@ -34,11 +34,9 @@ struct PersonalDataPages: PageGroup {
 
     // MARK: One's own
 
-    private struct OwnView { let nav = AccountNav(current: .personalData) }
-
     @Sendable private func showOwn(_ call: PageCall) async throws -> PageReply {
         _ = try call.session()
-        return .page("personal-data", OwnView(), title: tr("Your data"))
+        return .page("personal-data", title: tr("Your data"))
     }
 
     @Sendable private func showDeletion(_ call: PageCall) async throws -> PageReply {
@@ -106,7 +104,7 @@ struct PersonalDataPages: PageGroup {
             let isRunning = erasure.passStartedAt != nil
             return ResultView(
                 isRunning ? .waiting : .lit,
-                isRunning ? "User \(id) is being erased" : "User \(id) is erased",
+                isRunning ? "The user is being erased" : "The user is erased",
                 "The account is deleted. The books and the issued receipts remain.",
                 [.init("/console/personal-data", "Back")]
             ).page()
@@ -133,6 +131,6 @@ struct PersonalDataPages: PageGroup {
     }
 }
 
-extension AccountLink {
-    static let personalData = AccountLink(address: "/me/data", text: trKey("Your data"), rank: 110)
+extension MenuEntry {
+    static let personalData = MenuEntry(trKey("Your data"), "/me/data", in: .account, rank: 110)
 }

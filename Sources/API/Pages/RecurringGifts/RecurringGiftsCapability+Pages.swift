@@ -4,11 +4,13 @@ internal import Domain
 
 extension RecurringGiftsCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [RecurringPages.self, RecurringChangePages.self]
-    static let accountLinks: [AccountLink] = [.recurring]
+    static let menuEntries: [MenuEntry] = [.recurring]
 }
 
-extension AccountLink {
-    static let recurring = AccountLink(address: "/me/recurring", text: trKey("Recurring gifts"), rank: 30)
+extension MenuEntry {
+    static let recurring = MenuEntry(trKey("Recurring gifts"), "/me/recurring", in: .account, rank: 30) { context in
+        try await context.hasAny { try await context.platform.recurringGifts.list(of: $0, $1) }
+    }
 }
 
 extension RecurringGiftsCapability: GiftRepetitionProvider {

@@ -45,7 +45,6 @@ struct RecurringPages: PageGroup {
     // MARK: List
 
     private struct ListView {
-        let nav = AccountNav(current: .recurring)
         let gifts: [RecurringRow]
         let next: String?
         /// Whether the donor has just ended a recurring gift.

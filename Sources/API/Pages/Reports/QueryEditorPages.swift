@@ -42,7 +42,6 @@ struct QueryEditorPages: PageGroup {
     }
 
     private struct All: Sendable {
-        let nav: ReportNav
         let new: String
         let saved: [Link]
         let defaults: [Link]
@@ -51,9 +50,9 @@ struct QueryEditorPages: PageGroup {
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let organization: OrganizationID = try call.id("organization")
         let saved = try await definitions.all(of: organization, for: call.user())
-        let new = ReportNav.Tab.queries.path(organization) + "/new"
+        let new = ReportList.queries.path(organization) + "/new"
+        try await lookup.enter(organization, call)
         let view = All(
-            nav: try await lookup.nav(organization, at: .queries, call),
             new: new,
             saved: saved.map {
                 Link(address: "/report-definitions/\($0.id)", title: $0.name, version: "\($0.version)")
@@ -79,7 +78,6 @@ struct QueryEditorPages: PageGroup {
     }
 
     private struct Editor: Sendable {
-        let nav: ReportNav
         let headline: String
         let isSaved: Bool
         let wasJustSaved: Bool
@@ -94,8 +92,8 @@ struct QueryEditorPages: PageGroup {
     }
 
     private func editor(_ subject: Subject, _ call: PageCall, preview: ReportPreview?) async throws -> PageReply {
-        let nav = try await lookup.nav(subject.organization, at: .queries, call)
-        guard nav.isOrganizer else { throw Problem.forbidden }
+        let isOrganizer = try await lookup.enter(subject.organization, call)
+        guard isOrganizer else { throw Problem.forbidden }
         var form = call.form
         let copied = call.query["copy"].flatMap { DefaultReport(rawValue: $0) }
         // Positions refer to the trimmed text, so that is what the field shows.
@@ -109,7 +107,6 @@ struct QueryEditorPages: PageGroup {
         }
         let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []
         let view = Editor(
-            nav: nav,
             headline: subject.saved?.record.name ?? "A new query",
             isSaved: subject.saved != nil,
             wasJustSaved: call.request.isRead && call.query["saved"] != nil,
@@ -128,7 +125,7 @@ struct QueryEditorPages: PageGroup {
         let step = call.form.text("step")
         if step == "delete", let saved = subject.saved {
             try await definitions.delete(saved.record.id, by: call.user())
-            return .redirect(ReportNav.Tab.queries.path(subject.organization))
+            return .redirect(ReportList.queries.path(subject.organization))
         }
         let isSaving = step == "save" || step == "schedule"
         let zone = try await lookup.zone(of: subject.organization)
@@ -187,7 +184,7 @@ struct QueryEditorPages: PageGroup {
     )
         async throws -> PageReply
     {
-        let scheduleForm = ReportNav.Tab.schedules.path(subject.organization) + "/new?report="
+        let scheduleForm = ReportList.schedules.path(subject.organization) + "/new?report="
         guard let saved = subject.saved?.record else {
             let next = thenSchedule ? scheduleForm : "/report-definitions/"
             return try await call.create(.createReportDefinition, "We are saving your query", thenOpen: next) { key in

@@ -31,40 +31,23 @@ struct ReportLookup: Sendable {
         }
     }
 
+    /// Puts the page into the organization's area, and returns whether the visitor manages it.
+    ///
     /// - Throws: 403 unless the visitor is a member of the organization.
-    func nav(_ organization: OrganizationID, at tab: ReportNav.Tab, _ call: PageCall) async throws -> ReportNav {
-        let user = try call.user()
-        let isOrganizer = try await platform.reports.isOrganizer(user, of: organization)
-        let name =
-            organization == .personal(user)
-            ? nil : try await organizations.organization(organization, call.actor()).record.name
-        return ReportNav(organization, name: name, at: tab, isOrganizer: isOrganizer)
+    @discardableResult func enter(_ organization: OrganizationID, _ call: PageCall) async throws -> Bool {
+        let isOrganizer = try await platform.reports.isOrganizer(call.user(), of: organization)
+        try await PageScope.enter(organization, call, platform)
+        return isOrganizer
     }
 }
 
-/// The heading and the tabs of an organization's report pages, for the partial `report-nav`.
-struct ReportNav: Sendable {
-    enum Tab: String, CaseIterable {
-        case reports = "Reports"
-        case queries = "Queries"
-        case schedules = "Schedules"
+/// An organization's lists of reports, queries and schedules.
+enum ReportList: String {
+    case reports = ""
+    case queries = "/queries"
+    case schedules = "/schedules"
 
-        func path(_ organization: OrganizationID) -> String {
-            "/reports/of/\(organization)" + (self == .reports ? "" : "/" + rawValue.lowercased())
-        }
-    }
-
-    let owner: String
-    let isOrganizer: Bool
-    let items: [OrganizerNav.Item]
-
-    init(_ organization: OrganizationID, name: String?, at current: Tab, isOrganizer: Bool) {
-        owner = name ?? "Your own events"
-        self.isOrganizer = isOrganizer
-        items = (isOrganizer ? Tab.allCases : [.reports]).map { tab in
-            OrganizerNav.Item(address: tab.path(organization), text: tab.rawValue, isCurrent: tab == current)
-        }
-    }
+    func path(_ organization: OrganizationID) -> String { "/reports/of/\(organization)" + rawValue }
 }
 
 /// An option of the list of reports, for the partial `report-choice`.

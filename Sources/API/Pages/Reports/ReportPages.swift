@@ -19,7 +19,7 @@ struct ReportPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/reports", for: .users) { .redirect(ReportNav.Tab.reports.path(.personal(try $0.user()))) },
+            PageRoute("/reports", for: .users) { .redirect(ReportList.reports.path(.personal(try $0.user()))) },
             PageRoute("/reports/of/{organization}", for: .users, show: showAll, send: request),
             PageRoute("/reports/{report}", for: .users, show: showOne, send: delete),
             PageRoute("/reports/{report}/file", for: .users, show: download),
@@ -29,7 +29,6 @@ struct ReportPages: PageGroup {
     // MARK: List
 
     private struct All: Sendable {
-        let nav: ReportNav
         let choices: [ReportChoice]
         let reports: [ReportRow]
         let more: String?
@@ -37,11 +36,10 @@ struct ReportPages: PageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let (organization, user): (OrganizationID, _) = (try call.id("organization"), try call.user())
-        let nav = try await lookup.nav(organization, at: .reports, call)
-        let saved = nav.isOrganizer ? try await platform.reportDefinitions.all(of: organization, for: user) : []
+        let isOrganizer = try await lookup.enter(organization, call)
+        let saved = isOrganizer ? try await platform.reportDefinitions.all(of: organization, for: user) : []
         let page = try await platform.reports.list(of: organization, for: user, call.page(limit: Self.pageSize))
         let view = All(
-            nav: nav,
             choices: ReportChoice.all(saved, call.form),
             reports: page.items.map { ReportRow($0.record, now: platform.services.now) },
             more: call.next(page)
@@ -65,7 +63,6 @@ struct ReportPages: PageGroup {
     // MARK: One report
 
     private struct One: Sendable {
-        let nav: ReportNav
         let row: ReportRow
         /// Nil unless it is queued or running.
         let percent: String?
@@ -86,8 +83,8 @@ struct ReportPages: PageGroup {
         let (stored, isOrganizer) = try await platform.reports.report(call.id("report"), for: call.user())
         let (report, now) = (stored.record, platform.services.now)
         let isReady = report.status == .ready
+        try await lookup.enter(report.organization, call)
         let view = One(
-            nav: try await lookup.nav(report.organization, at: .reports, call),
             row: ReportRow(report, now: now),
             percent: report.status.isUnfinished ? "\(report.progress.percent)" : nil,
             isQueued: report.status == .queued,
@@ -118,7 +115,7 @@ struct ReportPages: PageGroup {
     @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
         let report = try await platform.reports.report(call.id("report"), for: call.user()).report.record
         try await platform.reports.delete(report.id, by: call.user())
-        return .redirect(ReportNav.Tab.reports.path(report.organization))
+        return .redirect(ReportList.reports.path(report.organization))
     }
 
     private static func size(_ bytes: Int) -> String {

@@ -61,7 +61,6 @@ struct ReportSchedulePages: PageGroup {
     }
 
     private struct All: Sendable {
-        let nav: ReportNav
         let new: String
         let schedules: [Row]
     }
@@ -70,16 +69,15 @@ struct ReportSchedulePages: PageGroup {
         let (organization, user): (OrganizationID, _) = (try call.id("organization"), try call.user())
         let all = try await ListCursor { try await schedules.list(of: organization, for: user, $0) }.collect()
         let saved = try await platform.reportDefinitions.all(of: organization, for: user)
+        try await lookup.enter(organization, call)
         let view = All(
-            nav: try await lookup.nav(organization, at: .schedules, call),
-            new: ReportNav.Tab.schedules.path(organization) + "/new",
+            new: ReportList.schedules.path(organization) + "/new",
             schedules: all.map { Row($0.record, saved, now: platform.services.now) }
         )
         return .page("report-schedules", view, title: "Schedules")
     }
 
     private struct One: Sendable {
-        let nav: ReportNav
         let row: Row
         let isPaused: Bool
         /// Why it has paused itself.
@@ -111,8 +109,8 @@ struct ReportSchedulePages: PageGroup {
             case .hidden: "The organization was hidden by an admin. Resume the schedule once it is shown again."
             case .requested, nil: nil
             }
+        try await lookup.enter(schedule.organization, call)
         let view = One(
-            nav: try await lookup.nav(schedule.organization, at: .schedules, call),
             row: Row(schedule, saved, now: now),
             isPaused: schedule.pauseReason != nil,
             warning: warning,
@@ -139,7 +137,7 @@ struct ReportSchedulePages: PageGroup {
         let step = call.form.text("step")
         if step == "delete" {
             try await schedules.delete(schedule.id, by: call.user())
-            return .redirect(ReportNav.Tab.schedules.path(schedule.organization))
+            return .redirect(ReportList.schedules.path(schedule.organization))
         }
         guard step == "pause" || step == "resume" else {
             throw FormRejection(form: call.form.withNotice("Please choose an action"))
@@ -165,7 +163,6 @@ struct ReportSchedulePages: PageGroup {
     }
 
     private struct Editor: Sendable {
-        let nav: ReportNav
         let headline: String
         let choices: [ReportChoice]
         let periods: [ReportChoice]
@@ -215,8 +212,8 @@ struct ReportSchedulePages: PageGroup {
             let field = ReportScheduleForm.field(user.id)
             return Member(field: field, name: user.label, isTicked: form.isTicked(field))
         }
+        try await lookup.enter(organization, call)
         let view = Editor(
-            nav: try await lookup.nav(organization, at: .schedules, call),
             headline: stored == nil ? "A new schedule" : "Edit this schedule",
             choices: choices,
             periods: Self.periods.map {
@@ -225,7 +222,7 @@ struct ReportSchedulePages: PageGroup {
             picker: RecurrencePicker(form),
             members: members,
             version: stored.map { "\($0.version.rawValue)" },
-            back: stored.map { "/report-schedules/\($0.record.id)" } ?? ReportNav.Tab.schedules.path(organization)
+            back: stored.map { "/report-schedules/\($0.record.id)" } ?? ReportList.schedules.path(organization)
         )
         return .page("report-schedule-editor", view, title: view.headline, form: form)
     }

@@ -75,6 +75,10 @@ struct StartPages: PageGroup {
             caption: Self.caption(gifts),
             oldSince: known.oldSince
         )
+        if PageScope.current.site.isCharity {
+            let about = tr("Support our work with a gift, or join us at an event.")
+            return .page("start", view, title: tr("Causes and events"), about: about, style: "home")
+        }
         return .page(
             "start",
             view,

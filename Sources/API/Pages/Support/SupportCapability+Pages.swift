@@ -1,4 +1,5 @@
 internal import APIKit
+internal import APIRoutes
 internal import Domain
 
 extension SupportCapability: PageProvider {
@@ -6,17 +7,14 @@ extension SupportCapability: PageProvider {
         SupportListPages.self, SupportCasePages.self, SupportAdminPages.self, SupportIntakePages.self,
         SupportVisitorPages.self,
     ]
-    static let accountLinks: [AccountLink] = [.support]
-}
-
-extension AccountLink {
-    static let support = AccountLink(address: "/support", text: trKey("Support"), rank: 70)
-}
-
-extension SupportCapability: OrganizerLinkProvider {
-    static func organizerLinks(for organization: OrganizationID) -> [OrganizerLink] {
-        [OrganizerLink("Ask support", href: "/support/new?organizationId=\(organization)")]
-    }
+    static let menuEntries: [MenuEntry] = [
+        // Everybody else finds it in the footer.
+        MenuEntry(trKey("Support"), "/support", in: .account, rank: 70, covering: ["/support/"]) {
+            $0.actor?.roles.handlesCases == true
+        },
+        MenuEntry("Ask support", "/support/new?organizationId={organization}", in: .more, rank: 80),
+        MenuEntry("Support agents", "/console/support", in: .consolePeople, rank: 20),
+    ]
 }
 
 extension SupportCaseID {

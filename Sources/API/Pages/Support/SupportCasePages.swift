@@ -197,7 +197,7 @@ struct SupportCasePages: PageGroup {
         let rows = page.items.map { entry in
             HistoryView.Row(
                 what: Self.words(for: entry.event),
-                who: entry.actor.map { names[$0]?.profile.name ?? "User \($0)" },
+                who: entry.actor.map { names[$0]?.profile.name ?? "An operator or a former user" },
                 changes: entry.changes.compactMap { Self.words(for: $0, names) }.joined(separator: ", "),
                 status: entry.status.name,
                 at: Moment(entry.at, now: reader.snapshot.timestamp.instant)

@@ -49,11 +49,10 @@ struct SupportListPages: PageGroup {
     }
 
     private struct ListView: Sendable {
-        let nav: AccountNav
         let isAgent: Bool
         let isAdmin: Bool
         let hasHeldMail: Bool
-        let tabs: [AccountNav.Item]
+        let filters: [MenuLink]
         let words: String?
         let cases: [SupportCaseRow]
         let more: String?
@@ -72,18 +71,17 @@ struct SupportListPages: PageGroup {
         )
         let snapshot = try await platform.services.database.snapshot()
         let tabs = Tab.allCases.map {
-            AccountNav.Item(
+            MenuLink(
                 address: "/support?view=\($0.rawValue)",
                 text: $0.text,
                 isCurrent: $0 == tab && words == nil
             )
         }
         let view = ListView(
-            nav: AccountNav(current: .support),
             isAgent: isAgent,
             isAdmin: actor.isAdmin,
             hasHeldMail: isAgent ? try await hasHeldMail(actor) : false,
-            tabs: tabs,
+            filters: tabs,
             words: words,
             cases: try await Self.rows(page.items, as: tab == .own ? .requester : .agent, viewer: actor.user, snapshot),
             more: call.next(page).map { $0 + "&" + call.form.query(["q", "view"]) }
@@ -118,6 +116,7 @@ struct SupportListPages: PageGroup {
         let ids = try await snapshot.supportOrganizations(of: call.user())
         let organizations = try await snapshot.organizations(ids).compactMap(\.self)
         let (category, organization) = (call.form.text("category"), call.form.text("organizationId"))
+        if let id = organization.flatMap({ OrganizationID($0) }) { try await PageScope.enter(id, call, platform) }
         let view = FormView(
             categories: try await platform.supportTeams.categories().map { SupportOption($0, $0, chosen: category) },
             organizations: organizations.map { SupportOption("\($0.id)", $0.name, chosen: organization) }

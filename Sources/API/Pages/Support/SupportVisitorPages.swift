@@ -36,17 +36,17 @@ struct SupportVisitorPages: PageGroup {
         .page(
             "support-ask",
             View(number: call.query["case"].flatMap { UInt32($0)?.description }),
-            title: "Ask for help"
+            title: tr("Ask for help")
         )
     }
 
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {
         let question = try call.read { form in
             SupportQuestion(
-                email: form.required("email", "Your e-mail address", SupportSchemas.contact),
-                name: form.optional("name", "Your name", SupportSchemas.personName),
-                subject: form.required("subject", "Subject", SupportSchemas.subject),
-                text: form.required("text", "What happened", SupportSchemas.text)
+                email: form.required("email", tr("Your email address"), SupportSchemas.contact),
+                name: form.optional("name", tr("Your name"), SupportSchemas.personName),
+                subject: form.required("subject", tr("Subject"), SupportSchemas.subject),
+                text: form.required("text", tr("What happened"), SupportSchemas.text)
             )
         }
         try rate.require(for: call)
@@ -54,7 +54,9 @@ struct SupportVisitorPages: PageGroup {
         do {
             try await call.repeating { number = try await platform.supportInbound.ask(question) }
         } catch is TooManyAttempts {
-            let notice = "Your question was not sent, because too many have come today. Sign in, or try again tomorrow."
+            let notice = tr(
+                "Your question was not sent, because too many have come today. Sign in, or try again tomorrow."
+            )
             throw FormRejection(form: call.form.withNotice(notice), status: 429)
         }
         return .redirect("\(Self.path)?case=\(number)")

@@ -28,8 +28,6 @@ struct GuestListPages: PageGroup {
     }
 
     private struct View: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let list: GuestListView
     }
 
@@ -37,7 +35,7 @@ struct GuestListPages: PageGroup {
         let event = try await lookup.event(call).record
         let questions = try await platform.tickets.attendees.questions(of: event.id).questions
         let list = try await GuestListView(event, questions, call, platform)
-        let view = View(name: event.details.name, nav: OrganizerNav(event.id, at: .guests), list: list)
+        let view = View(list: list)
         return .page("event-guests", view, title: "Guests of " + event.details.name)
     }
 }

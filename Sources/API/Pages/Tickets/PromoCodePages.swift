@@ -35,14 +35,14 @@ struct PromoCodePages: OrganizerPageGroup {
                 case .amount(let amount): MoneyText.short(Money(amount, used.currency)) + " off"
                 }
             let limit = used.code.ticketLimit.map { " of \($0)" } ?? ""
-            uses = "\(used.tickets)\(limit) used"
+            let budget = used.code.budget.map { ", at most \(MoneyText.short(Money($0, used.currency))) off in total" }
+            uses = "\(used.tickets)\(limit) used" + (budget ?? "")
             hasEnded = used.code.hasEnded(at: now)
         }
     }
 
     private struct All: Sendable {
-        let name: String
-        let nav: OrganizerNav
+        let currency: String
         let codes: [Row]
         let more: String?
     }
@@ -51,8 +51,7 @@ struct PromoCodePages: OrganizerPageGroup {
         let event = try await lookup.event(call).record
         let page = try await platform.tickets.promoCodes.list(of: event.id, for: call.user(), call.page(limit: 50))
         let view = All(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .tickets),
+            currency: event.currency.code,
             codes: page.items.map { Row($0, at: platform.services.now) },
             more: call.next(page)
         )
@@ -68,10 +67,11 @@ struct PromoCodePages: OrganizerPageGroup {
                 code,
                 for: event.id,
                 discount: .percent(form.requiredNumber("percent", "Per cent off", 1...100)),
+                budget: form.amount("budget", "Maximum total discount", in: event.currency),
                 ticketLimit: form.number("limit", "For how many tickets", 1...TicketTypeDetails.greatestQuantity)
             )
         }
-        let choice = ["code", "percent", "limit"].map { JSONInput.string(call.form.text($0) ?? "") }
+        let choice = ["code", "percent", "limit", "budget"].map { JSONInput.string(call.form.text($0) ?? "") }
         let key = try call.key(for: .createPromoCode.with(event.id), choosing: .array(choice))
         do {
             _ = try await call.runIdempotent {
@@ -90,8 +90,6 @@ struct PromoCodePages: OrganizerPageGroup {
     // MARK: Changing and ending
 
     private struct Editor: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let row: Row
         let isPercent: Bool
         let currency: String
@@ -118,16 +116,15 @@ struct PromoCodePages: OrganizerPageGroup {
         case .amount(let amount): form.suggest(MoneyText.plain(Money(amount, used.currency)), for: "amount")
         }
         form.suggest(used.code.ticketLimit.map { "\($0)" }, for: "limit")
+        form.suggest(used.code.budget.map { MoneyText.plain(Money($0, used.currency)) }, for: "budget")
         for name in ["endsAt", "shownEnd"] {
-            form.suggest(LocalTime.text(used.code.ends, in: event.details.timeZone), for: name)
+            form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: name)
         }
         let view = Editor(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .tickets),
             row: Row(used, at: platform.services.now),
             isPercent: isPercent,
             currency: event.currency.code,
-            zone: event.details.timeZone ?? "UTC",
+            zone: event.pageTimeZone ?? "UTC",
             shownEnd: form.text("shownEnd") ?? ""
         )
         return .page("promo-code-editor", view, title: "Code \(used.code.code): \(event.details.name)", form: form)
@@ -144,7 +141,7 @@ struct PromoCodePages: OrganizerPageGroup {
         }
         // A form that was opened before a colleague ended the code must not revive it.
         let isEndEdited = form.text("endsAt") != form.text("shownEnd")
-        let ends = isEndEdited ? form.time("endsAt", "Valid until", in: event.details.timeZone ?? "UTC") : known.ends
+        let ends = isEndEdited ? form.time("endsAt", "Valid until", in: event.pageTimeZone ?? "UTC") : known.ends
         if let starts = known.starts, let ends, ends < starts {
             form.refuse("endsAt", "Valid until", "The code would end before it begins.")
         }
@@ -152,7 +149,7 @@ struct PromoCodePages: OrganizerPageGroup {
             known.code,
             for: event.id,
             discount: discount,
-            budget: known.budget,
+            budget: form.amount("budget", "Maximum total discount", in: event.currency),
             ticketLimit: form.number("limit", "For how many tickets", 1...TicketTypeDetails.greatestQuantity),
             types: known.types,
             starts: known.starts,
@@ -163,7 +160,9 @@ struct PromoCodePages: OrganizerPageGroup {
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
         let terms = try call.read { read(&$0, used.code, event) }
-        let choice = ["code", "percent", "amount", "limit", "endsAt"].map { JSONInput.string(call.form.text($0) ?? "") }
+        let choice = ["code", "percent", "amount", "limit", "budget", "endsAt"].map {
+            JSONInput.string(call.form.text($0) ?? "")
+        }
         let key = try call.key(for: .replacePromoCode.with(event.id), choosing: .array(choice))
         _ = try await call.runIdempotent {
             try await platform.tickets.promoCodes

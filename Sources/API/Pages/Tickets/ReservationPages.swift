@@ -95,6 +95,7 @@ struct ReservationPages: PageGroup {
             .first { $0.available.currency == reservation.currency }?.available ?? .zero(reservation.currency)
         let seconds = reservation.expires.duration(since: platform.services.now).components.seconds
         let hasCards = platform.acceptsCards
+        try await PageScope.host([event], platform)
         var view = HoldView(reservation, event, catalog, wallet: wallet, hasCards: hasCards, seconds: max(0, seconds))
         view.attendees = try await AttendeesView(reservation, catalog, form, platform)
         var form = form
@@ -255,6 +256,8 @@ struct HoldView: Sendable {
     let hasCards: Bool
     let isFree: Bool
     var attendees: AttendeesView?
+    /// False if the wallet is empty and a card can pay.
+    let offersWallet: Bool
     /// A guest has no wallet.
     let isGuest: Bool
     var addedGift: AddedGiftView?
@@ -296,6 +299,7 @@ struct HoldView: Sendable {
         total = PurchaseTotal(reservation, gift: nil)
         isFree = reservation.total.amount == 0
         self.wallet = MoneyText.exact(wallet)
+        offersWallet = !reservation.holder.isGuest && (wallet.amount > 0 || !hasCards)
         let less = reservation.total.amount - wallet.amount
         missing = less > 0 ? MoneyText.short(Money(less, currency)) : nil
         self.hasCards = hasCards

@@ -28,8 +28,6 @@ struct SalePages: OrganizerPageGroup {
     }
 
     private struct All: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let sales: [Row]
         let more: String?
     }
@@ -61,8 +59,6 @@ struct SalePages: OrganizerPageGroup {
             )
         }
         let view = All(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .sales),
             sales: rows,
             more: call.next(page)
         )

@@ -118,6 +118,7 @@ struct PurchaseView: Sendable {
         _ call: PageCall,
         _ platform: Platform
     ) async throws {
+        try await PageScope.host([event], platform)
         self.headline = headline
         let (details, now) = (event.details, platform.services.now)
         let when = details.starts.map { TimeText.span($0, details.ends, in: details.timeZone, now: now) }

@@ -47,7 +47,6 @@ struct TicketPages: PageGroup {
     // MARK: List
 
     private struct View: Sendable {
-        let nav = AccountNav(current: .tickets)
         let list: TicketListView
         /// Whether no page of the list has a ticket that admits.
         let hasNone: Bool

@@ -11,8 +11,6 @@ struct TicketQuestionPages: OrganizerPageGroup {
     var routes: [PageRoute] { [PageRoute("/organize/{event}/questions", for: .users, show: show, send: save)] }
 
     private struct View: Sendable {
-        let eventName: String
-        let nav: OrganizerNav
         let hasTypes: Bool
         let isSaved: Bool
         let rows: [Row]
@@ -65,8 +63,6 @@ struct TicketQuestionPages: OrganizerPageGroup {
             )
         }
         let view = View(
-            eventName: event.details.name,
-            nav: OrganizerNav(event.id, at: .tickets),
             hasTypes: !types.isEmpty,
             isSaved: call.query["saved"] != nil,
             rows: rows

@@ -27,8 +27,6 @@ struct TicketTypePages: OrganizerPageGroup {
     }
 
     private struct All: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let types: [Row]
     }
 
@@ -46,8 +44,6 @@ struct TicketTypePages: OrganizerPageGroup {
             )
         }
         let view = All(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .tickets),
             types: rows
         )
         return .page("ticket-types", view, title: "Tickets for " + event.details.name)
@@ -56,8 +52,6 @@ struct TicketTypePages: OrganizerPageGroup {
     // MARK: Creating and editing
 
     private struct Editor: Sendable {
-        let name: String
-        let nav: OrganizerNav
         let headline: String
         let currency: String
         let zone: String
@@ -84,7 +78,7 @@ struct TicketTypePages: OrganizerPageGroup {
         details.placesPerUser =
             form.number("perUser", "Places for one person", 1...TicketTypeDetails.greatestPlacesPerUser)
             ?? details.placesPerUser
-        let zone = event.details.timeZone ?? "UTC"
+        let zone = event.pageTimeZone ?? "UTC"
         details.saleStarts = form.time("saleStartsAt", "On sale from", in: zone, keeping: known?.saleStarts)
         details.saleEnds = form.time("saleEndsAt", "On sale until", in: zone, keeping: known?.saleEnds)
         details.refundableUntil = form.time(
@@ -114,11 +108,9 @@ struct TicketTypePages: OrganizerPageGroup {
 
     private func page(_ event: Event, _ form: Form, _ headline: String, version: String?, button: String) -> PageReply {
         let view = Editor(
-            name: event.details.name,
-            nav: OrganizerNav(event.id, at: .tickets),
             headline: headline,
             currency: event.currency.code,
-            zone: NamedTimeZone(storedOrUTC: event.details.timeZone).label,
+            zone: NamedTimeZone(storedOrUTC: event.pageTimeZone).label,
             version: version,
             button: button
         )
@@ -155,7 +147,7 @@ struct TicketTypePages: OrganizerPageGroup {
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let stored = try await platform.tickets.types.type(call.id("type"), of: event.id)
-        let (details, zone) = (stored.record.details, event.details.timeZone)
+        let (details, zone) = (stored.record.details, event.pageTimeZone)
         var form = call.form
         form.suggest(details.name, for: "name")
         form.suggest(MoneyText.plain(stored.record.price), for: "price")

@@ -1,14 +1,30 @@
 internal import APIKit
+internal import APIRoutes
 internal import Domain
 
 extension TicketsCapability: PageProvider {
     static let pageGroups: [any PageGroup.Type] = [
         WaitlistPages.self, ReservationPages.self, TicketPages.self, TicketTypePages.self, SalePages.self,
-        DoorPages.self, GuestListPages.self, TicketQuestionPages.self, PromoCodePages.self,
+        DoorPages.self, GuestListPages.self, TicketQuestionPages.self, PromoCodePages.self, EventWaitlistPages.self,
     ]
-    static let accountLinks: [AccountLink] = [.tickets]
+    static let menuEntries: [MenuEntry] = [
+        .tickets,
+        MenuEntry(
+            "Tickets",
+            "/organize/{event}/tickets",
+            in: .event,
+            rank: 30,
+            covering: ["/organize/{event}/codes", "/organize/{event}/questions"]
+        ) { $0.sellsTickets },
+        MenuEntry("Sales", "/organize/{event}/sales", in: .event, rank: 40) { $0.sellsTickets },
+        MenuEntry("Guests", "/organize/{event}/guests", in: .event, rank: 50) { $0.sellsTickets },
+        MenuEntry("Waitlist", "/organize/{event}/waitlist", in: .event, rank: 55) { $0.sellsTickets },
+        MenuEntry("Door", "/events/{event}/door", in: .event, rank: 58) { $0.sellsTickets }.leavingMenu,
+    ]
 }
 
-extension AccountLink {
-    static let tickets = AccountLink(address: "/me/tickets", text: trKey("Tickets"), rank: 10)
+extension MenuEntry {
+    static let tickets = MenuEntry(trKey("Tickets"), "/me/tickets", in: .account, rank: 10) { context in
+        try await context.hasAny { try await context.platform.tickets.holders.list(of: $0, $1) }
+    }
 }

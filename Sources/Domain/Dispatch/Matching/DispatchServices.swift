@@ -89,6 +89,17 @@ package struct DispatchServices: Sendable {
 
     // MARK: By place
 
+    /// Returns whether a service is offered at any place. True if there are too many hidden ones to tell.
+    package func isAnyOffered() async throws -> Bool {
+        let snapshot = try await services.database.snapshot()
+        let page = try await snapshot.page(DispatchService.byCell, under: MatchingKeys.cells, PageRequest(limit: 100))
+        var seen: Set<DispatchServiceID> = []
+        for service in page.items.map(\.record) where seen.insert(service.id).inserted {
+            if try await snapshot.isOffered(service, under: matcher.policy) { return true }
+        }
+        return page.next != nil
+    }
+
     /// Lists the services that have a zone around a place, oldest first. Reserves nothing.
     package func nearby(
         _ place: GeoPoint,

@@ -212,3 +212,8 @@ if (document.body.dataset.feed) {
 for (const field of document.querySelectorAll("[data-zone]")) {
   if (!field.value) field.value = Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
+
+// On a phone, a menu scrolls sideways. Show its current entry.
+for (const link of document.querySelectorAll(".menu [aria-current]")) {
+  link.parentElement.scrollLeft = link.offsetLeft + (link.offsetWidth - link.parentElement.clientWidth) / 2;
+}

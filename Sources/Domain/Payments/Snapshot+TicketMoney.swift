@@ -1,0 +1,21 @@
+package import DomainCore
+package import DomainEvents
+internal import DomainLedger
+package import KVStore
+
+extension Snapshot {
+    /// Returns what each event's tickets have brought in, after refunds and chargebacks. Reads in one round trip.
+    package func ticketMoney(of events: [Event]) async throws(TransactionError) -> [EventID: Money] {
+        let uses: [EventFunds.Use] = [.paidOut, .fees, .debtSettled]
+        let keys = events.flatMap { event in
+            [LedgerKeys.balance(of: .eventSales(event.id), event.currency)]
+                + uses.map { EventFunds.spent($0, from: .sales, of: event.id) }
+        }
+        let (amounts, width) = (try await counters(keys), uses.count + 1)
+        var found: [EventID: Money] = [:]
+        for (index, event) in events.enumerated() {
+            found[event.id] = Money(amounts[(index * width)...].prefix(width).reduce(0, +), event.currency)
+        }
+        return found
+    }
+}

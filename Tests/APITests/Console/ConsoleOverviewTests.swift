@@ -1,0 +1,96 @@
+import Domain
+import KVStore
+import NIOConcurrencyHelpers
+import Testing
+
+@testable import API
+@testable import APIPages
+@testable import APIRoutes
+
+@Suite struct ConsoleOverviewTests {
+    @Test func theConsoleBeginsWithWhatWaits() async throws {
+        var policy = SecurityPolicy()
+        policy.listsApprovedOnly = true
+        try await Site.test(policy: policy) { site async throws in
+            let admin = try await site.browser("admin", "secret")
+            #expect(try await admin.open("/console").text.contains("Waiting for you Causes and events to approve 1"))
+            _ = try await admin.send(admin.open("/console/moderation/events/\(site.event)").form(), ["step": "approve"])
+            try await site.runJobs()
+            #expect(try await admin.open("/console").text.contains("Nothing is waiting for you."))
+
+            #expect(try await site.give().status == 201)
+            let body = #"{"from": "gifts", "amount": 100, "bankAccount": "DE89370400440532013000"}"#
+            #expect(try await site.post("/v1/events/\(site.event)/payouts", body, as: site.olga).status < 300)
+            #expect(try await admin.open("/console").text.contains("Waiting for you Payouts to approve 1 Checks"))
+        }
+    }
+
+    @Test func findingsAreKeptButIncidentsAppearAtOnce() async throws {
+        try await Site.test { site async throws in
+            let admin = try await site.browser("admin", "secret")
+            let checks = try await admin.open("/console/checks")
+            #expect(checks.text.contains("Backup There is no backup") && checks.text.contains("Feature level"))
+            let kind = Incident.Kind("flood", .failure, title: "The cellar is flooded", remedy: "Call a plumber.")
+            await site.server.platform.notifications.incidents.raise(kind, "A pipe has burst")
+            let overview = try await admin.open("/console").text
+            #expect(overview.contains("Waiting for you The cellar is flooded A pipe has burst. Call a plumber."))
+            #expect(overview.contains("Backup There is no backup") && !overview.contains("Feature level"))
+
+            #expect(try await !admin.open("/console/checks").text.contains("plumber"))
+            #expect(try await admin.send(checks.form()).text.contains("plumber"))
+            #expect(try await admin.open("/console").text.ranges(of: "plumber").count == 1)
+        }
+    }
+
+    @Test func anOutageIsNotReportedAsNothingToDo() async throws {
+        try await Site.test { site async throws in
+            let admin = try await site.browser("admin", "secret")
+            site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
+            let page = try await admin.open("/console")
+            #expect(page.status == 200 && page.text.contains("One partition cannot be reached"))
+            #expect(page.text.contains("have not been checked yet") && !page.text.contains("Nothing is waiting"))
+            #expect(try await admin.open("/console/checks").text.contains("Most checks cannot run"))
+        }
+    }
+
+    @Test func aQueueIsCountedAcrossPagesUpToALimit() async {
+        let rows = await AdminQueue.rows(of: [
+            AdminQueue("Empty", "/") { _ in Page<Int>(items: [], places: [], next: nil) },
+            AdminQueue("Endless", "/") { _ in Page(items: [1], places: [[1]], next: [1]) },
+            AdminQueue("Unreadable", "/") { _ -> Page<Int> in throw TransactionError.noLeader },
+        ])
+        #expect(rows.map { "\($0.text): \($0.size)" } == ["Endless: More than 20", "Unreadable: Unknown"])
+    }
+
+    @Test func slowChecksContinueAndRunOnceInFiveMinutes() async throws {
+        let now = NIOLockedValueBox(try #require(Instant(rfc3339: "2031-09-20T16:00:00Z")))
+        let (runs, gate) = (NIOLockedValueBox(0), AsyncStream.makeStream(of: Int.self))
+        let cache = SetupCheckCache(
+            now: { now.withLockedValue { $0 } },
+            run: {
+                runs.withLockedValue { $0 += 1 }
+                for await _ in gate.stream {}
+                return []
+            }
+        )
+        #expect(await cache.current(timeout: .zero) == nil)
+        gate.continuation.finish()
+        for (seconds, expected) in [(0, 1), (299, 1), (1, 2)] {
+            now.withLockedValue { $0 = $0.advanced(by: .seconds(seconds)) }
+            await cache.current()
+            #expect(runs.withLockedValue { $0 } == expected)
+        }
+    }
+
+    @Test func findingsShowFailuresFirstWithLocalTimesAndWithoutIDs() throws {
+        let time = try #require(Instant(rfc3339: "2031-09-20T16:00:00Z"))
+        let rows = FindingRow.rows([
+            SetupCheck("a", .ok, "site.url is set"), SetupCheck("b", .warning, "complete /organizations/17/profile"),
+            SetupCheck("c", .failed, "made \(time), too long ago"),
+        ])
+        let expected = [
+            "Made \(time.consoleText), too long ago", "Complete the organization's profile", "site.url is set",
+        ]
+        #expect(rows.map(\.detail) == expected)
+    }
+}

@@ -1,0 +1,54 @@
+import HTTPTypes
+import Testing
+
+@Suite struct WebhookPageTests {
+    private static let url = "https://example.org/hook"
+
+    @Test func aNewWebhookShowsItsSecretOnce() async throws {
+        try await CharityWorld.run { world in
+            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
+            #expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
+            let form = try await browser.open(home + "/webhooks").form()
+            let wrong = try await browser.send(form, ["url": "example", "donation.received": "on"])
+            #expect(wrong.status == 422 && wrong.html.contains("url-error"))
+            let added = try await browser.send(wrong.form(), ["url": Self.url])
+            #expect(added.text.contains("whsec_") && added.headers[.cacheControl] == "no-store")
+            let reloaded = try await browser.send(wrong.form(), ["url": Self.url])
+            #expect(reloaded.status == 409 && !reloaded.html.contains("whsec_"))
+            let stored = try await world.get(world.uri + "/webhooks").json["items"].array ?? []
+            #expect(stored.map { $0["events"].array?.compactMap(\.string) } == [["donation.received"]])
+        }
+    }
+
+    @Test func aManagerTestsChangesAndDeletesAWebhook() async throws {
+        try await CharityWorld.run { world in
+            let id = try await world.create(
+                world.uri + "/webhooks",
+                #"{"url": "\#(Self.url)", "events": ["event.updated"]}"#
+            )
+            let browser = try await world.browser(world.owner)
+            let (path, uri) = ("/organizations/\(world.organization)/webhooks/\(id)", "/v1/webhooks/\(id)")
+            func press(_ step: String, delivery: String = "") async throws -> String {
+                try await browser.send(browser.open(path).form(), ["step": step, "delivery": delivery]).text
+            }
+            #expect(try await browser.open("/organizations/\(world.owner.id)/webhooks/\(id)").status == 404)
+            #expect(try await press("test").contains("webhook.test"))
+            try await world.runJobs()
+            let delivery = try #require(try await world.get(uri + "/deliveries").json["items"][0]["id"].string)
+            #expect(try await browser.open(path).text.contains("Send again"))
+            #expect(try await press("resend", delivery: delivery).contains("Next attempt"))
+
+            var form = try await browser.open(path).form()
+            let ticked = form.fields.removeValue(forKey: "event.updated")
+            #expect(ticked == "on")
+            form = try await browser.send(form, ["url": Self.url + "2"]).form()
+            let changed = try await world.get(uri).json
+            #expect(changed["url"].string == Self.url + "2" && changed["events"].array == nil)
+            #expect(try await browser.send(form, ["step": "secret"]).text.contains("whsec_"))
+            #expect(try await browser.send(form, ["step": "secret"]).status == 412)
+            #expect(try await press("disable").contains("Webhook Disabled"))
+            #expect(try await press("enable").contains("Webhook Enabled"))
+            #expect(try await press("delete").contains("You have no webhooks."))
+        }
+    }
+}

@@ -1,0 +1,138 @@
+import HTTPTypes
+import Testing
+
+@testable import APIPages
+
+extension Browser.Window {
+    /// Returns the links of the `nav` element with this label.
+    func menu(_ label: String) -> [(text: String, address: String)] {
+        let navs = html.matches(of: #/<nav[^>]* aria-label="([^"]*)">(.*?)</nav>/#.dotMatchesNewlines())
+        let links = navs.first { $0.1 == label }?.2.matches(of: #/<a [^>]*?href="([^"]*)"[^>]*>(?:<bdi>)?([^<&]*)/#)
+        return (links ?? []).map { (String($0.2), Browser.unescaped(String($0.1))) }
+    }
+
+    func entries(of label: String) -> [String] { menu(label).map(\.text) }
+}
+
+@Suite struct NavigationTests {
+    private static let sections = ["Overview", "Causes and events", "Donors", "Money", "Team", "More"]
+
+    /// Opens every page that the menus lead to from one page, and returns those that have menus.
+    private static func walk(from start: String, _ browser: Browser) async throws -> [Browser.Window] {
+        var (queue, seen, pages) = ([start], Set([start, "/docs"]), [Browser.Window]())
+        while let address = queue.popLast() {
+            let page = try await browser.open(address)
+            #expect(page.status == 200, "\(address)")
+            let links = page.menu("Sections") + page.menu("Pages")
+            if !links.isEmpty { pages.append(page) }
+            queue += links.map(\.address).filter { seen.insert($0).inserted }
+        }
+        return pages
+    }
+
+    @Test func everyPageOfAnOrganizerHasTheSameSectionsAndATrail() async throws {
+        try await CharityWorld.run { world in
+            let pages = try await Self.walk(from: "/organize/\(world.event)", world.browser(world.owner))
+            for page in pages {
+                #expect(page.entries(of: "Sections") == Self.sections, "\(page.address)")
+                #expect(page.menu("Trail").first?.address == "/dashboards/\(world.organization)", "\(page.address)")
+                #expect(page.html.ranges(of: "<h1").count == 1, "\(page.address)")
+            }
+            let trails = pages.map { $0.entries(of: "Trail").joined(separator: " > ") }
+            for end in [
+                "Causes and events > Roofs > Gifts", "Donors > Import", "Money > Reports > Queries", "More > Meetings",
+                "More > Helpers and orders > Invoices",
+            ] {
+                #expect(trails.contains("River Homes > " + end), "\(trails)")
+            }
+        }
+    }
+
+    @Test func aMemberIsOfferedOnlyPagesThatOpen() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
+            let pages = try await Self.walk(from: "/organizations/\(world.organization)", world.browser(berta))
+            #expect(pages.first?.entries(of: "Sections") == ["Causes and events", "Money", "Team", "More"])
+        }
+    }
+
+    @Test func everyEntryOfTheConsoleOpens() async throws {
+        try await TestServer(hasMail: true).browse { browser async throws in
+            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let reached = try await Self.walk(from: "/console", browser).map(\.address)
+            #expect(Set(reached).isSuperset(of: ["/console/debts", "/console/meetings", "/console/support"]))
+        }
+    }
+
+    @Test func aRefusalShowsNoMenuAndNoName() async throws {
+        try await CharityWorld.run { world in
+            let page = try await world.browser(world.client.user("berta")).open("/organize/\(world.event)/gifts")
+            #expect(page.status == 403 && !page.text.contains("Roofs") && !page.text.contains("River Homes"))
+        }
+    }
+
+    @Test func aCauseHasNoDoorUntilItSellsTickets() async throws {
+        try await CharityWorld.run { world in
+            let (browser, door) = (try await world.browser(world.owner), Set(["Tickets", "Sales", "Guests", "Door"]))
+            let before = try await browser.open("/organize/\(world.event)").entries(of: "Pages")
+            #expect(before.contains("Gifts") && door.isDisjoint(with: before))
+            try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)
+            let after = try await browser.open("/organize/\(world.event)").entries(of: "Pages")
+            #expect(door.isSubset(of: after))
+        }
+    }
+
+    @Test func theHeaderNamesOnlyATeamThatTheUserHasJoined() async throws {
+        try await CharityWorld.run { world in
+            let link = try await world.browser(world.owner).open("/me").menu("Main").first
+            #expect(link?.text == "River Homes" && link?.address == "/dashboards/\(world.organization)")
+            let berta = try await world.client.user("berta")
+            let browser = try await world.browser(berta)
+            #expect(try await browser.open("/me").entries(of: "Main") == ["Causes", "Events"])
+            try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
+            #expect(try await browser.open("/me").entries(of: "Main") == ["Manage", "Causes", "Events"])
+        }
+    }
+
+    @Test func theListOfEventsHasNoMenuForAnUnusedPersonalOrganization() async throws {
+        try await CharityWorld.run { world in
+            let page = try await world.browser(world.owner).open("/organize")
+            #expect(page.text.contains("Roofs") && !page.html.contains("/\(world.owner.id)/"))
+        }
+    }
+
+    @Test func aDonorsMenuHasOnlyWhatTheyUse() async throws {
+        try await CharityWorld.run { world in
+            let berta = try await world.client.user("berta")
+            let browser = try await world.browser(berta)
+            let before = try await browser.open("/me").entries(of: "Sections")
+            #expect(before.contains("Gifts"))
+            #expect(
+                Set(before).isDisjoint(with: [
+                    "Tickets", "Recurring gifts", "Invitations", "Meetings", "Orders", "Shift",
+                ])
+            )
+            try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
+            #expect(try await browser.open("/me").entries(of: "Sections").contains("Invitations"))
+        }
+    }
+
+    @Test(arguments: [false, true]) func helpersAreAdvertisedOnlyIfOffered(isOffered: Bool) async throws {
+        try await DispatchAPI.run { api in
+            if isOffered { _ = try await api.service() }
+            let page = try await Browser(api.client.client).open("/")
+            #expect(page.html.contains(#"href="/helpers""#) == isOffered)
+        }
+    }
+
+    @Test func aVisitorReachesSupportAndHelpersInTheirLanguage() async throws {
+        try await TestServer(hasMail: true).browse { browser async throws in
+            let start = try await browser.open("/?lang=fr")
+            #expect(start.menu("Plus").map(\.address) == ["/", "/support", "/organize"])
+            let support = try await browser.open("/support")
+            #expect(support.address == "/support/ask" && support.text.contains("Demander de l’aide"))
+            #expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
+        }
+    }
+}

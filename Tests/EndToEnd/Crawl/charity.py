@@ -1,0 +1,129 @@
+"""A charity that uses every capability, so that each of its pages has something to link to."""
+
+import datetime
+
+from harness import wait_for
+from harness.transport import request
+from Pages import photos
+from Pages.dispatch import Agency
+from Pages.sample import Person, moment
+
+ZONE = "Europe/Berlin"
+CARD = {"type": "card", "token": "tok_ok"}
+HOME = {"firstName": "Dora", "lastName": "Giver", "street": "1 Mill Lane", "town": "Bath", "postalCode": "BA1 1AA"}
+PROFILE = {
+    "slug": "helping-hands",
+    "legalName": "Helping Hands Trust",
+    "address": "1 Quay Street\nBristol",
+    "registrationNumber": "Registered charity 1123456",
+    "contactEmail": "hello@hands.example",
+    "timeZone": ZONE,
+    "privacyNotice": "We keep your name for our accounts.",
+    "terms": "Gifts go to the cause that you choose.",
+    "refundPolicy": "Ask us within 14 days.",
+}
+COLOR = "#c2185b"
+
+
+class Charity:
+    """It begins as a tenant of a platform, whose operator is the admin's organization."""
+
+    def __init__(self, cluster, admin):
+        self.cluster, self.admin, self.today = cluster, admin, str(datetime.datetime.now(datetime.UTC).date())
+        operator = admin.post("/v1/organizations", {"name": "Giving Together"})["id"]
+        admin.must("PUT", f"/v1/organizations/{operator}/profile", PROFILE | {"slug": "giving-together"})
+        self.configure("site.operator", operator)
+        self.agency = Agency(cluster, "crawl", 10, searchSeconds=86_400)
+        self.id, self.owner, self.api = self.agency.id, self.agency.manager, f"/v1/organizations/{self.agency.id}"
+        self.donor, self.staff = Person(cluster, "dora", "Dora Giver", 50_000), Person(cluster, "sam", "Sam Steward")
+        self.helper = self.agency.helper()
+        self.set_up()
+        self.take_gifts()
+        self.sell_tickets()
+        self.keep_books()
+        self.meet()
+        self.send_helpers()
+        self.donor.post("/v1/support/cases", {"subject": "A new address", "text": "I have moved."})
+        self.owner.post(f"{self.api}/webhooks", {"url": cluster.sandbox.url + "/hooks/crawl"})
+        people = [admin, self.owner, self.donor, self.staff, self.helper]
+        self.addresses = [f"{person.username}@example.org" for person in people] + ["grace@example.org"]
+        self.ids = [person.id for person in people] + [self.cause, self.dinner]
+
+    def configure(self, name, value):
+        path, operator = f"/v1/config/{name}", self.cluster.operator
+        operator.must("PUT", path, {"value": value}, version=operator.ask("GET", path).headers["ETag"])
+
+    def wait_for_start_page(self, text):
+        for node in self.cluster:
+            wait_for(lambda node=node: text in request("GET", node.url).text, f"the start page has {text}")
+
+    def take_over_the_site(self):
+        self.configure("site.operator", "")
+        self.configure("site.organization", self.id)
+        self.wait_for_start_page("Helping Hands</h1>")
+
+    def paint(self, color):
+        self.owner.must("PUT", f"{self.api}/profile", PROFILE | {"color": color})
+
+    def set_up(self):
+        self.paint(COLOR)
+        logo = photos.portrait(size=(200, 200))
+        self.owner.must("PUT", f"{self.api}/logo", logo, headers={"Content-Type": "image/jpeg"})
+        self.owner.must("PUT", f"{self.api}/receipt-settings", {"country": "GB"})
+        self.cluster.operator.must("POST", f"{self.api}/approve")
+        invitation = self.owner.post(f"{self.api}/invitations", {"email": "sam@example.org", "role": "member"})
+        self.staff.post("/v1/users/me/memberships", {"token": invitation["token"]})
+
+    def event(self, name, currency, **details):
+        event = {"name": name, "currency": currency, "organizationId": self.id}
+        return self.owner.post("/v1/events", event | details)["id"]
+
+    def take_gifts(self):
+        story = "Forty roofs, finished by October.\n\nThe builders start as soon as the money is there."
+        self.cause = self.event("Roofs before the rain", "GBP", goal=900_000, description=story, slug="roofs")
+        gift = {"allocations": [{"eventId": self.cause, "amount": 10_000}], "currency": "GBP", "source": CARD}
+        made = self.donor.post("/v1/donations", gift | {"allowContact": True})["id"]
+        self.owner.post(f"/v1/donations/{made}/refunds", {"allocations": [{"eventId": self.cause, "amount": 1_000}]})
+        self.donor.post("/v1/recurring-gifts", gift | {"interval": "monthly"})
+
+    def sell_tickets(self):
+        self.dinner = self.event("Harvest dinner", "USD", startsAt=moment(30, 18), timeZone=ZONE, location="Town hall")
+        api = f"/v1/events/{self.dinner}"
+        seat = {"name": "Seat", "price": 3_500, "quantity": 3, "refundableUntil": moment(28, 18)}
+        seat = self.owner.post(f"{api}/ticket-types", seat)["id"]
+        self.owner.post(f"{api}/promo-codes", {"code": "EARLY", "percentOff": 10})
+        self.donor.buy(self.dinner, {seat: 3})
+        self.owner.must("PUT", f"{api}/ticket-questions", {"questions": [{"label": "Meal"}]})
+        self.donor.hold(self.dinner, {self.owner.post(f"{api}/ticket-types", {"name": "Child", "price": 900})["id"]: 1})
+        self.donor.give(self.dinner, 5_000)
+        self.owner.post(f"{api}/payouts", {"from": "gifts", "amount": 1_000, "bankAccount": "DE89370400440532013000"})
+
+    def keep_books(self):
+        post, own = self.owner.post, {"organizationId": self.id}
+        cheque = {"eventId": self.cause, "amount": 25_000, "date": self.today, "method": "cheque"}
+        cheque["donor"] = {"name": "Grace Okafor", "email": "grace@example.org"}
+        deposited, _ = (post(f"{self.api}/offline-gifts", cheque)["id"] for _ in range(2))
+        post(f"{self.api}/deposits", {"date": self.today, "giftIds": [deposited]})
+        file, csv = b"name,amount,date\nBo Birch,10,2020-01-01\n", {"Content-Type": "text/csv"}
+        self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key="import", headers=csv)
+        declaration = {"donorId": self.donor.id, "details": HOME, "madeOn": self.today, "from": self.today}
+        post(f"{self.api}/gift-aid/declarations", declaration)
+        post(f"{self.api}/gift-aid/claims", {})
+        saved = post("/v1/report-definitions", own | {"name": "Our donors", "query": "select donor from gifts"})["id"]
+        timing = {"start": moment(7, 8)[:16], "timeZone": ZONE, "recurrence": "FREQ=WEEKLY", "period": "week"}
+        post("/v1/report-schedules", own | timing | {"report": saved, "format": "pdf", "recipients": [self.owner.id]})
+        for name in ("donations", "sales", "attendance", "refunds", "statement", "orders"):
+            path = "/v1/reports/" + post("/v1/reports", own | {"report": name, "format": "pdf"})["id"]
+            wait_for(lambda path=path: self.owner.get(path)["status"] == "ready", f"the report {name}")
+
+    def meet(self):
+        meeting = {"name": "Trustees", "start": moment(-2, 10)[:16], "timeZone": ZONE, "recurrence": "FREQ=WEEKLY"}
+        api = "/v1/meetings/" + self.owner.post("/v1/meetings", meeting | {"organizationId": self.id})["id"]
+        people = [{"username": person.username} for person in (self.owner, self.donor)]
+        self.owner.post(f"{api}/attendees", {"attendees": [*people, {"email": "grace@example.org", "name": "Grace"}]})
+        self.owner.must("PUT", f"{api}/rsvp", {"answer": "accepted"})
+
+    def send_helpers(self):
+        order = self.agency.order(self.helper, self.donor)
+        self.donor.post(f"/v1{order}/payment", {"source": {"type": "wallet"}})
+        self.agency.ask(self.donor, startsAt=moment(3, 9))
