@@ -1,0 +1,45 @@
+#!/usr/bin/env python3
+"""Reports templates and translated texts that use a word from the column "not" of docs/internals/glossary.md."""
+
+import re
+import sys
+from pathlib import Path
+
+from translations import PAGES, source_texts, template_source
+
+GLOSSARY = Path(__file__).resolve().parents[2] / "docs/internals/glossary.md"
+
+
+def read_glossary() -> dict[str, str]:
+    """Maps each word to avoid to its replacement."""
+    rows = [line.split("|") for line in GLOSSARY.read_text().splitlines() if line.startswith("|")]
+    column = rows[0].index(" not ")
+    return {word.strip(): row[1].strip() for row in rows[2:] for word in row[column].split(",") if word.strip()}
+
+
+# Terms for operators, and the name of a box on HMRC's form.
+EXEMPT = re.compile("mail server|built-in gateway|earliest donation date")
+REPLACEMENTS = read_glossary()
+AVOIDED = re.compile(rf"\b({'|'.join(map(re.escape, REPLACEMENTS))})(?:s|ed)?\b")
+
+
+def avoided(text: str) -> list[str]:
+    """Returns the words to avoid in a text, outside of its placeholders and tags."""
+    return AVOIDED.findall(re.sub(r"\{\{.*?\}\}|<[^>]*>", " ", text).lower())
+
+
+def main() -> None:
+    problems: list[str] = []
+    for forms, paths in source_texts(problems).items():
+        for word in dict.fromkeys(avoided("\n".join(forms))):
+            problems.append(f'{paths[0].relative_to(PAGES)}: say "{REPLACEMENTS[word]}", not "{word}": {forms[-1]}')
+    for path in sorted(PAGES.rglob("*.mustache")):
+        untranslated = re.sub(r"\[\[.*?\]\]|\{\{.*?\}\}", " ", template_source(path))
+        for word in dict.fromkeys(avoided(EXEMPT.sub(" ", untranslated))):
+            problems.append(f'{path.relative_to(PAGES)}: say "{REPLACEMENTS[word]}", not "{word}"')
+    if problems:
+        sys.exit("\n".join(problems))
+
+
+if __name__ == "__main__":
+    main()
