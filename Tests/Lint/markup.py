@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the markup of the page templates with HTML Tidy, without a build.
+"""Checks the line lengths of the page templates, and their markup with HTML Tidy, without a build.
 
 Each template is expanded once with every section shown, and once for each condition that is false instead. The browser
 trial checks the pages as they are served.
@@ -9,11 +9,14 @@ import re
 import sys
 from pathlib import Path
 
+from translations import template_source
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "Tests/EndToEnd"))
 
 from Pages.markup import problems  # noqa: E402
 
+MAX_LINE_LENGTH = 200
 SECTION = re.compile(r"\{\{([#^])([^}]+)\}\}(.*?)\{\{/\2\}\}", re.S)
 PARTIAL = re.compile(r"\{\{>([\w-]+)\}\}")
 DOCUMENT = '<!doctype html><html lang="en"><head><title>x</title></head><body><main>\n{}\n</main></body></html>'
@@ -33,12 +36,22 @@ def expand(source, templates, false):
     return re.sub(r"\{\{\{.*?\}\}\}|\{\{>\*.*?\}\}|\[\[|\]\]", "", text)
 
 
+def line_faults(path):
+    lines = path.read_text().splitlines()
+    for number, line in enumerate(lines, 1):
+        if len(line) > MAX_LINE_LENGTH:
+            yield f"{path.name}:{number}: over {MAX_LINE_LENGTH} characters; continue the line with a backslash"
+        has_next = number < len(lines) and lines[number].strip()
+        if line.rstrip().endswith("\\") and not (line.endswith("\\") and has_next):
+            yield f"{path.name}:{number}: a backslash must end its line, and the next line must not be empty"
+
+
 def main():
     paths = sorted(ROOT.glob("Sources/API/Pages/*/Templates/*.mustache"))
-    # The server strips indentation too, so a template cannot begin with a space.
-    templates = {path.stem: re.sub(r"(?m)^ +", "", path.read_text()).strip("\n") for path in paths}
+    templates = {path.stem: template_source(path) for path in paths}
     partials = {name for source in templates.values() for name in PARTIAL.findall(source)}
     faults = [f"there is no template {name}" for name in sorted(partials - set(templates))]
+    faults += [fault for path in paths for fault in line_faults(path)]
     if faults:
         sys.exit("\n".join(faults))
     for name, source in templates.items():

@@ -71,10 +71,15 @@ def swift_arguments(source: str, index: int) -> list[str | None]:
         index = end + 1
 
 
+def template_source(path: Path) -> str:
+    """Returns a template as the server parses it: without indentation, and with continued lines joined."""
+    return re.sub(r"(?m)^ +", "", path.read_text()).replace("\\\n", "").strip("\n")
+
+
 def source_texts(problems: list[str]) -> dict[Forms, list[Path]]:
     texts: dict[Forms, list[Path]] = {}
     for path in sorted(PAGES.rglob("*.mustache")):
-        source = path.read_text()
+        source = template_source(path)
         for text in re.findall(r"\[\[(.*?)\]\]", source):
             texts.setdefault((text,), []).append(path)
         if re.search(r"\[\[|\]\]", re.sub(r"\[\[(?:(?!\[\[).)*?\]\]", "", source)):

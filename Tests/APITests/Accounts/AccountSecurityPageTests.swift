@@ -88,7 +88,9 @@ import Testing
             let settings = try await thief.open("/me/settings").form()
             #expect(try await thief.send(settings, ["email": "thief@example.org", "current": "a guess"]).status == 403)
             #expect(
-                try await thief.send(settings, ["email": "thief@example.org"]).text.contains("go to the earlier one")
+                try await thief.send(settings, ["email": "thief@example.org"]).text.contains(
+                    "go to the previous address"
+                )
             )
             let link = "/restore-email?token=" + (try await site.token("email-changed", to: "ada@example.org"))
             let form = try await owner.open(link).form()

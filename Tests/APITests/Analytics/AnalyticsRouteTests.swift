@@ -72,7 +72,10 @@ import Testing
             #expect(try await browser.open("/organize").html.contains(#"href="\#(dashboard)""#))
             let all = try await browser.open(dashboard)
             #expect(all.html.contains(#"href="\#(analytics)""#) && all.html.contains("&lt;b&gt;Yen"))
-            #expect(all.text.contains("Raised ¥0 $5 Gifts 1") && all.text.contains("1 sold, 0 came in"), "\(all.text)")
+            #expect(
+                all.text.contains("Raised ¥0 $5 Gifts 1") && all.text.contains("1 sold, 0 checked in"),
+                "\(all.text)"
+            )
 
             // The charts of an event that is long over end with its last activity.
             for later in [0, 100] {
@@ -80,7 +83,7 @@ import Testing
                 let reader = try await site.browser(site.olga)
                 let one = try await reader.open(analytics + "?days=90")
                 #expect(one.text.contains("$5 in 90 days") && one.text.contains("All days 1 $5 1 $0"), "\(one.text)")
-                #expect(one.html.contains(#"role="img" aria-label="Tickets a day: 1 from "#))
+                #expect(one.html.contains(#"role="img" aria-label="Tickets per day: 1 from "#))
                 #expect(one.text.contains("Today") == (later == 0))
                 #expect(try await reader.open("/organize/\(site.event)").text.contains("$5 in 14 days"))
             }

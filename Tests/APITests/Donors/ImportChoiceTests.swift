@@ -54,7 +54,7 @@ import Testing
             var page = try await browser.open(
                 "/organizations/\(world.organization)/imports/\(preview["id"].string ?? "")"
             )
-            for text in ["Maksettu 1 row, €80 Please decide", "we do not use: Phone", "Status is “Failed”."] {
+            for text in ["Maksettu 1 row, €80 Please decide", "Unused columns: Phone", "Status is “Failed”."] {
                 #expect(page.text.contains(text))
             }
             let unknown = try #require(preview["values"].array?.last?["id"].string)

@@ -24,7 +24,7 @@ import Testing
 
             let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, nobody"])
             #expect(
-                unknown.status == 422 && unknown.text.contains("“nobody” is neither a username nor an e-mail address")
+                unknown.status == 422 && unknown.text.contains("“nobody” is neither a username nor an email address")
             )
             let invited = try await ada.send(unknown.form(), ["people": "Gus Grey <gus@example.org>"])
             #expect(invited.text.contains("Gus Grey No answer gus@example.org"), "\(invited.text)")

@@ -68,7 +68,7 @@ import Testing
             let page = try await scene.payerPage(path).text
             Dollars.check(page, among: books.all)
             #expect(page.contains("Refunded") == (books.refunded > 0), "\(page)")
-            #expect(page.contains("Taken back by your bank") == (books.chargedBack > 0), "\(page)")
+            #expect(page.contains("Reversed by your bank") == (books.chargedBack > 0), "\(page)")
         }
     }
 

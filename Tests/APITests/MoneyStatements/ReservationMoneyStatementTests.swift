@@ -92,15 +92,15 @@ import Testing
     /// Returns the headline for the buyer and the label for the organizer.
     private static func words(for state: PaymentState) -> (headline: String, label: String) {
         switch state {
-        case .paid, .disputeWon: ("You have two places", "Paid")
-        case .partlyRefunded: ("You have one place", "Partly refunded")
+        case .paid, .disputeWon: ("You have two tickets", "Paid")
+        case .partlyRefunded: ("You have one ticket", "Partly refunded")
         case .refunded, .refundedToWallet, .refusedByCard: ("These tickets were refunded", "Refunded")
         case .disputed: ("Your payment is disputed", "Disputed")
-        case .disputeLost: ("Your bank took the payment back", "Charged back")
-        case .cancelled: ("The event does not take place", "Refunded")
-        case .free: ("You have two places", "Registered")
+        case .disputeLost: ("Your bank reversed the payment", "Charged back")
+        case .cancelled: ("The event has been cancelled", "Refunded")
+        case .free: ("You have two tickets", "Registered")
         case .freeAndReturned: ("These tickets were cancelled", "Cancelled")
-        case .freeAndCancelled: ("The event does not take place", "Cancelled")
+        case .freeAndCancelled: ("The event has been cancelled", "Cancelled")
         }
     }
 
@@ -119,7 +119,7 @@ import Testing
         scene.expectSentences(page, books)
         Dollars.check(page, among: books.all + [price])
         let list = try await scene.payerPage("/me/tickets").text
-        #expect(!list.contains("Given back"), "\(list)")
+        #expect(!list.contains("Given back") && !list.contains("Released"), "\(list)")
         #expect(books.refunded > 0 || !list.contains("Refunded"), "\(list)")
         let question = try await scene.payerPage("/tickets/\(sale.ticket)/give-back").text
         Dollars.check(question, exactly: validTickets(in: state) == 2 ? [price] : [])

@@ -7,7 +7,7 @@ extension StatementScene {
     func expectSentences(_ page: String, _ books: BookedMoney) {
         let sentences: [(String, Int64)] = [
             ("went back to your card.", books.toCard), ("went back to your wallet.", books.toWallet),
-            ("Your bank has taken back", books.chargedBack),
+            ("Your bank has reversed", books.chargedBack),
         ]
         for (sentence, amount) in sentences {
             #expect(page.contains(sentence) == (amount > 0), "\(sentence) in \(page)")
@@ -31,7 +31,7 @@ extension StatementScene {
     func expectWallet(_ books: BookedMoney) async throws {
         let page = try await payerPage("/me/wallet").text
         let balance: Int64 = books.walletChanges.reduce(0, +)
-        #expect(page.contains("What is in it \(Dollars.exact(balance)) "), "\(page)")
+        #expect(page.contains("Balance \(Dollars.exact(balance)) "), "\(page)")
         let listed: [String] = page.matches(of: #/[+−]\$\d+\.\d\d/#).map { String($0.output) }.sorted()
         let booked: [String] = books.walletChanges.map { ($0 > 0 ? "+" : "") + Dollars.exact($0) }.sorted()
         #expect(listed == booked, "\(page)")
@@ -53,7 +53,7 @@ extension StatementScene {
         lines += ["Paid out or on its way $0.00", "Available now", Dollars.exact(books.kept)]
         let expected = lines.joined(separator: " ")
         #expect(page.contains(expected) == (books.paid > 0), "\(expected) in \(page)")
-        #expect(page.contains("Nothing was refunded.") == (books.refunded == 0), "\(page)")
+        #expect(page.contains("There are no refunds.") == (books.refunded == 0), "\(page)")
         #expect(page.contains("Refunded to the card") == (books.toCard > 0), "\(page)")
         #expect(page.contains("Refunded to the wallet") == (books.toWallet > 0), "\(page)")
         Dollars.check(page, exactly: books.all)

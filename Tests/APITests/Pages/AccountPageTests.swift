@@ -59,9 +59,9 @@ import Testing
             _ = try await browser.send(gate, ["username": "ada", "password": "password of ada"])
             let page = try await browser.open("/me/password").form()
             let wrong = try await browser.send(page, ["current": "another one", "new": "a new password"])
-            #expect(wrong.status == 403 && wrong.text.contains("This is not your present password."))
+            #expect(wrong.status == 403 && wrong.text.contains("This is not your current password."))
             let done = try await browser.send(page, ["current": "password of ada", "new": "a new password"])
-            #expect(done.text.contains("Your password is changed"))
+            #expect(done.text.contains("Your password has been changed"))
             #expect(try await browser.open("/me").text.contains("Hello"))
             browser.session = first
             #expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
@@ -76,12 +76,12 @@ import Testing
             let gate = try await browser.open("/sign-in").form()
             _ = try await browser.send(gate, ["username": "ada", "password": "password of ada"])
             let page = try await browser.open("/me/settings")
-            #expect(page.text.contains("Another browser or program"))
+            #expect(page.text.contains("Another browser or app"))
             let other = try #require(
                 page.html.firstMatch(of: #/Another browser.*?action="(/me/sessions/[0-9]+)"/#.dotMatchesNewlines())?.1
             )
             let after = try await browser.send(page.form(String(other)))
-            #expect(!after.text.contains("Another browser or program"))
+            #expect(!after.text.contains("Another browser or app"))
             browser.session = first
             #expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
         }
@@ -97,7 +97,7 @@ import Testing
             }
             try await browser.signUp("ada")
             #expect(try await browser.open("/me/gifts/5").status == 404)
-            #expect(try await browser.open("/me/gifts/by/none").text.contains("We are still looking for your gift"))
+            #expect(try await browser.open("/me/gifts/by/none").text.contains("We are still checking your gift"))
         }
     }
 }

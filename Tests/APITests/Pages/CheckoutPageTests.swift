@@ -66,7 +66,7 @@ import Testing
                 scene.world.abandon(session: scene.sessions[0].id, at: scene.now)
                 ended = try await browser.open(ended.address)
             }
-            #expect(ended.text.contains(headline + " You paid nothing. Try again"), "\(ended.text)")
+            #expect(ended.text.contains(headline + " You have not been charged. Try again"), "\(ended.text)")
         }
     }
 
@@ -75,7 +75,7 @@ import Testing
             let form = try await browser.open("/causes/\(scene.event)").form()
             _ = try await browser.send(form, Self.forty)
             let asked = try await browser.send(form, ["amount": "15", "source": "card"])
-            #expect(asked.text.contains("You had not paid your earlier choice"), "\(asked.text)")
+            #expect(asked.text.contains("Your earlier, unpaid gift has been cancelled"), "\(asked.text)")
             _ = try await Self.visit(browser.send(asked.form()), .ok, scene, browser)
             #expect(scene.sessions.map(\.status) == [.expired, .complete] && scene.charges == [1_500])
         }
@@ -87,9 +87,9 @@ import Testing
             let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "1"])
             let left = try await Self.visit(browser.send(held.form(), ["source": "card"]), nil, scene, browser)
             let again = try await Self.cancel(left, browser)
-            #expect(again.text.contains("One place is held for you"), "\(again.text)")
+            #expect(again.text.contains("One ticket is held for you"), "\(again.text)")
             let paid = try await Self.visit(browser.send(again.form(), ["source": "card"]), .ok, scene, browser)
-            #expect(paid.text.contains("You have one place") && scene.charges == [1_200], "\(paid.text)")
+            #expect(paid.text.contains("You have one ticket") && scene.charges == [1_200], "\(paid.text)")
         }
     }
 
@@ -132,14 +132,14 @@ import Testing
             scene.world.limits = AmountLimits(minimum: 5_000)
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
-                #expect(page.status == 422 && page.text.contains("A card cannot pay less than $50.00"), "\(page.text)")
+                #expect(page.status == 422 && page.text.contains("The minimum card payment is $50.00"), "\(page.text)")
             }
             scene.world.limits = nil
             scene.world.expireKey()
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
                 #expect(
-                    page.status == 503 && page.text.contains("refuses this site's account. You paid nothing"),
+                    page.status == 503 && page.text.contains("refuses this site's account. You have not been charged"),
                     "\(page.text)"
                 )
             }

@@ -69,7 +69,7 @@ import Testing
     @Test func theMapPointsAcrossTheDateLine() throws {
         let place = try #require(GeoPoint(latitude: 0, longitude: 179.999))
         let helper = try #require(GeoPoint(latitude: 0, longitude: -179.999))
-        #expect(OrderMap.offset(of: helper, from: place) == "220 m east of the place")
+        #expect(OrderMap.offset(of: helper, from: place) == "220 m east of the location")
         let map = OrderMap(place, helper: ("Ivo", helper), requester: nil)
         #expect(map.rings.map(\.label) == ["300 m", "200 m", "100 m"])
         #expect(map.markers.map { [$0.x, $0.y] } == [[133, 0]])

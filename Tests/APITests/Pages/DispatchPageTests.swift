@@ -55,7 +55,7 @@ extension Browser.Window {
             let found = try await rita.open("/helpers?place=47N+8E&minutes=30")
             found.shows("Helping Hands", "$25.00", "1 min away")
             let form = try await rita.follow("Cheer", on: found).form()
-            try await rita.send(form, ["promoCode": "NONE"]).shows("This code is not known")
+            try await rita.send(form, ["promoCode": "NONE"]).shows("This code is unknown")
             let waiting = try await rita.send(form, ["note": "<b>Twelve</b> tables"])
             #expect(try await rita.send(form, ["note": "<b>Twelve</b> tables"]).address == waiting.address)
             waiting.shows("A helper is being asked now")
@@ -63,7 +63,7 @@ extension Browser.Window {
             let page = try await alan.take("accept", on: "/associate").address
             #expect(try await rita.open(waiting.address + "/feed?seen=searching").html.contains("event: go"))
             let tracked = try await rita.open(waiting.address)
-            tracked.shows("is on the way", "100 m north of the place", "<b>Twelve</b> tables")
+            tracked.shows("is on the way", "100 m north of the location", "<b>Twelve</b> tables")
             let code = String(try #require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
             #expect(tracked.address == page && !tracked.text.contains("Commission"))
             for other in [alan, try await api.browser("mia")] {
@@ -75,21 +75,21 @@ extension Browser.Window {
             try await alan.take("arrive", on: page).shows("We do not see you within 200 m")
             _ = try await alan.take("arrive", on: page, ["code": code])
             try await alan.take("no-show", on: page).shows("Please wait a little longer")
-            try await alan.take("start", on: page, ["code": "x"]).shows("This is not the code")
+            try await alan.take("start", on: page, ["code": "x"]).shows("This code is incorrect")
             try await alan.take("start", on: page, ["code": code]).shows("You are at work")
             try await api.pass(seconds: 570)
             try await rita.take("stop", on: page).shows("10 min of help", "To pay $15.00")
-            try await rita.take("pay", on: page, ["source": "wallet"]).shows("too little money")
+            try await rita.take("pay", on: page, ["source": "wallet"]).shows("balance is too low")
             try await rita.take("pay", on: page, ["source": "cash", "tip": "2,50"]).shows("Give $17.50 in cash")
             let closed = try await alan.take("cash-received", on: page)
             closed.shows("$17.50 was paid in cash", "You earn $15.25")
             let invoice = try await rita.follow("-000001", on: rita.open(page))
             invoice.shows("Helping Hands", "Tip $2.50")
             #expect(try await rita.follow("PDF", on: invoice).headers[.contentType] == "application/pdf")
-            try await rita.follow("to print", on: invoice).shows("-000001")
+            try await rita.follow("Printable page", on: invoice).shows("-000001")
             try await rita.take("rate", on: page, ["rating": "5", "comment": "Lovely"]).shows("You Lovely 5 of 5")
             try await rita.open("/me/orders?list=completed").shows("Cheer", "$17.50")
-            try await alan.take("repay", on: "/associate/money").shows("You owe $2.25", "too little money")
+            try await alan.take("repay", on: "/associate/money").shows("You owe $2.25", "balance is too low")
             try await api.pass()
             #expect(try await rita.open("/me/inbox").html.contains("href=\"\(page)\""))
 
@@ -132,9 +132,9 @@ extension Browser.Window {
             try await alan.take("decline", on: "/associate").shows("You are online")
             try await api.pass(seconds: 601)
             let unserved = try await rita.open(waiting.address)
-            unserved.shows("No helper is free", "We asked one helper")
+            unserved.shows("No helper is available", "We asked one helper")
             #expect(try await rita.follow("Ask again", on: unserved).form().fields["address"] == "9 Mill Lane")
-            try await alan.open("/associate").shows("until we know where you are")
+            try await alan.open("/associate").shows("until you share your position")
             try await alan.take("position", on: "/associate", ["place": "47.001 8"]).shows("Waiting for an offer")
             try await alan.take("offline", on: "/associate").shows("You are offline")
             try await alan.take("leave", on: "/associate").shows("You have left", "Helping Hands")
@@ -154,9 +154,9 @@ extension Browser.Window {
             try await alan.take("payout", on: "/associate/money", account).shows(
                 "$13.75",
                 "DE89 3704",
-                "Waits for approval"
+                "Awaiting approval"
             )
-            try await alan.take("cancel", on: "/associate/money").shows("You have $13.75", "Taken back")
+            try await alan.take("cancel", on: "/associate/money").shows("You have $13.75", "Request cancelled")
         }
     }
 
@@ -164,14 +164,14 @@ extension Browser.Window {
         try await DispatchAPI.run { api in
             let (page, mia) = (try await api.billPage(), try await api.browser("mia"))
             _ = try await api.browser("rita").take("pay", on: page, ["source": "cash"])
-            try await api.browser("alan").take("cash-missing", on: page).shows("A manager decides")
+            try await api.browser("alan").take("cash-missing", on: page).shows("A manager will decide")
             try await mia.open(api.scene + "/orders").shows("Cash disputed")
             try await mia.take("cash-received", on: page).shows("$15.00 was paid in cash")
             try await mia.take("refund", on: page, ["amount": "16"]).shows("At most $15.00")
             try await mia.take("refund", on: page, ["amount": "5", "reason": "Late"]).shows("Credit note", "−$5.00")
             try await mia.open(page + "/history").shows("The cash was not received", "Money was refunded")
             try await mia.open(api.scene + "/invoices").shows("-000001", "-000002")
-            try await mia.open(api.scene + "/invoices?year=9999").shows("There is no invoice")
+            try await mia.open(api.scene + "/invoices?year=9999").shows("There are no invoices")
             try await mia.open(api.scene + "/requests").shows("Helper found")
             let second = try await api.billPage()
             #expect(try await mia.take("waive", on: second).status == 422)
@@ -211,7 +211,7 @@ extension Browser.Window {
             try await api.pass(seconds: 1)
             _ = try await api.client.send(.patch, path, as: api.mia, ifMatch: version, body: #"{"baseFee": 90000}"#)
             let warned = try await rita.send(form)
-            warned.shows("has changed meanwhile", "$930.00")
+            warned.shows("service has changed", "$930.00")
             try await rita.send(warned.form()).shows("A helper is being asked now")
         }
     }
@@ -285,7 +285,7 @@ extension Browser.Window {
             let post = try #require(try await api.socialPost("1", "Great help").json["id"].string)
             let attaching = try await admin.open("/console/dispatch/posts").form()
             try await admin.send(attaching, ["order" + post: "7"]).shows("There is no order")
-            try await admin.send(attaching, ["order" + post: "https://example.org" + page]).shows("There is no post")
+            try await admin.send(attaching, ["order" + post: "https://example.org" + page]).shows("There are no posts")
             try await rita.open(page).shows("Great help")
         }
     }

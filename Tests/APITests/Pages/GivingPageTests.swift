@@ -133,7 +133,7 @@ import Testing
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             let refused = try await browser.send(Self.card("tok_declined", browser, choice).form())
             #expect(refused.status == 402)
-            #expect(refused.text.contains("Your card was declined. You paid nothing"))
+            #expect(refused.text.contains("Your card was declined. You have not been charged"))
             let thanks = try await browser.send(Self.card("tok_ok", browser, refused).form())
             #expect(thanks.text.contains("Your $40 has arrived"))
             #expect(try await Self.raised(server, cause) == 4_000)
@@ -208,7 +208,7 @@ import Testing
             #expect(old.text.contains("$0 raised of $100"))
             let unknown = try await browser.open("/causes/5")
             #expect(unknown.status == 503)
-            #expect(unknown.text.contains("We cannot answer just now"))
+            #expect(unknown.text.contains("This site is temporarily unavailable"))
             server.backend.failures = .none
         }
     }
@@ -235,7 +235,7 @@ import Testing
                 let found = try await browser.open("/?q=" + URLText.encoded(words))
                 #expect(found.text.contains("Das Café am Markt"), "\(words)")
             }
-            #expect(try await browser.open("/?q=garden").text.contains("Nothing has all these words"))
+            #expect(try await browser.open("/?q=garden").text.contains("No results match all these words"))
         }
     }
 
@@ -243,7 +243,7 @@ import Testing
         try await Self.browse { server, _, cause in
             let id = try #require(EventID(String(cause.dropFirst("/causes/".count))))
             let rows = try await CauseFeed(server.platform).gifts(of: server.platform.events.event(id).record)
-            #expect(rows.contains("No gift yet"))
+            #expect(rows.contains("No gifts yet"))
         }
     }
 }

@@ -11,7 +11,7 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
-            #expect(try await browser.open("/me/inbox").text.contains("Nothing is here yet"))
+            #expect(try await browser.open("/me/inbox").text.contains("No messages yet"))
             try await server.platform.work.workers.drain()
             #expect(try await browser.open("/me/wallet").html.contains("(1<span class=\"hidden\"> unread"))
             let inbox = try await browser.open("/me/inbox")

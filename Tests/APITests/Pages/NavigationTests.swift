@@ -131,7 +131,7 @@ extension Browser.Window {
             let start = try await browser.open("/?lang=fr")
             #expect(start.menu("Plus").map(\.address) == ["/", "/support", "/organize"])
             let support = try await browser.open("/support")
-            #expect(support.address == "/support/ask" && support.text.contains("Demander de l’aide"))
+            #expect(support.address == "/support/ask" && support.text.contains("Contacter l’assistance"))
             #expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
         }
     }

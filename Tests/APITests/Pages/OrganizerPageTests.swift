@@ -18,7 +18,7 @@ import Testing
                 "endsAt": "2031-09-20T17:00", "timeZone": "Europe/Berlin", "goal": "lots",
             ]
             let wrong = try await browser.send(form, typed)
-            #expect(wrong.status == 422 && wrong.text.contains("It ends before it begins."))
+            #expect(wrong.status == 422 && wrong.text.contains("The end must be after the start."))
             #expect(try wrong.form().fields["description"] == "Soup & bread")
             typed.merge(["endsAt": "2031-09-20T22:00", "goal": "1,500"]) { $1 }
             let made = try await browser.send(wrong.form(), typed)
@@ -39,7 +39,7 @@ import Testing
             #expect(changed.address == dashboard && changed.text.contains("Late supper"), "\(changed.text)")
             // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
-            #expect(stale.status == 412 && stale.text.contains("Somebody has changed this event meanwhile."))
+            #expect(stale.status == 412 && stale.text.contains("Someone else has changed this event."))
             #expect(try await browser.send(stale.form()).text.contains("Early supper"))
         }
     }
@@ -92,7 +92,7 @@ import Testing
             #expect(single.text.contains(#/\$40\.00 to Run for the well , (noon|midnight|[0-9])/#), "\(single.text)")
             let form = try single.form()
             #expect(
-                try await browser.send(form, ["amount": "50"]).text.contains("There is not as much left of this gift.")
+                try await browser.send(form, ["amount": "50"]).text.contains("This is more than remains of this gift.")
             )
             for _ in 0..<2 {
                 let money = try await browser.send(form, ["amount": "15", "reason": "Typed 40 instead of 25"])
@@ -101,9 +101,9 @@ import Testing
             let request = try await browser.open(dashboard + "/money").form()
             let account = ["amount": "20", "bankAccount": "DE02120300000000202051"]
             let asked = try await browser.send(request, account)
-            #expect(asked.text.contains("Waits for approval") && asked.text.contains("Available now $5.00"))
+            #expect(asked.text.contains("Awaiting approval") && asked.text.contains("Available now $5.00"))
             let cancel = try #require(asked.html.firstMatch(of: #/action="([^"]*/cancel)"/#)?.1)
-            #expect(try await browser.send(asked.form(String(cancel))).text.contains("Taken back"))
+            #expect(try await browser.send(asked.form(String(cancel))).text.contains("Request cancelled"))
         }
     }
 
@@ -116,7 +116,7 @@ import Testing
             let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
             let sales = try await browser.open("/organize/\(scene.event)/sales")
-            #expect(sales.text.contains("Ada Two places") && sales.text.contains("$24.00 Paid"), "\(sales.text)")
+            #expect(sales.text.contains("Ada Two tickets") && sales.text.contains("$24.00 Paid"), "\(sales.text)")
             let link = try #require(sales.html.firstMatch(of: #/href="([^"]*/sales/[0-9]+)"/#)?.1)
             let page = try await browser.open(String(link))
             #expect(try await browser.send(page.form()).text.contains("Please choose tickets, or type an amount"))
@@ -147,9 +147,9 @@ import Testing
         try await server.browse { browser async throws in
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let page = try await browser.open("/console/cluster")
-            #expect(page.text.contains("The cluster works") && page.text.contains("Node 1 Ready"), "\(page.text)")
+            #expect(page.text.contains("The cluster is healthy") && page.text.contains("Node 1 Ready"), "\(page.text)")
             let checked = try await browser.send(page.form("/console/verification"))
-            #expect(checked.text.contains("The money adds up"), "\(checked.text)")
+            #expect(checked.text.contains("The ledger balances"), "\(checked.text)")
             let drained = try await browser.send(browser.open("/console/nodes/1/drain").form())
             #expect(drained.address == "/console/cluster")
             #expect(server.cluster.state.withLockedValue { $0.orders } == ["drain 1"])

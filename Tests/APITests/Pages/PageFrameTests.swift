@@ -57,6 +57,17 @@ import Testing
         #expect(view["count"] as? Int == 2 && view["isOpen"] as? Bool == false)
     }
 
+    @Test func aBackslashContinuesATemplateLine() {
+        let template = #"""
+            <p>\
+              [[One \
+              text]]</p>
+
+              <input pattern="\d+">
+            """#
+        #expect(PageTemplates.normalized(template) == "<p>[[One text]]</p>\n" + #"<input pattern="\d+">"#)
+    }
+
     @Test func allPageFilesAreEmbedded() throws {
         let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../Sources/API/Pages")
         var found: Set<String> = []
@@ -112,7 +123,7 @@ import Testing
             let browser = Browser(client.client)
             let lost = try await browser.open("/causes")
             #expect(lost.status == 404)
-            #expect(lost.text.contains("There is nothing here"))
+            #expect(lost.text.contains("Page not found"))
             #expect(try await browser.open("/sign-out").status == 405)
             #expect(try await client.send(.get, "/causes").code == "not-found")
             #expect(try await client.send(.get, "/v1/nothing", [.accept: "text/html"]).code == "not-found")

@@ -26,7 +26,7 @@ import Testing
     @Test func aPageFollowsTheHeaderAndSaysSo() async throws {
         try await TestServer().test { client async throws in
             let headers: HTTPFields = [.acceptLanguage: "de-DE,de;q=0.9,en;q=0.8", .accept: "text/html"]
-            for (path, heading) in [("/sign-in", "Anmelden"), ("/nothing-here", "Hier ist nichts")] {
+            for (path, heading) in [("/sign-in", "Anmelden"), ("/nothing-here", "Seite nicht gefunden")] {
                 let page = try await client.client.executeRequest(uri: path, method: .get, headers: headers, body: nil)
                 let html = String(buffer: page.body)
                 #expect(html.contains(#"<html lang="de">"#) && html.contains("<h1>\(heading)</h1>"))
@@ -88,6 +88,14 @@ import Testing
         #expect(text(in: .spanish) { Problem(DomainError.stale).message }.hasPrefix("Los datos han cambiado"))
     }
 
+    @Test func messagesOfServicesFollowTheGlossary() {
+        let closed = "Event 263220132443070464 is closed and accepts no donations."
+        #expect(Form.sentence(closed) == "A cause that you chose is closed and accepts no gifts.")
+        #expect(text(in: .french) { Form.sentence(closed) } == "Une cause choisie est close et n’accepte plus de dons.")
+        #expect(Form.sentence("must be at most 20 places in total") == "Must be at most 20 tickets in total.")
+        #expect(Form.sentence("Not enough places are left.") == "Not enough tickets are left.")
+    }
+
     @Test func cataloguesAreReadAsEditorsWriteThem() {
         var catalogue = TextCatalogue()
         catalogue.add(
@@ -123,12 +131,12 @@ import Testing
     @Test(arguments: [Language.german, .spanish, .french])
     func everyTextOfATemplateIsTranslated(language: Language) {
         let entries = TextCatalogue.of(language).entries
-        let templates = BuiltInFiles.all.filter { $0.key.hasPrefix("Templates/") }.values
+        let templates = BuiltInFiles.all.filter { $0.key.hasPrefix("Templates/") }.values.map(PageTemplates.normalized)
         let keys = templates.flatMap { $0.matches(of: #/\[\[(.*?)\]\]/#).map { String($0.1) } }
         #expect(!keys.isEmpty)
         #expect((keys + ServiceMessages.patterns + ServiceMessages.texts).filter { entries[$0] == nil } == [])
         // Parses all templates of the language.
-        #expect(!text(in: language) { PageTemplates.render("confirming", NoView()) }.contains("Look again"))
+        #expect(!text(in: language) { PageTemplates.render("confirming", NoView()) }.contains("Check again"))
     }
 
     @Test func parsersSurviveRandomText() {

@@ -13,7 +13,7 @@ import Testing
             switch self {
             case .gift: "has arrived"
             case .topUp: "is in your wallet"
-            case .tickets: "You have one place"
+            case .tickets: "You have one ticket"
             }
         }
 

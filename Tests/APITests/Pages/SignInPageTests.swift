@@ -30,7 +30,7 @@ import Testing
             let gate = try await browser.open("/sign-in")
             let refused = try await browser.send(gate.form(), ["username": "nobody", "password": "a wrong one"])
             #expect(refused.status == 401)
-            #expect(refused.text.contains("User name and password do not match"))
+            #expect(refused.text.contains("Username and password do not match"))
             #expect(try refused.form().fields["username"] == "nobody")
             #expect(!refused.html.contains("a wrong one"))
         }
@@ -46,14 +46,14 @@ import Testing
             let refused = try await browser.send(page.form(), fields)
             #expect(refused.status == 422)
             #expect(refused.text.contains("Two things to change"))
-            #expect(refused.text.contains("Must be an e-mail address."))
+            #expect(refused.text.contains("Must be an email address."))
             #expect(refused.html.contains(#"id="password-error""#))
             #expect(try refused.form().fields["email"] == "eva@")
             #expect(!refused.html.contains("short"))
             let better = ["email": "eva@example.org", "username": "Ada", "password": "long enough"]
             let taken = try await browser.send(refused.form(), better)
             #expect(taken.status == 409)
-            #expect(taken.text.contains("Somebody already uses “Ada”"))
+            #expect(taken.text.contains("“Ada” is already taken"))
             let done = try await browser.send(taken.form(), ["username": "eva", "password": "long enough"])
             #expect(done.text.contains("Eva"))
         }
@@ -85,7 +85,7 @@ import Testing
             let form = try await browser.open("/nowhere").form("/sign-out")
             let refused = try await browser.send(form, headers: headers)
             #expect(refused.status == 403)
-            #expect(refused.text.contains("came from another site") || refused.text.contains("fill in the form here"))
+            #expect(refused.text.contains("came from another site") || refused.text.contains("Please fill it in again"))
             #expect(browser.session != nil)
             #expect(server.backend.contents == before)
         }
@@ -98,8 +98,8 @@ import Testing
             try await browser.signUp("ada")
             let again = try await browser.send(form, ["username": "ada"])
             #expect(again.status == 403)
-            #expect(again.text.contains("Please look at this once more"))
-            #expect(try await browser.send(again.form()).text.contains("Look at your mail"))
+            #expect(again.text.contains("Please check the form and send it again"))
+            #expect(try await browser.send(again.form()).text.contains("Check your email"))
         }
     }
 

@@ -58,20 +58,20 @@ struct TicketScene {
             let form = try await browser.open("/events/\(scene.event)?places1=2").form()
             #expect(form.fields["places1"] == "2")
             let held = try await browser.send(form)
-            #expect(held.text.contains("Two places are held for you"), "\(held.text)")
+            #expect(held.text.contains("Two tickets are held for you"), "\(held.text)")
             #expect(held.text.contains("$24.00"))
             #expect(try await browser.send(form).address == held.address)
             #expect(try await scene.places().held == 2)
             let more = try await browser.send(form, ["places1": "3"])
             #expect(more.address != held.address)
             #expect(
-                try await browser.send(more.form(more.address + "/release")).text.contains("The places were given back")
+                try await browser.send(more.form(more.address + "/release")).text.contains("The tickets were released")
             )
 
             let pay = try held.form()
             for _ in 0..<3 {
                 let paid = try await browser.send(pay)
-                #expect(paid.address == held.address && paid.text.contains("You have two places"), "\(paid.text)")
+                #expect(paid.address == held.address && paid.text.contains("You have two tickets"), "\(paid.text)")
             }
             let tickets = try await browser.open("/me/tickets")
             #expect(tickets.html.matches(of: #/aria-label="Ticket code"/#).count == 2)
@@ -84,7 +84,7 @@ struct TicketScene {
             try await browser.signUp("ada")
             let page = try await browser.open("/events/\(scene.event)")
             #expect(page.text.contains("Runner , free") && page.text.contains("Register"))
-            #expect(try await browser.send(page.form()).text.contains("You have one place"))
+            #expect(try await browser.send(page.form()).text.contains("You have one ticket"))
         }
     }
 
@@ -93,18 +93,18 @@ struct TicketScene {
             try await scene.guest(browser, cents: 100)
             let address = "/events/\(scene.event)"
             let none = try await browser.send(browser.open(address).form(), ["places1": "0"])
-            #expect(none.status == 422 && none.text.contains("Please choose at least one place."))
+            #expect(none.status == 422 && none.text.contains("Please choose at least one ticket."))
             let code = try await browser.send(none.form(), ["places1": "2", "code": "WINTER"])
             #expect(code.status == 422 && code.text.contains("This code is not valid for these tickets."))
             let form = try code.form()
             #expect(form.fields["places1"] == "2" && form.fields["code"] == "WINTER")
             let held = try await browser.send(form, ["code": ""])
             #expect(held.text.contains("You have $1.00. Add at least $23"), "\(held.text)")
-            #expect(try await browser.send(held.form()).text.contains("Your wallet has too little money"))
+            #expect(try await browser.send(held.form()).text.contains("Your wallet balance is too low"))
             #expect(try await scene.places().held == 2)
             scene.server.advance(seconds: 700)
             let over = try await browser.open(held.address)
-            #expect(over.text.contains("Your places are no longer held"))
+            #expect(over.text.contains("Your tickets are no longer held"))
             #expect(over.html.contains("places1=2"))
         }
     }
@@ -116,14 +116,16 @@ struct TicketScene {
             let eve = Browser(scene.client.client)
             try await eve.signUp("eva")
             let page = try await eve.open("/events/\(scene.event)")
-            #expect(page.text.contains("Sold out. Places sometimes come back."))
+            #expect(page.text.contains("Sold out. More tickets may become available."))
             let link = try #require(page.html.firstMatch(of: #/href="([^"]*waitlist[^"]*)"/#)?.1)
             let waiting = try await eve.send(eve.open(String(link)).form(), ["places": "3"])
-            #expect(waiting.text.contains("You are on the waitlist For three places: Runner"), "\(waiting.text)")
-            #expect(try await eve.open("/events/\(scene.event)").text.contains("You wait for three places."))
+            #expect(waiting.text.contains("You are on the waitlist For three tickets: Runner"), "\(waiting.text)")
+            #expect(
+                try await eve.open("/events/\(scene.event)").text.contains("You are on the waitlist for three tickets.")
+            )
             let form = try #require(waiting.html.firstMatch(of: #/action="(/waitlist/[0-9]+/leave)"/#)?.1)
             #expect(try await eve.send(waiting.form(String(form))).address == "/events/\(scene.event)")
-            #expect(held.text.contains("Ten places are held for you"))
+            #expect(held.text.contains("Ten tickets are held for you"))
         }
     }
 
@@ -140,15 +142,15 @@ struct TicketScene {
             }
             let form = try await browser.open(link("pass-on")).form()
             #expect(
-                try await browser.send(form, ["username": "nobody"]).text.contains("Nobody here is called “nobody”.")
+                try await browser.send(form, ["username": "nobody"]).text.contains("There is no user named “nobody”.")
             )
             let passed = try await browser.send(form, ["username": "friend"])
-            #expect(passed.text.contains("The ticket is passed on"), "\(passed.text)")
+            #expect(passed.text.contains("The ticket has been transferred"), "\(passed.text)")
             let back = try await browser.open(link("give-back"))
-            #expect(back.text.contains("You get $12.00 back."))
+            #expect(back.text.contains("You will be refunded $12.00."))
             let returned = try await browser.send(back.form())
-            #expect(returned.text.contains("The ticket is given back"), "\(returned.text)")
-            #expect(try await browser.open("/me/tickets").text.contains("You have no tickets for what is to come."))
+            #expect(returned.text.contains("The ticket has been returned"), "\(returned.text)")
+            #expect(try await browser.open("/me/tickets").text.contains("You have no upcoming tickets."))
             #expect(try await scene.places().sold == 1)
         }
     }

@@ -143,7 +143,7 @@ extension Platform {
             try await server.platform.work.workers.drain()
             #expect(try await scene.open("/organize/\(event)/money").text.contains("This event owes $12.00"))
             #expect(try await !guest.open("/me/wallet").text.contains("You owe"))
-            #expect(try await guest.open("/reservations/\(held)").text.contains("The event does not take place"))
+            #expect(try await guest.open("/reservations/\(held)").text.contains("The event has been cancelled"))
             #expect(try await client.send(.get, "/v1/events/\(event)/balance", as: organizer).json["debt"].int == 1_200)
             func notified(_ user: TestUser) async throws -> String {
                 try await client.send(.get, "/v1/notifications", as: user).text

@@ -32,7 +32,7 @@ import Testing
             let page = try await browser.open("/organize/\(scene.event)/money").text
             let parts =
                 bearer == "recipient"
-                ? ["0.50 Net $49.50", "2.55 Net $252.45", "are deducted"] : ["run this site pay the card fees"]
+                ? ["0.50 Net $49.50", "2.55 Net $252.45", "are deducted"] : ["operator pays the card fees"]
             for part in parts { #expect(page.contains(part), "\(page)") }
         }
     }

@@ -94,7 +94,7 @@ import Testing
             _ = try await browser.send(browser.open("/sign-in").form(), login)
             let form = try await browser.open("/organize/\(scene.event)/tickets/new").form()
             let page = try await browser.send(form, ["name": "Seat", "price": "2.125"])
-            #expect(page.status == 422 && page.text.contains("A card can only pay in steps of"), "\(page.text)")
+            #expect(page.status == 422 && page.text.contains("A card payment must be a multiple of"), "\(page.text)")
         }
     }
 }

@@ -325,14 +325,14 @@ import Testing
 
             let form = try await browser.open("/me/data/delete").form()
             let wrong = try await browser.send(form, ["password": "another"])
-            #expect(wrong.status == 403 && wrong.text.contains("This is not your password"))
+            #expect(wrong.status == 403 && wrong.text.contains("The password is incorrect"))
             try await world.topUp(500)
             let refused = try await browser.send(form, ["password": World.password])
             #expect(refused.status == 409 && refused.text.contains("The wallet still holds money in USD"))
             _ = try await world.give(500)
 
             let done = try await browser.send(form, ["password": World.password])
-            #expect(done.text.contains("Your account is deleted") && World.marks(in: done.html) == [])
+            #expect(done.text.contains("Your account has been deleted") && World.marks(in: done.html) == [])
             #expect(browser.session == nil)
         }
     }

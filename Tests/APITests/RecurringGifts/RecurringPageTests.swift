@@ -73,7 +73,7 @@ import Testing
             let choice = try await browser.send(browser.open(cause).form(), wish)
             let waiting = try await browser.send(GivingPageTests.card("tok_late", browser, choice).form())
             #expect(waiting.text.contains("We are still confirming your payment"), "\(waiting.text)")
-            #expect(waiting.text.contains("It belongs to a recurring gift"))
+            #expect(waiting.text.contains("It is part of a recurring gift"))
             let list = try await browser.open("/me/recurring")
             #expect(list.text.contains("Pending The first gift has not been paid yet."))
             #expect(!list.text.lowercased().contains("fail"))
@@ -93,7 +93,7 @@ import Testing
             server.backend.level = 1
             let early = try await browser.send(form, ["source": "wallet"])
             #expect(early.status == 409)
-            #expect(early.text.contains("Gifts cannot repeat yet."), "\(early.text)")
+            #expect(early.text.contains("Recurring gifts are not available yet."), "\(early.text)")
             #expect(try early.form().fields["interval"] == "monthly")
             #expect(try await GivingPageTests.raised(server, cause) == 0)
         }
@@ -115,7 +115,7 @@ import Testing
             // A stale form undoes nothing.
             let late = try await browser.send(pause)
             #expect(late.status == 412)
-            #expect(late.text.contains("This gift has changed meanwhile"))
+            #expect(late.text.contains("This gift has changed since you opened the page"))
             #expect(late.text.contains("Active Next on 15 July"))
 
             let link = try #require(late.html.firstMatch(of: #/href="(/me/recurring/[0-9]+/end)"/#)?.1)
@@ -128,11 +128,11 @@ import Testing
             }
             let over = try await browser.send(pause)
             #expect(over.status == 404)
-            #expect(over.text.contains("This gift has ended already"))
+            #expect(over.text.contains("This gift has already ended"))
         }
     }
 
-    @Test(arguments: [("wallet", "Your wallet did not have enough"), ("card", "Your card did not pay")])
+    @Test(arguments: [("wallet", "Your wallet balance was too low"), ("card", "The card payment failed")])
     func aFailedPaymentIsShownWithItsNextRetry(source: String, words: String) async throws {
         try await Self.browse { server, browser, cause in
             let wish = ["amount": "own", "own": "60", "source": source, "interval": "weekly"]
@@ -149,7 +149,7 @@ import Testing
             }
             let list = try await browser.open("/me/recurring")
             #expect(list.text.contains("Not paid yet \(words), and no money was taken."), "\(list.text)")
-            #expect(list.text.contains("We try again on 23 June"))
+            #expect(list.text.contains("We will try again on 23 June"))
             #expect(try await GivingPageTests.raised(server, cause) == 6_000)
         }
     }
@@ -169,8 +169,8 @@ import Testing
             try await server.platform.work.workers.drain()
             let refused = try await browser.send(paused.form())
             #expect(refused.status == 409)
-            #expect(refused.text.contains("A cause of this gift takes no more gifts. You can only end it"))
-            #expect(refused.text.contains("Paused The cause takes no more gifts."), "\(refused.text)")
+            #expect(refused.text.contains("One of its causes no longer accepts gifts. You can only end this gift"))
+            #expect(refused.text.contains("Paused The cause no longer accepts gifts."), "\(refused.text)")
             #expect(refused.html.matches(of: #/>Continue</#).count == 1)
         }
     }

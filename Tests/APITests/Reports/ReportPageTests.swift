@@ -24,8 +24,8 @@ import Testing
         try await Self.organize { browser, reports, client, _ in
             let form = try await browser.open(reports).form()
             let wrong = try await browser.send(form, ["from": "2025-06-30", "to": "2025-06-01", "timeZone": "Mars"])
-            #expect(wrong.status == 422 && wrong.text.contains("It is before the first day."))
-            #expect(wrong.text.contains("Please give a name such as Europe/Berlin."))
+            #expect(wrong.status == 422 && wrong.text.contains("The last day is before the first day."))
+            #expect(wrong.text.contains("Please enter a name such as Europe/Berlin."))
 
             let typed = ["period": "thisMonth", "timeZone": "europe/berlin"]
             let waiting = try await browser.send(form, typed)

@@ -63,7 +63,7 @@ import Testing
             #expect(try await scene.get(file, as: scene.gil).text == original)
             #expect(try await scene.get(file, as: scene.jo).status == 404)
             let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
-            #expect(page.text.contains("The roof") && page.text.contains("Original mail"))
+            #expect(page.text.contains("The roof") && page.text.contains("Original email"))
         }
     }
 
@@ -86,7 +86,7 @@ import Testing
             #expect(try await scene.list("event", path + "/history", as: scene.gil).last == "undelivered")
             #expect(try await scene.notices(of: scene.gil).last == "[#1001] An answer was not delivered")
             let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
-            #expect(page.text.contains("Mail bounced") && page.text.contains("Mail to this address has bounced"))
+            #expect(page.text.contains("Email bounced") && page.text.contains("Email to this address has bounced"))
             #expect(try await scene.say("Second", in: path, as: scene.gil).json["mailStatus"].string == "blocked")
             try await scene.pass()
 
@@ -141,7 +141,7 @@ import Testing
             )
 
             let gil = try await scene.browser(of: scene.gil)
-            #expect(try await gil.open("/support").text.contains("Review the held mail"))
+            #expect(try await gil.open("/support").text.contains("Review the held email"))
             let queue = try await gil.open("/support/held").form()
             let released = try await gil.send(queue, ["release": id])
             #expect(released.text.contains("Question 11") && released.text.contains(ada))

@@ -75,7 +75,7 @@ import Testing
             )
             #expect(try await jo.open("/console/support").status == 403)
             let form = try await admin.open("/console/support").form()
-            #expect(try await admin.send(form, ["username": "nobody"]).text.contains("Nobody has this user name"))
+            #expect(try await admin.send(form, ["username": "nobody"]).text.contains("No account has this username"))
             #expect(try await admin.send(form, ["username": "joe"]).text.contains("Name of joe"))
             #expect(try await !admin.send(form, ["remove": "hana"]).text.contains("Name of hana"))
 

@@ -274,7 +274,7 @@ import Testing
             let refused = try await guest.send(held.form(), ["guest1-name": "Zoë"])
             #expect(refused.status == 422 && refused.text.contains("Please choose one of the answers."))
             let done = try await guest.send(refused.form(), ["guest1-answer1": "Vegan"])
-            #expect(done.text.contains("You have one place") && done.text.contains("Zoë"), "\(done.text)")
+            #expect(done.text.contains("You have one ticket") && done.text.contains("Zoë"), "\(done.text)")
             #expect(try await staff.open("/organize/\(evening.event)/guests?q=zoe").text.contains("Vegan"))
 
             let number = try #require(done.html.firstMatch(of: #/\/tickets\/([0-9]+)\//#)?.1)

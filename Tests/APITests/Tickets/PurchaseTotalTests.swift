@@ -30,7 +30,7 @@ import Testing
         try await Self.run { scene, browser, held in
             _ = try await browser.send(held.form(), ["gift": "50", "total": "8600"])
             let paid = try await scene.payByCard(browser)
-            #expect(paid.text.contains("You paid $86 in all, including your gift of $50."), "\(paid.text)")
+            #expect(paid.text.contains("You paid $86 in total, including your gift of $50."), "\(paid.text)")
             let mails = try await scene.mails()
             #expect(
                 mails.contains { $0.contains("Your gift: 50.00 USD") && $0.contains("Total: 86.00 USD") },
@@ -53,11 +53,11 @@ import Testing
         try await Self.run { scene, browser, held in
             _ = try await browser.send(held.form(), ["gift": "50", "total": "8600"])
             let review = try await browser.send(held.form())
-            #expect(review.text.contains("You pay $36 in all"), "\(review.text)")
+            #expect(review.text.contains("The total is $36"), "\(review.text)")
             _ = try await browser.send(review.form())
             #expect(scene.world.sessions(at: scene.now).map(\.status) == [.expired, .open])
             let paid = try await scene.payByCard(browser)
-            #expect(paid.text.contains("You have three places") && !paid.text.contains("including your gift"))
+            #expect(paid.text.contains("You have three tickets") && !paid.text.contains("including your gift"))
         }
     }
 }

@@ -23,8 +23,8 @@ def test_an_address_is_confirmed_from_its_mail(scene):
         visitor.page.get_by_label("Password").fill(PASSWORD)
         visitor.press("Confirm the address")
         visitor.sees("Your address is confirmed")
-        visitor.follow("To your page")
-        visitor.page.get_by_label("User name or e-mail").fill("Confirming@example.org")
+        visitor.follow("Go to your page")
+        visitor.page.get_by_label("Username or email").fill("Confirming@example.org")
         visitor.page.get_by_label("Password").fill(PASSWORD)
         visitor.press("Sign in")
         visitor.sees("Hello, Connie")
@@ -37,7 +37,7 @@ def test_a_change_of_address_is_undone(scene):
         thief.go("/me/settings")
         thief.page.locator("#email").fill("thief@example.org")
         thief.press("Save")
-        thief.sees("Not confirmed", "links for a new password go to the earlier one")
+        thief.sees("Not confirmed", "password reset links go to the previous address")
         scene.inspect(thief, "settings")
         owner.go(mailed_link(scene.cluster, "robbed@example.org", "/restore-email"))
         scene.inspect(owner, "restore-email")
@@ -56,7 +56,7 @@ def test_a_second_factor_is_added_used_and_reset(scene):
 
     def sign_in(visitor, code):
         visitor.go("/sign-in?next=%2Fme")
-        visitor.page.get_by_label("User name").fill(person.username)
+        visitor.page.get_by_label("Username").fill(person.username)
         visitor.page.get_by_label("Password").fill(PASSWORD)
         visitor.press("Sign in")
         visitor.page.get_by_label("Code").fill(code)
@@ -77,7 +77,7 @@ def test_a_second_factor_is_added_used_and_reset(scene):
         recovery_codes = page.locator("#recovery-codes code").all_text_contents()
         assert len(set(recovery_codes)) == 10, f"the recovery codes are {recovery_codes}"
         scene.inspect(visitor, "recovery-codes")
-        visitor.follow("I have kept them")
+        visitor.follow("I have saved them")
         visitor.follow("Manage a second factor")
         visitor.sees("Unused recovery codes: 10")
         scene.inspect(visitor, "second-factor-on")

@@ -38,6 +38,6 @@ def test_analytics_follow_gifts_without_a_reload(scene):
         visitor.sees("$12.50 in 90 days", "too few people")
         donor.give(event, 2_000)
         visitor.sees("All days 2 $32.50")
-        chart = page.get_by_role("img", name="Raised a day: $32.50")
+        chart = page.get_by_role("img", name="Raised per day: $32.50")
         assert chart.locator("rect").count() >= 1, "the chart has no bar"
         scene.inspect(visitor, "analytics after a live update")

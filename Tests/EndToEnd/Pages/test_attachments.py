@@ -17,7 +17,7 @@ def test_files_survive_a_refused_form(scene):
     content = b"<script>alert(1)</script>".ljust(LIMIT)
     with scene.visitor(Person(scene.cluster, "uploader", "Uma"), width=PHONE, script=False) as uma:
         open_support(uma)
-        uma.follow("Ask for help")
+        uma.follow("Contact support")
         uma.page.get_by_label("Subject").fill("Three files")
         uma.page.get_by_label("What happened").fill("See the statement.")
         files = [file(LONG_NAME, content), file("wrong.html", b"wrong"), file("video.html", content + b" ")]
@@ -39,7 +39,7 @@ def test_a_form_with_files_is_accessible(scene):
     """The list of attached files and the error of the file input pass the checks, as do the links to the files."""
     with scene.visitor(Person(scene.cluster, "attacher", "Abe"), width=PHONE) as abe:
         open_support(abe)
-        abe.follow("Ask for help")
+        abe.follow("Contact support")
         abe.page.get_by_label("Subject").fill("Two files")
         abe.page.get_by_label("What happened").fill("See the statement.")
         abe.page.get_by_label("Add files").set_input_files([file(LONG_NAME, b"a"), file("b" * 99, bytes(LIMIT + 1))])

@@ -87,7 +87,7 @@ def write_draft(organizer, name):
     organizer.follow("New cause or event")
     page.get_by_label("Name", exact=True).fill(name)
     page.get_by_label("Currency").fill("usd")
-    page.get_by_label("How much you need").fill("1,000")
+    page.get_by_label("Goal").fill("1,000")
     organizer.press("Save as a draft")
     page.get_by_label("Story", exact=True).fill(STORY)
     page.get_by_label("Amount 1").fill("12")
@@ -177,7 +177,7 @@ def test_the_browsers_zone_applies_to_new_events_only(scene):
     old = keeper.post("/v1/events", {"name": "A walk", "currency": "USD", "startsAt": "2031-06-01T18:00:00Z"})
     with scene.visitor(keeper, timezone_id="Asia/Tokyo") as organizer:
         organizer.go(f"/organize/{old['id']}/edit")
-        organizer.page.get_by_label("Place", exact=True).fill("The lake")
+        organizer.page.get_by_label("Location", exact=True).fill("The lake")
         organizer.press("Save")
         saved = keeper.get(f"/v1/events/{old['id']}")
         assert saved["startsAt"] == old["startsAt"] and "timeZone" not in saved, f"the event has moved: {saved}"

@@ -101,29 +101,29 @@ class Treasurer:
         v.fill(re.compile("^Name$"), self.name)
         v.fill("Postal address", "1 Quay Street\nBristol")
         v.fill("Charity or tax number", "Registered charity 1123456")
-        v.fill("E-mail address for donors", "hello@choir.example")
+        v.fill("Email address for donors", "hello@choir.example")
         self.upload("Logo", photos.portrait(size=(800, 600)))
         v.fill("Time zone", "europe/london")
         v.fill("Bank account", IBAN.lower().replace(" ", ""))
-        v.press("Set it up")
+        v.press("Create the organization")
         assert self.name in v.menus(), f"the organization is not set up: {v.text()[:300]}"
         self.organization = v.page.url.rpartition("/")[2]
 
     def invite_a_colleague(self):
         v, name = self.v, f"{self.person.username}-colleague"
         v.navigate("Team")
-        v.fill("E-mail address", f"{name}@example.org")
+        v.fill("Email address", f"{name}@example.org")
         v.tick("Door staff")
         v.press("Send the invitation")
         v.sees("The invitation is on its way")
         with self.scene.visitor(width=PHONE, script=v.has_script, keyboard=v.keyboard) as colleague:
             colleague.go(mailed_link(self.cluster, f"{name}@example.org", "/invitation"))
             colleague.follow("Create an account")
-            for label, text in [("Your name", "Colin"), ("User name", name), ("Password", PASSWORD)]:
+            for label, text in [("Your name", "Colin"), ("Username", name), ("Password", PASSWORD)]:
                 colleague.fill(label, text)
             colleague.press("Create the account")
             colleague.press("Accept the invitation")
-            colleague.sees("whose door you staff")
+            colleague.sees("to check in its guests")
             assert self.name in colleague.menus()
 
     def write_the_story(self):
@@ -148,13 +148,13 @@ class Treasurer:
         v.follow("New cause or event")
         v.fill(re.compile("^Name$"), "Summer concert")
         self.fill_evening("Begins", datetime.datetime.now(datetime.UTC).date() + datetime.timedelta(days=60))
-        v.fill(re.compile("^Place$"), "St Mary's")
-        v.press("Create it")
+        v.fill(re.compile("^Location$"), "St Mary's")
+        v.press("Create")
         for name, price in [("Adult", "15"), ("Under 16", "5")]:
             v.follow("Add a ticket type")
             v.fill(re.compile("^Name$"), name)
             v.fill("Price", price)
-            v.press("Add it")
+            v.press("Add")
         v.sees("Adult", "Under 16")
 
     def share_it(self):
@@ -203,16 +203,16 @@ class Treasurer:
     def refund_a_gift(self):
         v = self.v
         v.follow(re.compile("^Refund"))
-        v.fill("How much", "10")
-        v.press("Refund it")
+        v.fill("Amount", "10")
+        v.press("Refund the gift")
         assert self.scene.raised(self.cause)[0] == 9_000, f"the cause has {self.scene.raised(self.cause)}"
 
     def ask_for_the_payout(self):
         v = self.v
         assert v.field("To this bank account").input_value() == IBAN, "the saved account is not proposed"
-        v.fill("How much", "90")
+        v.fill("Amount", "90")
         v.press("Request the payout")
-        v.sees("Waits for approval")
+        v.sees("Awaiting approval")
 
 
 def approve_the_payout(scene, treasurer, **mode):
@@ -262,7 +262,7 @@ def test_a_treasurer_does_twelve_tasks(scene):
         visitor.open_workspace()
         visitor.navigate("Donors", "Annual statements")
         visitor.page.get_by_label("Tax year").select_option(index=0)
-        visitor.press("Mail the statements")
+        visitor.press("Email the statements")
     for subject in ["Receipt for your", "Your gifts to"]:
         [mail] = mails_to(scene.cluster, f"{treasurer.donor.username}@example.org", subject)
         [file] = mail.iter_attachments()

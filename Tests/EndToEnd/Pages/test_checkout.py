@@ -78,10 +78,10 @@ def test_places_are_paid_by_card(scene):
         visitor.page.get_by_role("link", name="Back").click()
         wait_for_heading(visitor, "We have not received your payment")
         visitor.press("Pay another way")
-        wait_for_heading(visitor, "One place is held for you")
+        wait_for_heading(visitor, "One ticket is held for you")
         reach_card_page(visitor, r"^Pay \$35")
         enter_card(visitor, GOOD)
-        wait_for_heading(visitor, "You have one place")
+        wait_for_heading(visitor, "You have one ticket")
     assert len(guest.get("/v1/users/me/tickets")["items"]) == 1, "there is not exactly one ticket"
 
 
@@ -92,7 +92,7 @@ def test_a_wallet_is_filled_by_card(scene):
         visitor.go("/me/wallet")
         visitor.page.get_by_label("Amount").fill("0.30")
         visitor.press("Add money")
-        visitor.sees("A card cannot pay less than $0.50")
+        visitor.sees("The minimum card payment is $0.50")
         visitor.page.get_by_label("Amount").fill("25")
         reach_card_page(visitor, "^Add money")
         enter_card(visitor, GOOD)
@@ -110,7 +110,7 @@ def test_an_abandoned_card_page_charges_nothing(scene):
         # Lists do not query the gateway, so only a callback or a job can end the gift.
         wait_for(lambda: donor.get("/v1/users/me/donations")["items"][0]["status"] == "declined", "the gift's end", 40)
         visitor.follow("The school garden")
-        visitor.sees("The payment was not finished in time", "You paid nothing")
+        visitor.sees("The payment was not finished in time", "You have not been charged")
 
 
 @pytest.mark.outage

@@ -78,5 +78,5 @@ def test_a_receipt_is_found_in_the_inbox(scene):
         reader.page.go_back()
         reader.press("Mark all as read")
         assert "Inbox (" not in reader.menus(), "notifications are still counted as unread"
-        reader.follow("Choose what we tell you")
+        reader.follow("Choose your notifications")
         reader.sees("Meetings", "Support cases", "Reports")

@@ -94,20 +94,20 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             assert ada.page.url == ivo.page.url and "/orders/" in ada.page.url, "the windows show different orders"
             order = ada.page.url.rsplit("/", 1)[1]
         with step(6, "both locations are kept while the order goes on"):
-            appears(ada, "1.3 km north of the place")
-            appears(ivo, "Ada is at the place")
+            appears(ada, "1.3 km north of the location")
+            appears(ivo, "Ada is at the location")
         with step(7, "each follows the other live"):
             ivo.context.set_geolocation({"latitude": 20, "longitude": 8.504})
             ada.context.set_geolocation({"latitude": 19.999, "longitude": 8.5})
-            appears(ada, "420 m east of the place")
-            appears(ivo, "Ada is 110 m south of the place")
+            appears(ada, "420 m east of the location")
+            appears(ivo, "Ada is 110 m south of the location")
             scene.inspect(ada, "tracking")
             scene.inspect(ivo, "the way to the place")
         with step(8, "the helper arrives"):
             ivo.press("I have arrived")
             appears(ivo, "We do not see you within 200 m")
             ivo.context.set_geolocation({"latitude": 20, "longitude": 8.5001})
-            appears(ada, "Ivo is at the place")
+            appears(ada, "Ivo is at the location")
             ivo.press("I have arrived")
             wait_for_heading(ada, "Ivo has arrived")
         with step(9, "the work starts with the requester's code"):
@@ -138,7 +138,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
         with step(15, "the invoice names the payment"):
             ada.follow("Invoice")
             ada.sees("-000001", "Helping Hands", "Paid by Card", "Tip $4.00")
-            ada.follow("To the order")
+            ada.follow("View the order")
         with step(16, "the order is closed"):
             wait_for_heading(ivo, "The order is closed")
         with step(17, "the helper is available again"):
@@ -185,7 +185,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ivo.press("Confirm the address")
         mia.navigate("Helpers")
         mia.follow("Add a helper")
-        fill(mia, {"Email address or user name": "Ivo <DeskIvo@example.org>"})
+        fill(mia, {"Email address or username": "Ivo <DeskIvo@example.org>"})
         mia.press("Add the helper")
         mia.sees("Invited")
         go_online(ivo)
@@ -211,8 +211,8 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         work()
         ada.page.locator("[name=source][value=cash]").check()
         ada.press("Pay $20")
-        ivo.press("I did not get it")
-        appears(ada, "A manager decides")
+        ivo.press("I did not receive it")
+        appears(ada, "A manager will decide")
         mia.navigate("Orders")
         mia.sees("Cash disputed")
         mia.follow("Repairs")
@@ -245,7 +245,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         wait_for_heading(ivo, "The bill was waived")
         ask()
         ivo.follow("See the offer")
-        ivo.press("Not this time")
+        ivo.press("Decline")
         mia.follow("All orders")
         mia.navigate("Invoices")
         mia.follow(re.compile(r"^\d{4}$"))
@@ -279,7 +279,7 @@ def test_dispatch_explains_a_refused_location_and_searches_again(scene):
         ada.press("Ask for a helper")
         ivo.press("Accept")
         wait_for_heading(ada, "Ivo is on the way")
-        ada.sees("310 m north of the place")
+        ada.sees("310 m north of the location")
         unfold(ivo, "I cannot do this order")
         ivo.press("Cancel the order")
         wait_for_heading(ada, "Ivo is not coming")
@@ -298,7 +298,7 @@ def test_dispatch_codes_and_posts_are_kept_by_an_admin(scene):
     with scene.visitor(scene.sample.hana, width=PHONE) as admin:
         start_at(admin, "Console")
         admin.navigate("Helpers")
-        fill(admin, {"Code": "spring", "Discount": "15 %", "At most per order": "5", "Budget": "200"})
+        fill(admin, {"Code": "spring", "Discount": "15 %", "Maximum per order": "5", "Budget": "200"})
         admin.press("Create the code")
         admin.sees("SPRING", "at most $5 per order")
         admin.navigate("Social posts")

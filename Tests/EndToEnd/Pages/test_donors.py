@@ -40,7 +40,7 @@ def record_a_cheque(scene, username, **options):
         tess.navigate("Record a gift")
         tess.fill("Amount", "12 50")
         tess.fill("Name", "Zoë O'Neil <b>")
-        tess.fill("E-mail address", "zoe@example.org")
+        tess.fill("Email address", "zoe@example.org")
         tess.press("Record the gift")
         assert tess.page.locator("[aria-invalid]").count() == 1, "not only the amount is marked"
         scene.inspect(tess, "offline-gift-refused")
@@ -67,9 +67,9 @@ def record_a_cheque(scene, username, **options):
         assert [(row["Name"], row["Net"]) for row in rows] == [("Zoë O'Neil <b>", "120.50")], f"exported {rows}"
 
         tess.follow("Details")
-        tess.follow("Void it")
+        tess.follow("Void the gift")
         scene.inspect(tess, "void-offline-gift")
-        tess.press("Void it")
+        tess.press("Void the gift")
         tess.sees("This gift is void")
         assert offline(scene, cause) == 0, "the void cheque still counts"
 
@@ -109,7 +109,7 @@ def test_a_treasurer_imports_a_german_spreadsheet(scene):
         tess.page.get_by_role("heading", name="The import is done").wait_for()
         scene.inspect(tess, "gift-import")
         upload()
-        tess.sees("It is not booked twice")
+        tess.sees("It will not be booked twice")
         assert offline(scene, cause) == 125_000, "the file is not booked once"
 
 

@@ -200,7 +200,7 @@ def help_themselves(scene, username, script, has_pointer):
         walk.go("link", "Delete your account")
         walk.type("Password", PASSWORD)
         walk.go("button", "Delete my account")
-        wait_for_heading(visitor, "Your account is deleted")
+        wait_for_heading(visitor, "Your account has been deleted")
         counts["deletion"] = walk.take_count()
     status = scene.client.ask("POST", "/v1/sessions", {"username": username, "password": PASSWORD}).status
     assert status == 401, f"signing in to the deleted account returned {status}"

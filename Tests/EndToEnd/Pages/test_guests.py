@@ -10,7 +10,7 @@ from .sample import Person, moment
 from .steps import GOOD, enter_card, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
 
 WAYS = {"script": {}, "plain": {"script": False}, "keys": {"keyboard": True}}
-TYPED = ["Your name", "E-mail", "Card number"]
+TYPED = ["Your name", "Email", "Card number"]
 
 
 def find(visitor, title):
@@ -22,7 +22,7 @@ def find(visitor, title):
 
 def introduce(visitor, address):
     visitor.fill("Your name", "Gus Guest")
-    visitor.fill("E-mail", address)
+    visitor.fill("Email", address)
 
 
 def begin(visitor, title, address):
@@ -84,14 +84,14 @@ def test_a_guest_buys_tickets_and_adds_a_gift(scene):
         begin(guest, "Winter dinner", address)
         guest.select(re.compile("Seat"), "3")
         scene.inspect(guest, "dinner")
-        guest.press("Hold these places")
+        guest.press("Hold these tickets")
         guest.fill("Add a gift", "50")
         guest.sees("$255.00", "$50.00", "To pay $305.00")
         scene.inspect(guest, "dinner-total")
         reach_card_page(guest, r"^Pay \$305$")
         guest.page.get_by_text("305.00").first.wait_for()
         enter_card(guest, GOOD)
-        wait_for_heading(guest, "You have three places")
+        wait_for_heading(guest, "You have three tickets")
         scene.inspect(guest, "dinner-tickets")
         wait_for(lambda: scene.raised(dinner) == (5_000, 1), "the added gift arrives")
     with payer(scene, None, []) as guest:
@@ -129,7 +129,7 @@ def test_a_stranger_gives_monthly_and_ends_it_by_link(scene):
             visitor.press("Save the amount")
             visitor.page.get_by_text("The amount is saved").wait_for()
             visitor.follow("End")
-            visitor.press("End it")
+            visitor.press("End recurring gift")
             visitor.page.get_by_text("Your recurring gift has ended").wait_for()
 
 
@@ -140,7 +140,7 @@ def test_a_stranger_buys_three_tickets_in_four_pages(scene):
         with payer(scene, None, [3_600], **options) as visitor:
             begin(visitor, "A long table in the garden", address)
             visitor.select(re.compile("Under 16"), "3")
-            visitor.press("Hold these places")
+            visitor.press("Hold these tickets")
             pay(visitor, r"^Pay \$36")
             visitor.page.locator(".qr").nth(2).wait_for()
             expect_effort(visitor, 4)
@@ -162,8 +162,8 @@ def test_a_guest_confirms_a_free_place_and_signs_in_by_link(scene):
         visitor.page.locator(".qr").wait_for()
     with scene.visitor(width=390) as visitor:
         visitor.go("/sign-in")
-        visitor.follow("Get a link by mail")
-        visitor.fill("E-mail", address)
+        visitor.follow("Get a link by email")
+        visitor.fill("Email", address)
         visitor.press("Send the link")
         scene.inspect(visitor, "guest-link-sent")
         open_mailed(visitor, address, "/guest/sign-in")

@@ -19,23 +19,23 @@ def test_tickets_are_bought_shown_and_scanned(scene):
         page.get_by_label(re.compile("Place at the table")).select_option("2")
         visitor.press("Sign in instead")
         # Signing in comes between, and loses nothing.
-        page.get_by_label("User name").fill(guest.username)
+        page.get_by_label("Username").fill(guest.username)
         page.get_by_label("Password").fill(PASSWORD)
         visitor.press("Sign in")
         chosen = page.get_by_label(re.compile("Place at the table")).input_value()
         assert chosen == "2", f"after signing in, {chosen} places are chosen"
-        page.locator("main").get_by_role("button", name="Hold these places").dblclick()
+        page.locator("main").get_by_role("button", name="Hold these tickets").dblclick()
         page.wait_for_url("**/reservations/*")
-        visitor.sees("Two places are held for you", "$70.00")
+        visitor.sees("Two tickets are held for you", "$70.00")
         held = page.url
         page.locator("main").get_by_role("button", name="Pay $70").dblclick()
-        page.get_by_role("heading", name="You have two places").wait_for()
+        page.get_by_role("heading", name="You have two tickets").wait_for()
         page.reload()
-        visitor.sees("You have two places")
+        visitor.sees("You have two tickets")
         page.go_back()
         page.go_forward()
         page.goto(held)
-        visitor.sees("You have two places")
+        visitor.sees("You have two tickets")
         assert guest.wallet() == 3_000, f"{guest.wallet()} cents are left of 10,000 after places for 7,000"
         own = guest.get("/v1/users/me/tickets")["items"]
         assert len(own) == 2, f"{len(own)} tickets instead of 2"
@@ -46,7 +46,7 @@ def test_tickets_are_bought_shown_and_scanned(scene):
         page = staff.page
         staff.go(f"/events/{s.table}/door")
         for verdict, code in [("Come in", codes[0]), ("Already in", codes[0]), ("Come in", codes[1]), ("No ticket", "rubbish")]:
-            page.get_by_label("Code of the ticket").fill(code)
+            page.get_by_label("Ticket code").fill(code)
             page.keyboard.press("Enter")
             page.get_by_role("heading", name=verdict).wait_for()
             page.get_by_role("link", name="Next").click()
@@ -59,7 +59,7 @@ def test_the_door_works_without_a_script(scene):
     with scene.visitor(s.gil, width=390, script=False) as staff:
         staff.go(f"/events/{s.table}/door")
         for verdict in ("Come in", "Already in"):
-            staff.page.get_by_label("Code of the ticket").fill(code)
+            staff.page.get_by_label("Ticket code").fill(code)
             staff.page.get_by_role("button", name="Check").click()
             staff.page.get_by_role("heading", name=verdict).wait_for()
             staff.page.get_by_role("link", name="Next").click()
@@ -80,13 +80,13 @@ def test_the_door_works_without_a_connection(scene):
         wait_for(lambda: page.evaluate(is_cached), "the service worker has the page")
         staff.context.set_offline(True)
         for verdict, code in [("Come in", good), ("Already in", good), ("No ticket", forged)]:
-            page.get_by_label("Code of the ticket").fill(code)
+            page.get_by_label("Ticket code").fill(code)
             page.keyboard.press("Enter")
             page.get_by_role("heading", name=verdict).wait_for()
             page.get_by_role("link", name="Next").click()
         page.get_by_text("No connection. Keep scanning.").wait_for()
         page.reload()
-        page.get_by_label("Code of the ticket").wait_for()
+        page.get_by_label("Ticket code").wait_for()
         staff.context.set_offline(False)
         ticket = f"/v1/tickets/{tickets[0]['id']}"
         wait_for(lambda: s.cleo.get(ticket)["status"] == "used", "the upload of a scan", 30)
@@ -112,7 +112,7 @@ def test_sold_out_places_can_be_waited_for(scene):
     s = scene.sample
     with scene.visitor(s.ada) as visitor:
         visitor.go(f"/events/{s.table}")
-        visitor.sees("Sold out. Places sometimes come back.")
+        visitor.sees("Sold out. More tickets may become available.")
         visitor.follow("Join the waitlist")
         visitor.press("Join the waitlist")
         visitor.sees("You are on the waitlist")
@@ -127,7 +127,7 @@ def test_a_free_place_needs_no_payment(scene):
     with scene.visitor(s.ada) as visitor:
         visitor.go(f"/events/{s.walk}")
         visitor.press("Register")
-        visitor.sees("You have one place")
+        visitor.sees("You have one ticket")
         visitor.page.go_back()
         visitor.page.get_by_role("button", name="Register").click()
         visitor.page.wait_for_url("**/reservations/*")
@@ -142,7 +142,7 @@ def test_a_hold_that_is_over_says_so(scene):
     time.sleep(1.2)
     with scene.visitor(s.ada) as visitor:
         visitor.go(f"/reservations/{held}")
-        visitor.sees("Your places are no longer held", "You paid nothing")
+        visitor.sees("Your tickets are no longer held", "You have not been charged")
         visitor.follow("Hold them again")
         chosen = visitor.page.get_by_label(re.compile("Place at the table")).input_value()
         assert chosen == "2", f"{chosen} places are chosen instead of 2"
@@ -154,17 +154,17 @@ def test_a_code_makes_tickets_cheaper(scene):
     with scene.visitor(s.ada) as visitor:
         visitor.go(f"/events/{s.table}")
         visitor.page.get_by_label(re.compile("Place at the table")).select_option("1")
-        visitor.page.get_by_text("I have a code").click()
+        visitor.page.get_by_text("I have a promo code").click()
         visitor.page.get_by_label("Code", exact=True).fill("WINTER")
-        visitor.press("Hold these places")
+        visitor.press("Hold these tickets")
         visitor.sees("This code is not valid for these tickets.")
         kept = visitor.page.get_by_label(re.compile("Place at the table")).input_value()
         assert kept == "1" and visitor.page.get_by_label("Code", exact=True).input_value() == "WINTER", "the selection was lost"
         visitor.page.get_by_label("Code", exact=True).fill("spring")
-        visitor.press("Hold these places")
+        visitor.press("Hold these tickets")
         visitor.sees("$17.50")
-        visitor.press("Give the places back")
-        visitor.sees("The places were given back")
+        visitor.press("Release the tickets")
+        visitor.sees("The tickets were released")
 
 
 def test_a_ticket_is_passed_on_and_another_given_back(scene):
@@ -175,18 +175,18 @@ def test_a_ticket_is_passed_on_and_another_given_back(scene):
     giver.buy(s.table, {s.place: 2})
     with scene.visitor(giver) as visitor:
         visitor.go("/me/tickets")
-        visitor.follow("Pass it on")
-        visitor.page.get_by_label("Who gets it?").fill("nobody-of-this-name")
-        visitor.press("Pass it on")
-        visitor.sees("Nobody here is called")
-        visitor.page.get_by_label("Who gets it?").fill(friend.username)
-        visitor.press("Pass it on")
-        visitor.sees("The ticket is passed on")
+        visitor.follow("Transfer ticket")
+        visitor.page.get_by_label("Recipient").fill("nobody-of-this-name")
+        visitor.press("Transfer ticket")
+        visitor.sees("There is no user named")
+        visitor.page.get_by_label("Recipient").fill(friend.username)
+        visitor.press("Transfer ticket")
+        visitor.sees("The ticket has been transferred")
         visitor.follow("Your tickets")
-        visitor.follow("Give it back")
-        visitor.sees("You get $35.00 back")
-        visitor.press("Give it back")
-        visitor.sees("The ticket is given back")
+        visitor.follow("Return ticket")
+        visitor.sees("You will be refunded $35.00")
+        visitor.press("Return ticket")
+        visitor.sees("The ticket has been returned")
     assert len(friend.get("/v1/users/me/tickets")["items"]) == 1, "the friend has no ticket"
     assert giver.wallet() == 6_500, f"{giver.wallet()} cents instead of 6,500 after a refund"
 
@@ -198,23 +198,23 @@ def test_an_organizer_makes_an_event(scene):
         page = visitor.page
         visitor.go("/organize/new")
         page.get_by_label("Name").fill("Harvest supper")
-        page.get_by_label("What it is about").fill("Soup & bread.\n\nBring a bowl.")
+        page.get_by_label("Description").fill("Soup & bread.\n\nBring a bowl.")
         page.get_by_label("Begins").fill("2031-09-20T18:00")
         page.get_by_label("Ends").fill("2031-09-20T17:00")
         page.get_by_label("Time zone").fill("Europe/Berlin")
-        page.get_by_label("How much you need").fill("lots")
-        visitor.press("Create it")
-        visitor.sees("It ends before it begins.", "Two things to change")
-        assert page.get_by_label("What it is about").input_value() == "Soup & bread.\n\nBring a bowl.", "the text was lost"
-        assert page.get_by_label("How much you need").input_value() == "lots", "the amount was lost"
+        page.get_by_label("Goal").fill("lots")
+        visitor.press("Create")
+        visitor.sees("The end must be after the start.", "Two things to change")
+        assert page.get_by_label("Description").input_value() == "Soup & bread.\n\nBring a bowl.", "the text was lost"
+        assert page.get_by_label("Goal").input_value() == "lots", "the amount was lost"
         page.get_by_label("Ends").fill("2031-09-20T22:00")
-        page.get_by_label("How much you need").fill("1,500")
-        visitor.press("Create it")
+        page.get_by_label("Goal").fill("1,500")
+        visitor.press("Create")
         visitor.follow("Add a ticket type")
         page.get_by_label("Name").fill("Seat")
         page.get_by_label("Price in USD").fill("12.50")
-        page.get_by_label("How many there are").fill("40")
-        visitor.press("Add it")
+        page.get_by_label("Quantity").fill("40")
+        visitor.press("Add")
         visitor.sees("Seat", "$12.50")
         event = page.url.split("/")[-2]
         found = scene.client.must("GET", f"/v1/events/{event}")
@@ -253,21 +253,21 @@ def test_an_organizer_refunds_and_asks_for_money(scene):
         visitor.go(f"/organize/{s.roofs}/gifts")
         raised, _ = scene.raised(s.roofs)
         visitor.follow("Refund")
-        page.get_by_label("How much").fill("10")
-        page.get_by_label("Why").fill("Typed 30 instead of 20")
-        page.get_by_role("button", name="Refund it").dblclick()
+        page.get_by_label("Amount").fill("10")
+        page.get_by_label("Reason").fill("Typed 30 instead of 20")
+        page.get_by_role("button", name="Refund the gift").dblclick()
         page.wait_for_url("**/money")
         visitor.sees("Typed 30 instead of 20", "Refunded to the wallet")
         now, _ = scene.raised(s.roofs)
         assert raised - now == 1_000, f"{raised - now} cents were refunded instead of 1,000"
-        page.get_by_label("How much").fill("20")
+        page.get_by_label("Amount").fill("20")
         page.get_by_label("To this bank account").fill("DE02120300000000202051")
         page.get_by_role("button", name="Request the payout").dblclick()
-        page.get_by_text("Waits for approval").wait_for()
+        page.get_by_text("Awaiting approval").wait_for()
         payouts = s.fay.get(f"/v1/events/{s.roofs}/payouts")["items"]
         assert len(payouts) == 1, f"{len(payouts)} payouts were requested"
-        visitor.press("Take it back")
-        visitor.sees("Taken back")
+        visitor.press("Cancel the payout")
+        visitor.sees("Request cancelled")
 
 
 @pytest.mark.outage
@@ -278,14 +278,14 @@ def test_operators_see_the_cluster(scene):
         assert visitor.go("/console").status == 403, "an unauthorized user can open the console"
     with scene.visitor(s.hana) as visitor:
         visitor.go("/console/cluster")
-        visitor.sees("The cluster works")
+        visitor.sees("The cluster is healthy")
         victim = scene.cluster[scene.cluster.balancer.order[-1]]
         victim.kill()
         visitor.page.get_by_text(f"Node {victim.id} is down, users are served").wait_for(timeout=20_000)
         scene.revive(victim)
-        visitor.page.get_by_text("The cluster works").wait_for(timeout=30_000)
-        visitor.press("Check the money now")
-        visitor.sees("The money adds up")
+        visitor.page.get_by_text("The cluster is healthy").wait_for(timeout=30_000)
+        visitor.press("Verify the ledger")
+        visitor.sees("The ledger balances")
 
 
 def test_live_updates_keep_the_partition_table_open(scene):
@@ -405,10 +405,10 @@ def test_a_monthly_gift_is_begun_paused_and_ended(scene):
         visitor.follow("Your recurring gifts")
         visitor.press("Pause")
         visitor.sees("You paused it")
-        visitor.press("Continue")
+        visitor.press("Resume")
         visitor.sees("Next on")
         visitor.follow("End")
-        visitor.press("End it")
+        visitor.press("End recurring gift")
         visitor.sees("Your recurring gift has ended", "You have no recurring gifts")
 
 
@@ -473,7 +473,7 @@ def test_a_gift_while_the_node_of_the_browser_dies(scene):
             if page.url.startswith("chrome-error"):
                 page.go_back()
             # While the outcome is unknown, the page offers to send the same form again.
-            again = button.or_(page.get_by_role("button", name="Look again"))
+            again = button.or_(page.get_by_role("button", name="Check again"))
             if again.count():
                 again.click()
             page.wait_for_timeout(1_000)

@@ -63,12 +63,12 @@ def test_a_support_case_is_raised_discussed_and_closed(scene, hana):
         admin.go("/")
         admin.page.get_by_role("link", name="Console", exact=True).click()
         admin.navigate("People", "Support agents")
-        admin.page.get_by_label("User name").fill(helper.username)
+        admin.page.get_by_label("Username").fill(helper.username)
         admin.press("Make an agent")
         admin.sees("Al Agent")
     with scene.visitor(asker, width=PHONE) as jo, scene.visitor(helper, width=PHONE) as agent:
         open_support(jo)
-        jo.follow("Ask for help")
+        jo.follow("Contact support")
         jo.page.get_by_label("Subject").fill("My ticket is torn")
         jo.page.get_by_label("What happened").fill("Will it still scan?")
         jo.page.get_by_label("Add files").set_input_files(
@@ -111,7 +111,7 @@ def test_support_works_without_a_script(scene):
     asker = Person(scene.cluster, "plainasker", "Pat")
     with scene.visitor(asker, width=PHONE, script=False) as pat:
         open_support(pat)
-        pat.follow("Ask for help")
+        pat.follow("Contact support")
         pat.page.get_by_label("Subject").fill("Only a photo")
         pat.page.get_by_label("Add files").set_input_files(
             {"name": "door.png", "mimeType": "image/png", "buffer": PHOTO}

@@ -103,7 +103,7 @@ class Visitor:
 
     def sign_in(self, username):
         self.go("/sign-in")
-        self.field("User name").fill(username)
+        self.field("Username").fill(username)
         self.field("Password").fill(PASSWORD)
         self.press("Sign in")
         self.page.wait_for_url(lambda url: "/sign-in" not in url)

@@ -46,7 +46,7 @@ struct AccountPages: PageGroup {
                 .off,
                 tr("You are signed in as an operator"),
                 tr("This account runs the cluster. It has no gifts, no wallet and no settings."),
-                [.init("/console", tr("To the cluster"))]
+                [.init("/console", tr("Go to the cluster"))]
             ).page()
         }
         let user = try call.user()
@@ -69,14 +69,14 @@ struct AccountPages: PageGroup {
 
     /// The configurable notification topics and their labels.
     private static let topics: [(topic: Topic, text: String)] = [
-        (.events, trKey("Changes of events that you come to")), (.offers, trKey("Places that came back for you")),
+        (.events, trKey("Changes to events you are attending")), (.offers, trKey("Tickets from a waitlist")),
         (.meetings, trKey("Meetings")), (.cases, trKey("Support cases")), (.reports, trKey("Reports")),
         (.orders, trKey("Offers and orders for helpers")),
         (.receipts, trKey("Receipts and tickets")), (.account, trKey("Your account")),
     ]
 
     private static let channels: [(channel: Channel, text: String)] = [
-        (.inbox, trKey("On this site")), (.email, trKey("E-mail")), (.sms, trKey("Text message")),
+        (.inbox, trKey("On this site")), (.email, trKey("Email")), (.sms, trKey("Text message")),
         (.push, trKey("Notification")),
     ]
 
@@ -204,7 +204,7 @@ struct AccountPages: PageGroup {
         static func read(_ form: inout Form, storedEmail: String, now: Instant) -> Self {
             Self(
                 name: form.required("name", tr("Your name"), .text(1...200, bytes: UserSchemas.textBytes)),
-                email: form.required("email", tr("E-mail"), .email(replacing: storedEmail)),
+                email: form.required("email", tr("Email"), .email(replacing: storedEmail)),
                 location: form.optional("location", tr("Where you live"), .text(1...200, bytes: UserSchemas.textBytes)),
                 dateOfBirth: dateOfBirth(&form, now: now),
                 phone: form.optional("phone", tr("Phone"), .phone),
@@ -222,7 +222,7 @@ struct AccountPages: PageGroup {
         guard versions.count == 2 else { throw Problem.preconditionFailed(nil) }
         var verified: Accounts.LoginCandidate?
         if FoldedAddress(settings.email) != FoldedAddress(storedEmail), call.form.text("current") != nil {
-            verified = try await call.withPassword("current", tr("Present password")) { password in
+            verified = try await call.withPassword("current", tr("Current password")) { password in
                 try await sessions.verifyPassword(password, of: user, address: call.address)
             }
         }
@@ -263,7 +263,7 @@ struct AccountPages: PageGroup {
 
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
-                old: form.required("current", tr("Present password"), .password(PasswordRule.anyBytes)),
+                old: form.required("current", tr("Current password"), .password(PasswordRule.anyBytes)),
                 new: form.required("new", tr("New password"), .uncommonPassword)
             )
         }
@@ -282,14 +282,14 @@ struct AccountPages: PageGroup {
             )
         } catch let problem as Problem where problem.matches(.wrongPassword) {
             var form = call.form
-            form.refuse("current", tr("Present password"), tr("This is not your present password."))
+            form.refuse("current", tr("Current password"), tr("This is not your current password."))
             throw FormRejection(form: form, status: 403)
         }
         return ResultView(
             .lit,
-            tr("Your password is changed"),
+            tr("Your password has been changed"),
             tr("You stay signed in here. All other sessions have ended."),
-            [.init("/me/settings", tr("Back to the settings"))]
+            [.init("/me/settings", tr("Back to your settings"))]
         ).page()
     }
 

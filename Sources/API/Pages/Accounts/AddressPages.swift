@@ -49,8 +49,8 @@ struct AddressPages: PageGroup {
         ResultView(
             .lit,
             tr("Your address is confirmed"),
-            tr("You get all our messages there, and you can sign in with it."),
-            [.init("/me", tr("To your page"))]
+            tr("We will send all messages there, and you can use it to sign in."),
+            [.init("/me", tr("Go to your page"))]
         )
     }
 
@@ -61,7 +61,7 @@ struct AddressPages: PageGroup {
         } catch let error as DomainError where error == Accounts.linkExpired {
             return Self.expired(
                 tr("It is more than 7 days old, or the account has another address now. You can ask for a new one."),
-                .init("/me/settings", tr("To the settings"))
+                .init("/me/settings", tr("Go to your settings"))
             )
         }
         if user.isEmailConfirmed { return Self.confirmed.page() }
@@ -126,11 +126,11 @@ struct AddressPages: PageGroup {
         let chosen = try await notifications.inbox.preferences(of: call.session().user).chosen
         guard let phone = chosen.phone, notifications.phones.isAvailable else { return .redirect("/me/settings") }
         guard !chosen.isPhoneConfirmed else {
-            let links = [ResultView.Link("/me/settings", tr("Back to the settings"))]
+            let links = [ResultView.Link("/me/settings", tr("Back to your settings"))]
             return ResultView(
                 .lit,
                 tr("Your number is confirmed"),
-                tr("You get the text messages that you choose."),
+                tr("You will receive the text messages that you choose."),
                 links
             )
             .page()
@@ -163,7 +163,7 @@ extension PageCall {
             return try await verify(password)
         } catch let problem as Problem where problem.matches(.wrongPassword) {
             var form = form
-            form.refuse(name, label, tr("This is not the password of this account."))
+            form.refuse(name, label, tr("The password is incorrect."))
             throw FormRejection(form: form, status: 403)
         }
     }

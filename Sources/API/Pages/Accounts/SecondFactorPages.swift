@@ -99,7 +99,7 @@ struct SecondFactorPages: PageGroup {
     private struct CodesView { let codes: [String] }
 
     private static func page(of recoveryCodes: [String]) -> PageReply {
-        PageReply.page("recovery-codes", CodesView(codes: recoveryCodes), title: tr("Keep your recovery codes"))
+        PageReply.page("recovery-codes", CodesView(codes: recoveryCodes), title: tr("Save your recovery codes"))
             .uncached
     }
 }

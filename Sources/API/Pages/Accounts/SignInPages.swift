@@ -60,7 +60,7 @@ struct SignInPages: PageGroup {
 
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
-                username: form.required("username", tr("User name or e-mail"), .bytes(1...256)),
+                username: form.required("username", tr("Username or email"), .bytes(1...256)),
                 password: form.required("password", tr("Password"), .password(PasswordRule.anyBytes))
             )
         }
@@ -71,7 +71,7 @@ struct SignInPages: PageGroup {
         do {
             return try await startSession(login.username, login.password, call)
         } catch let problem as Problem where problem.status == .unauthorized {
-            throw FormRejection(form: call.form.withNotice(tr("User name and password do not match")), status: 401)
+            throw FormRejection(form: call.form.withNotice(tr("Username and password do not match")), status: 401)
         }
     }
 
@@ -119,7 +119,7 @@ struct SignInPages: PageGroup {
             form.refuse(
                 "code",
                 tr("Code"),
-                tr("Too many codes were wrong. Please wait \(wait), or use a recovery code.")
+                tr("Too many incorrect codes. Please wait \(wait), or use a recovery code.")
             )
             throw FormRejection(form: form, status: 429)
         } catch let problem as Problem where problem.status == .unauthorized {
@@ -146,8 +146,8 @@ struct SignInPages: PageGroup {
         @Sendable static func read(_ form: inout Form) -> Self {
             Self(
                 name: form.required("name", tr("Your name"), .text(1...200, bytes: UserSchemas.textBytes)),
-                email: form.required("email", tr("E-mail"), .email),
-                username: form.required("username", tr("User name"), .newUsername),
+                email: form.required("email", tr("Email"), .email),
+                username: form.required("username", tr("Username"), .newUsername),
                 password: form.required("password", tr("Password"), .uncommonPassword)
             )
         }
@@ -176,8 +176,8 @@ struct SignInPages: PageGroup {
             var form = call.form.renewed()
             form.refuse(
                 "username",
-                tr("User name"),
-                tr("Somebody already uses “\(applicant.username)”. Try a longer one.")
+                tr("Username"),
+                tr("“\(applicant.username)” is already taken. Try a longer name.")
             )
             throw FormRejection(form: form, status: 409)
         }
@@ -214,7 +214,7 @@ struct SignInPages: PageGroup {
         ResultView(
             .off,
             tr("Password reset is not available"),
-            tr("This site cannot send e-mail, so it cannot send you a link. Please contact the people who run it."),
+            tr("This site cannot send email, so it cannot send you a link. Please contact the people who run it."),
             [.init("/sign-in", tr("Back"))]
         )
     }
@@ -224,7 +224,7 @@ struct SignInPages: PageGroup {
     @Sendable private func sendLink(_ call: PageCall) async throws -> PageReply {
         guard hasMail else { return Self.resetUnavailable.page() }
         guard let signUps else { throw Problem.noSession }
-        let typed = try call.read { $0.required("username", tr("User name or e-mail"), .text(1...256)) }
+        let typed = try call.read { $0.required("username", tr("Username or email"), .text(1...256)) }
         try checkResetRate(call)
         // An invalid user name gets the same response as an unknown one.
         let accounts = signUps.accounts
@@ -233,7 +233,7 @@ struct SignInPages: PageGroup {
         } else if let username = Username(typed) {
             try await accounts.askForReset(of: username)
         }
-        return .page("password-link-sent", Sent(username: typed), title: tr("Look at your mail"))
+        return .page("password-link-sent", Sent(username: typed), title: tr("Check your email"))
     }
 
     @Sendable static func showNewPassword(_ call: PageCall) async throws -> PageReply {

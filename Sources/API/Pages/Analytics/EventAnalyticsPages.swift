@@ -73,7 +73,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
         case .from18, .from30, .from45: group.rawValue.replacing("-", with: " to ")
         case .from60: "60 and over"
         case .unknown: "Not given"
-        case .other: "Small groups together"
+        case .other: "Small groups combined"
         }
     }
 
@@ -139,9 +139,9 @@ struct ActivityView: Sendable {
         sellsTickets = hasSales || activity.sold > 0
         var charts: [DayChart] = []
         if !sellsTickets || activity.days.contains(where: { $0.combinedGifts > 0 }) {
-            charts.append(DayChart("Raised a day", window, money: \.combined, currency))
+            charts.append(DayChart("Raised per day", window, money: \.combined, currency))
         }
-        if sellsTickets { charts.append(DayChart("Tickets a day", window, value: \.tickets, text: count)) }
+        if sellsTickets { charts.append(DayChart("Tickets per day", window, value: \.tickets, text: count)) }
         self.charts = charts
         rows = window.dates.reversed().compactMap { date in window.days[date].map { row(window.text(date), [$0]) } }
     }

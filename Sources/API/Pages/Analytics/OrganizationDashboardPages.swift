@@ -99,7 +99,7 @@ struct OrganizationFigures: Sendable {
                 raised: MoneyText.short(event.combined),
                 gifts: "\(text(event.combinedGifts)) \(event.combinedGifts == 1 ? "gift" : "gifts")",
                 share: Int(Double(max(0, event.combined.amount)) / Double(highest[event.combined.currency] ?? 1) * 100),
-                tickets: hasTickets ? "\(text(event.sold)) sold, \(text(event.used)) came in\(left)" : nil,
+                tickets: hasTickets ? "\(text(event.sold)) sold, \(text(event.used)) checked in\(left)" : nil,
                 ticketMoney: event.sales.amount == 0 ? nil : MoneyText.short(event.sales),
                 refunds: event.openRefunds > 0 ? CountText.capital(CountText.of(event.openRefunds, "open refund")) : nil
             )

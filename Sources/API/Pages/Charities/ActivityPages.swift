@@ -54,6 +54,6 @@ struct ActivityPages: OrganizerPageGroup {
             zone: NamedTimeZone(storedOrUTC: zone).label,
             more: call.next(page)
         )
-        return .page("organization-activity", view, title: "Activity of " + visit.name)
+        return .page("organization-activity", view, title: "Activity: " + visit.name)
     }
 }

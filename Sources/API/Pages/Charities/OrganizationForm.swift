@@ -19,7 +19,7 @@ struct OrganizationForm: Sendable {
 
     private static let labels = [
         "slug": "Web address", "legalName": "Legal name", "address": "Postal address",
-        "registrationNumber": "Charity or tax number", "contactEmail": "E-mail address for donors",
+        "registrationNumber": "Charity or tax number", "contactEmail": "Email address for donors",
         "timeZone": "Time zone", "privacyNotice": "Privacy notice", "terms": "Terms", "refundPolicy": "Refund policy",
         "country": "Country",
     ]
@@ -44,7 +44,7 @@ struct OrganizationForm: Sendable {
         if let month, let day, let start = TaxYearStart(month: month, day: day) {
             draft.taxYearStart = start
         } else {
-            form.refuse("taxYearDay", "The tax year begins on", "Please enter a day that this month has in every year.")
+            form.refuse("taxYearDay", "The tax year begins on", "Please enter a date that occurs every year.")
         }
         do { draft = try draft.validated() } catch { refuse(error, in: &form) }
         let account = form.text("bankAccount") == nil ? nil : form.bankAccount("bankAccount")

@@ -60,7 +60,7 @@ struct OrganizationHomePages: OrganizerPageGroup {
 
     private static func state(of event: Event, at now: Instant) -> String? {
         if event.status != .open { return event.status == .closed ? "Closed" : "Cancelled" }
-        return event.isDraft ? "Draft" : event.details.isOver(at: now) ? "Over" : nil
+        return event.isDraft ? "Draft" : event.details.isOver(at: now) ? "Ended" : nil
     }
 
     // MARK: Notifications
@@ -78,7 +78,7 @@ struct OrganizationHomePages: OrganizerPageGroup {
             zone: NamedTimeZone(storedOrUTC: visit.identity?.profile.timeZone).label,
             isSaved: call.query["saved"] != nil
         )
-        return .page("organization-notifications", view, title: "Notifications of " + visit.name, form: form)
+        return .page("organization-notifications", view, title: "Notifications: " + visit.name, form: form)
     }
 
     @Sendable private func chooseAlerts(_ call: PageCall) async throws -> PageReply {

@@ -67,7 +67,7 @@ struct ReceiptPages: OrganizerPageGroup {
             typed: typed,
             hasSettings: visit.role == .owner && visit.identity != nil
         )
-        return .page("organization-receipts", view, title: "Receipts of " + visit.name)
+        return .page("organization-receipts", view, title: "Receipts: " + visit.name)
     }
 
     private func search(_ typed: String, _ visit: OrganizationVisit) async throws -> Receipt? {

@@ -58,7 +58,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             inputs: ReceiptSettings.Field.allCases.map { Input($0, form) },
             isSaved: call.query["saved"] != nil
         )
-        return .page("receipt-settings", view, title: "Tax receipts of " + visit.name, form: form)
+        return .page("receipt-settings", view, title: "Tax receipts: " + visit.name, form: form)
     }
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {

@@ -45,7 +45,7 @@ struct StatementPages: OrganizerPageGroup {
         let own = OwnDeclarations(of: try call.user(), platform.services)
         let declared = try await ListCursor(pageSize: 1) { try await own.page($0) }.collect(limit: 1)
         let view = Own(nav: AccountNav(current: .statements), rows: rows, hasDeclarations: !declared.items.isEmpty)
-        return .page("my-statements", view, title: tr("Statements"))
+        return .page("my-statements", view, title: tr("Annual statements"))
     }
 
     // MARK: Organizers
@@ -100,7 +100,7 @@ struct StatementPages: OrganizerPageGroup {
             },
             contact: call.query["contact"].flatMap { DonorID($0) }?.description
         )
-        return .page("organization-statements", view, title: "Statements of " + visit.name)
+        return .page("organization-statements", view, title: "Annual statements: " + visit.name)
     }
 
     @Sendable private func mail(_ call: PageCall) async throws -> PageReply {

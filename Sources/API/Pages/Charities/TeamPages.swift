@@ -79,14 +79,14 @@ struct TeamPages: OrganizerPageGroup {
         )
         var form = call.form
         form.suggest(OrganizationRole.manager.name, for: "role")
-        return PageReply.page("organization-team", view, title: "Team of " + visit.name, form: form).uncached
+        return PageReply.page("organization-team", view, title: "Team: " + visit.name, form: form).uncached
     }
 
     @Sendable private func invite(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         let (email, role) = try call.read { form in
             (
-                form.required("email", "E-mail address", ContactAddressRule()),
+                form.required("email", "Email address", ContactAddressRule()),
                 form.required("role", "Role", .choice(OrganizationRole.self))
             )
         }

@@ -52,13 +52,13 @@ struct ClusterView: Sendable {
         let areReplaced = !report.partitions.contains { $0.replicas.contains(where: down.contains) }
         if withoutLeader > 0 {
             headline = "\(CountText.capital(CountText.of(Int64(withoutLeader), "partition"))) cannot be reached"
-            lead = "Pages and programs that need them wait, and lose nothing."
+            lead = "Requests that need them are waiting. No data is lost."
         } else if down.isEmpty {
-            headline = "The cluster works"
+            headline = "The cluster is healthy"
             lead =
                 report.nodes.count == 1
                 ? "It has one node. If that stops, everything stops."
-                : "All \(CountText.number(Int64(report.nodes.count))) nodes answer. If one stops, the others carry on."
+                : "All \(CountText.number(Int64(report.nodes.count))) nodes are up. If one stops, the rest take over."
         } else {
             headline = "Node \(names) \(down.count == 1 ? "is" : "are") down, users are served"
             lead =
@@ -73,7 +73,7 @@ struct ClusterView: Sendable {
         let replacement = report.underWay == nil ? "" : remedy
         advice =
             down.isEmpty
-            ? nil : "Start node \(names) again with its own command line. It catches up by itself." + replacement
+            ? nil : "Start node \(names) again with its usual command line. It catches up automatically." + replacement
         underWay = (report.underWay ?? []).map { CountText.capital($0) + "." }
         summary = "\(report.partitions.count) partitions on \(CountText.of(Int64(report.nodes.count), "node"))"
         let canBeDrained = down.isEmpty && withoutLeader == 0 && report.nodes.count > 1
@@ -132,7 +132,7 @@ extension ClusterView.Node {
         let held = report.partitions.filter { $0.replicas.contains(node.id) }.reduce(0) { $0 + ($1.bytes ?? 0) }
         let lines: [String?] = [
             "Leads \(leads)", "Holds \(ClusterView.size(held))", node.freeBytes.map { "\(ClusterView.size($0)) free" },
-            node.zone.map { "Zone \($0)" }, node.address, node.id == report.answeredBy ? "Shows you this page" : nil,
+            node.zone.map { "Zone \($0)" }, node.address, node.id == report.answeredBy ? "Serving this page" : nil,
         ]
         facts = lines.compactMap { $0 }
         // Neighbouring lamps must not overlap.

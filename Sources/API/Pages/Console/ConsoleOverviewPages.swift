@@ -80,7 +80,7 @@ struct ConsoleOverviewPages: PageGroup {
     private func nodeChecks(_ report: ClusterReport) async -> [SetupCheck] {
         let unready = await inspector.readiness().filter { !$0.holds }.map { SetupCheck($0.name, .failed, $0.detail) }
         let down = report.nodes.filter { $0.state == .down }.map {
-            SetupCheck("node-\($0.id)", .failed, "it does not respond: start it again")
+            SetupCheck("node-\($0.id)", .failed, "it is not responding: restart it")
         }
         let diagnostics = await (inspector as? any NodeDiagnostics)?.diagnostics() ?? []
         return unready + down + diagnostics

@@ -146,13 +146,13 @@ struct ConsolePages: PageGroup {
         platform.verified.note(report)
         let counts = report.counts
         let lines = [
-            ("Accounts", counts.accounts), ("Transfers", counts.transfers), ("Donations", counts.donations),
-            ("Payments by card", counts.payments), ("Reservations", counts.reservations), ("Tickets", counts.tickets),
+            ("Accounts", counts.accounts), ("Transfers", counts.transfers), ("Gifts", counts.donations),
+            ("Card payments", counts.payments), ("Ticket sales", counts.reservations), ("Tickets", counts.tickets),
         ]
         let view = Checked(
             holds: report.holds,
-            headline: report.holds ? "The money adds up" : "The money does not add up",
-            lead: "Looked at as it was at \(report.at.instant.consoleText).",
+            headline: report.holds ? "The ledger balances" : "The ledger does not balance",
+            lead: "Checked as of \(report.at.instant.consoleText).",
             sums: report.sums.map { sum in
                 let text = { (amount: Int128) in MoneyText.exact(Money(Int64(clamping: amount), sum.currency)) }
                 return Sum(currency: sum.currency.code, debits: text(sum.debits), credits: text(sum.credits))
@@ -186,7 +186,7 @@ struct ConsolePages: PageGroup {
                     JobRow(id: job.id.description, kind: job.kind, tries: job.tries, error: job.lastError)
                 }
                 let view = DeadJobs(jobs: rows, more: call.next(page))
-                return .page("console-jobs", view, title: "Jobs that were given up")
+                return .page("console-jobs", view, title: "Failed jobs")
             },
             PageRoute(sendingTo: "/console/jobs/{job}", for: .admins) { call in
                 guard let id = JobID(call.part("job")) else { throw Problem.notFound() }

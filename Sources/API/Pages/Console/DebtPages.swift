@@ -122,8 +122,8 @@ struct DebtPages: PageGroup {
         let ((debtor, currency), admin) = (try Self.account(call), try call.user())
         let isRepaid = call.form.text("kind") == "repayment"
         let (amount, reason) = try call.read { form in
-            let amount = form.amount("amount", "How much", in: currency)
-            if amount == nil, form.faults.isEmpty { form.refuse("amount", "How much", "Please fill this in.") }
+            let amount = form.amount("amount", "Amount", in: currency)
+            if amount == nil, form.faults.isEmpty { form.refuse("amount", "Amount", "Please fill this in.") }
             return (amount ?? 1, form.required("reason", "Reason", .text(1...500, lines: true)))
         }
         let order = DebtSettlement.Order(
@@ -144,10 +144,14 @@ struct DebtPages: PageGroup {
             }
         } catch let error as DomainError where error.code == "no-debt" {
             var form = call.form.renewed()
-            form.refuse("amount", "How much", "Not as much is owed.")
+            form.refuse("amount", "Amount", "This is more than is owed.")
             throw FormRejection(form: form, status: 409)
         } catch TransactionError.unknown {
-            return ConfirmingView("We are booking it", "It is booked once, however often you look.", call).reply
+            return ConfirmingView(
+                "We are recording it",
+                "Check again in a moment. It will not be recorded twice.",
+                call
+            ).reply
         }
         return .redirect("/console/debts")
     }

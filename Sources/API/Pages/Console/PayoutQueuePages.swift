@@ -40,13 +40,13 @@ struct PayoutQueuePages: PageGroup {
             let payout = review.payout
             id = payout.id.description
             amount = MoneyText.exact(payout.money) + (review.isTestMode ? " (test)" : "")
-            event = payout.associate == nil ? review.eventName ?? "Event \(payout.event)" : "Earnings of a helper"
+            event = payout.associate == nil ? review.eventName ?? "Event \(payout.event)" : "Helper earnings"
             requester = review.requesterName ?? "an operator or a former user"
             when = payout.made.consoleText
             warnings = review.warnings.map(\.detail)
             (state, tone) =
                 switch payout.status {
-                case .requested: ("Waits for approval", "wait")
+                case .requested: ("Awaiting approval", "wait")
                 case .approved: ("To be transferred", "wait")
                 case .paid: ("Paid", "good")
                 case .rejected: ("Rejected", "bad")

@@ -55,7 +55,8 @@ struct ReconciliationPages: PageGroup {
         let report = try await reconciliation.report()
         let totals = report.totals
         let counts = [
-            ("Transactions at the gateway", totals.count), ("Of other systems, not booked", totals.foreignCount),
+            ("Transactions at the payment provider", totals.count),
+            ("Of other systems, not booked", totals.foreignCount),
             ("Waiting to be booked", totals.waitingCount),
         ]
         let view = View(
@@ -88,7 +89,7 @@ struct ReconciliationPages: PageGroup {
         return Balance(
             currency: balance.gateway.currency.code,
             facts: [
-                ConsoleFact("At the gateway", text(balance.gateway.amount)),
+                ConsoleFact("At the provider", text(balance.gateway.amount)),
                 ConsoleFact("In the ledger", text(balance.ledger)),
             ]
                 + parts.filter { $0.1 != 0 }.map { ConsoleFact($0, text($1)) },

@@ -73,7 +73,7 @@ struct SettingsHistoryPages: PageGroup {
             if let row = ChangeRow(change) { versions[versions.count - 1].changes.append(row) }
         }
         let view = HistoryView(versions: versions, more: call.next(page))
-        return .page("console-settings-history", view, title: "History of the settings")
+        return .page("console-settings-history", view, title: "Settings history")
     }
 
     /// Operator accounts are not in the store, and so are missing from the result.
@@ -120,7 +120,11 @@ struct SettingsHistoryPages: PageGroup {
                 try await store.rollBack(to: version, by: author, once: key, answer: ConfigSchemas.answer)
             }
         } catch TransactionError.unknown {
-            return ConfirmingView("We are restoring the values", "It is done once, however often you look.", call).reply
+            return ConfirmingView(
+                "We are restoring the values",
+                "Check again in a moment. It will not be done twice.",
+                call
+            ).reply
         }
         return .redirect(SettingsPages.path + "?restored")
     }

@@ -156,7 +156,7 @@ struct SettingsPages: PageGroup {
             // After a double click, the change that got in between is this one.
             let current = try await store.status(of: setting.name)
             guard (current.source == .cluster ? current.value : nil) == value else {
-                let notice = "Somebody has changed this to \(current.value.displayed). Save again to replace that."
+                let notice = "Someone else has changed this to \(current.value.displayed). Save again to overwrite it."
                 throw FormRejection(form: call.form.withNotice(notice), status: 412)
             }
         }

@@ -142,7 +142,8 @@ struct AskPages: PageGroup {
         let back = Self.url(at: place, minutes: minutes)
         guard let zone = service.zone(around: place) else {
             let lead = "“\(service.details.name)” is not offered at \(place)."
-            return ResultView(.off, "Not offered at this place", lead, [.init(back, "See the services there")]).page()
+            return ResultView(.off, "Not offered at this location", lead, [.init(back, "See the services there")])
+                .page()
         }
         form.suggest("now", for: "when")
         let offered = RequestTerms(service, in: zone, commissionBasisPoints: 0)
@@ -154,7 +155,7 @@ struct AskPages: PageGroup {
             DispatchField(
                 "skills",
                 "Skills that the helper must have",
-                hint: "With commas between. Fewer helpers may fit.",
+                hint: "Separate them with commas. Fewer helpers may qualify.",
                 in: form
             ),
         ]
@@ -208,17 +209,17 @@ struct AskPages: PageGroup {
             throw call.form.rejecting(
                 "promoCode",
                 "Promo code",
-                "This code is not known, or not valid now or for this service."
+                "This code is unknown, or is not currently valid for this service."
             )
         } catch let error as DomainError where error.code == "promo-exhausted" {
             throw call.form.rejecting(
                 "promoCode",
                 "Promo code",
-                "This code is used up. Remove it to ask without it.",
+                "This code is used up. Remove it to continue.",
                 status: 409
             )
         } catch let error as DomainError where error.matches(.termsChanged) {
-            throw call.form.rejecting("The service has changed meanwhile. Please check the price, and ask again")
+            throw call.form.rejecting("The service has changed. Please check the price and try again")
         } catch let error as DomainError where error.matches(.unpaidOrder) {
             let lead = "An earlier order is not paid yet. Please pay it, then come back and send this form again."
             let links = [ResultView.Link(MenuEntry.orders.path, "See your orders")]

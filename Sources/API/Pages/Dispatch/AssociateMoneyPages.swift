@@ -37,7 +37,7 @@ struct AssociateMoneyPages: DispatchPageGroup {
             let (code, size) = (balance.currency.code, Money(abs(balance.amount), balance.currency))
             form.suggest(MoneyText.plain(size), for: "amount" + code)
             form.suggest(page.items.first?.bankAccount, for: "account" + code)
-            let amount = DispatchField("amount" + code, "How much, in \(code)", mode: "decimal", in: form)
+            let amount = DispatchField("amount" + code, "Amount in \(code)", mode: "decimal", in: form)
             let account = DispatchField(
                 "account" + code,
                 "To this bank account",
@@ -72,15 +72,15 @@ struct AssociateMoneyPages: DispatchPageGroup {
         do {
             return isRepayment ? try await repay(field, currency, call) : try await requestPayout(field, currency, call)
         } catch let error as DomainError where error.matches(.insufficientFunds) {
-            let reason = isRepayment ? "Your wallet has too little money." : "Your balance is less than that."
-            throw call.form.rejecting(field, "How much", reason, status: 409)
+            let reason = isRepayment ? "Your wallet balance is too low." : "Your balance is less than that."
+            throw call.form.rejecting(field, "Amount", reason, status: 409)
         } catch let error as DomainError where error.code == "no-debt" {
-            throw call.form.rejecting(field, "How much", "You owe less than that.", status: 409)
+            throw call.form.rejecting(field, "Amount", "You owe less than that.", status: 409)
         }
     }
 
     private func repay(_ field: String, _ currency: Currency, _ call: PageCall) async throws -> PageReply {
-        let (actor, amount) = (try call.actor(), try call.read { $0.requiredAmount(field, "How much", in: currency) })
+        let (actor, amount) = (try call.actor(), try call.read { $0.requiredAmount(field, "Amount", in: currency) })
         return try await call.submit(.repayAssociateDebt) { key in
             try await money.repay(Money(amount, currency), by: actor, once: key, answer: BillSchemas.repaid)
         } then: { _ in
@@ -91,7 +91,7 @@ struct AssociateMoneyPages: DispatchPageGroup {
     private func requestPayout(_ field: String, _ currency: Currency, _ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
         let (amount, account) = try call.read { form in
-            (form.requiredAmount(field, "How much", in: currency), form.bankAccount("account" + currency.code))
+            (form.requiredAmount(field, "Amount", in: currency), form.bankAccount("account" + currency.code))
         }
         let isTestMode = await platform.payouts.isTestMode
         return try await call.submit(.requestEarnings) { key in

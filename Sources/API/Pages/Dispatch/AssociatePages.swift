@@ -112,11 +112,12 @@ struct AssociatePages: DispatchPageGroup {
 
     private static func reach(of status: AssociateStatus) -> String {
         guard status.isOnline else {
-            return "You get no offers. If you let three offers in a row run out, you go offline."
+            return "You will not receive offers. Missing three offers in a row takes you offline."
         }
-        if status.order != nil { return "You get the next offer when your order is over." }
+        if status.order != nil { return "You will receive offers again when your order ends." }
         return status.isReachable
-            ? "Waiting for an offer. Keep this page open." : "You get no offers until we know where you are."
+            ? "Waiting for an offer. Keep this page open."
+            : "You will not receive offers until you share your position."
     }
 
     private func offer(_ offer: DispatchOffer) -> View.Offer {
@@ -125,7 +126,7 @@ struct AssociatePages: DispatchPageGroup {
         facts.add("Zone", offer.zone)
         if offer.startsAt == nil { facts.add("Starts", "Now") }
         facts.add("Starts", at: offer.startsAt, now: now)
-        facts.add("Expected to take", offer.minutes.map(DispatchText.duration(minutes:)))
+        facts.add("Estimated duration", offer.minutes.map(DispatchText.duration(minutes:)))
         return View.Offer(
             id: "\(offer.id)",
             name: offer.serviceName,
@@ -190,7 +191,7 @@ struct AssociatePages: DispatchPageGroup {
             do { return try await answer(call) } catch let error as DomainError where error.matches(.illegalTransition)
             {
                 throw call.form.rejecting(
-                    "This offer is no longer open: its time ran out, or the request was cancelled"
+                    "This offer is no longer open: it expired, or the request was cancelled"
                 )
             }
         default: throw FormRejection(form: call.form.withNotice("Please choose an action"))

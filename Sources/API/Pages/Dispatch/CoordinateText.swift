@@ -16,7 +16,7 @@ enum CoordinateText {
                     + " " + tr("Street addresses cannot be looked up.")
             case .linkWithoutCoordinates:
                 tr("This link has no coordinates in it.") + " "
-                    + tr("Open it, press and hold the place on the map, and copy the two numbers that appear.")
+                    + tr("Open it, press and hold the location on the map, and copy the two numbers that appear.")
             case .latitudeOutOfRange: tr("The latitude comes first, and is between −90 and 90.")
             case .longitudeOutOfRange: tr("The longitude comes second, and is between −180 and 180.")
             }

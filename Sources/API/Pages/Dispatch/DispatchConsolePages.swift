@@ -44,9 +44,15 @@ struct DispatchConsolePages: DispatchPageGroup {
         form.suggest("USD", for: "currency")
         let fields = [
             DispatchField("code", "Code", in: form), DispatchField("currency", "Currency", in: form),
-            DispatchField("discount", "Discount", hint: "A share such as 10 %, or an amount such as 5", in: form),
-            DispatchField("maxDiscount", "At most per order", hint: "Needed for a share", mode: "decimal", in: form),
-            DispatchField("budget", "Budget", hint: "For all orders together", mode: "decimal", in: form),
+            DispatchField("discount", "Discount", hint: "A percentage such as 10 %, or an amount such as 5", in: form),
+            DispatchField(
+                "maxDiscount",
+                "Maximum per order",
+                hint: "Required for a percentage",
+                mode: "decimal",
+                in: form
+            ),
+            DispatchField("budget", "Budget", hint: "Across all orders", mode: "decimal", in: form),
         ]
         let view = Codes(rows: page.items.map(row), more: call.next(page), fields: fields)
         return .page("console-dispatch", view, title: "Promo codes for orders", form: form)
@@ -83,11 +89,11 @@ struct DispatchConsolePages: DispatchPageGroup {
         if case .percent = reduction, form.text("maxDiscount") == nil {
             form.refuse(
                 "maxDiscount",
-                "At most per order",
+                "Maximum per order",
                 "Please fill this in. Each request reserves this much of the budget."
             )
         }
-        let limit = form.amount("maxDiscount", "At most per order", in: currency)
+        let limit = form.amount("maxDiscount", "Maximum per order", in: currency)
         let budget = form.requiredAmount("budget", "Budget", in: currency)
         let zone = form.timeZone("timeZone")
         let (starts, ends) = (
@@ -123,7 +129,7 @@ struct DispatchConsolePages: DispatchPageGroup {
                 Self.path
             }
         } catch let error as DomainError where error.code == "promo-code-taken" {
-            throw call.form.rejecting("code", "Code", "This code exists already.", status: 409)
+            throw call.form.rejecting("code", "Code", "This code already exists.", status: 409)
         }
     }
 
@@ -156,7 +162,7 @@ struct DispatchConsolePages: DispatchPageGroup {
         let rows = page.items.map { post in
             Posts.Row(
                 id: "\(post.id)",
-                source: "\(post.content.author ?? "Somebody") on \(post.content.network)",
+                source: "\(post.content.author ?? "Someone") on \(post.content.network)",
                 text: post.content.text ?? "The text was erased.",
                 url: post.content.url,
                 at: Moment(post.receivedAt, now: now),

@@ -80,7 +80,7 @@ extension Form {
             refuse(
                 name,
                 label,
-                "Please enter at most \(count) skills of up to \(length) characters, with commas between."
+                "Please enter at most \(count) skills of up to \(length) characters, separated by commas."
             )
         }
         return words
@@ -120,7 +120,7 @@ extension PageCall {
         do {
             return .redirect(try await next(runIdempotent { try await operation(key) }))
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. It happens once, however often you look."
+            let lead = "Check again in a moment. It will not be done twice."
             return ConfirmingView("We are confirming this", lead, self).reply
         }
     }

@@ -78,7 +78,7 @@ struct DispatchModerationPages: DispatchPageGroup {
     }
 
     @Sendable private func showOrders(_ call: PageCall) async throws -> PageReply {
-        var view = Bills(user: DispatchField("user", "User name or ID", in: call.form))
+        var view = Bills(user: DispatchField("user", "Username or ID", in: call.form))
         if let typed = call.form.text("user"), let id = try await user(typed) {
             let page = try await platform.orders.unpaid(of: id, for: call.actor(), call.page(limit: 20))
             view.rows = page.items.map(\.order).map { order in
@@ -92,7 +92,7 @@ struct DispatchModerationPages: DispatchPageGroup {
             view.more = call.next(page, keeping: Self.url(call.form))
             if view.rows.isEmpty { view.none = "This user has no unpaid order." }
         } else if call.form.text("user") != nil {
-            view.none = "Nobody has this user name."
+            view.none = "No account has this username."
         }
         return .page("console-dispatch-orders", view, title: "Unpaid orders")
     }

@@ -41,10 +41,10 @@ struct DispatchRequestPages: DispatchPageGroup {
         let (headline, lead) = Self.texts(of: request, isForManager: found.isForManager)
         var facts = FactList()
         if found.isForManager {
-            facts.add("Asked by", try await database.snapshot().disclose(.acting(request.requester)).name)
+            facts.add("Requested by", try await database.snapshot().disclose(.acting(request.requester)).name)
         }
-        facts.add("Asked", at: request.createdAt, now: now)
-        if request.status == .searching { facts.add("We search until", at: request.searchUntil, now: now) }
+        facts.add("Requested", at: request.createdAt, now: now)
+        if request.status == .searching { facts.add("Searching until", at: request.searchUntil, now: now) }
         facts.add(request.details, now: now)
         let back =
             found.isForManager
@@ -73,17 +73,18 @@ struct DispatchRequestPages: DispatchPageGroup {
         let seconds = request.terms.rules.offerSeconds
         let free = isForManager ? "Nothing is paid." : "You pay nothing."
         return switch request.status {
-        case .scheduled: ("The request is booked", "We begin to ask helpers 30 minutes before the start.")
+        case .scheduled: ("The request is booked", "We start asking helpers 30 minutes before the start.")
         case .searching, .matched:
             (
                 "We are asking helpers nearby",
-                "One after the other, the nearest first. Each has \(seconds) seconds to answer."
+                "We ask one at a time, nearest first. Each has \(seconds) seconds to answer."
             )
         case .noAssociate:
             (
-                "No helper is free right now",
+                "No helper is available right now",
                 request.offers == 0
-                    ? "Nobody was free within \(DispatchText.distance(Double(request.terms.rules.searchMeters))). \(free)"
+                    ? "No helper was available within "
+                        + "\(DispatchText.distance(Double(request.terms.rules.searchMeters))). \(free)"
                     : "We asked \(CountText.of(Int64(request.askedCount), "helper")). \(free)"
             )
         case .cancelled: ("The request is cancelled", free)
@@ -94,7 +95,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         let asked =
             request.offers == 0
             ? "" : " \(CountText.capital(CountText.of(Int64(request.askedCount), "helper"))) asked so far."
-        return (request.openOffer == nil ? "Waiting for a helper to become free." : "A helper is being asked now.")
+        return (request.openOffer == nil ? "Waiting for a helper to become available." : "A helper is being asked now.")
             + asked
     }
 
@@ -173,7 +174,7 @@ struct DispatchRequestPages: DispatchPageGroup {
             }
         } catch let error as DomainError where error.matches(.illegalTransition) {
             let lead = "The work has started, or the request has ended. Nothing was changed."
-            let links = [ResultView.Link(request.id.page, "See how it is now")]
+            let links = [ResultView.Link(request.id.page, "See the current status")]
             return ResultView(.off, "It is too late to cancel", lead, links).page(status: .conflict)
         }
     }
@@ -188,7 +189,7 @@ extension DispatchRow {
             case .scheduled: ("Booked", "wait")
             case .searching: ("Searching", "wait")
             case .matched: ("Helper found", "good")
-            case .noAssociate: ("Nobody was free", "warn")
+            case .noAssociate: ("No helper was available", "warn")
             case .cancelled: ("Cancelled", "")
             }
         (state, self.tone) = (text, tone)

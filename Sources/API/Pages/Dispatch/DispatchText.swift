@@ -100,7 +100,7 @@ extension FactList {
 
     mutating func addAdjustments(of bill: OrderBill, taxBasisPoints: Int) {
         let money = { Money($0, bill.currency) }
-        add("Surcharge for the area", money(bill.surcharge))
+        add("Area surcharge", money(bill.surcharge))
         add("Promo code", money(-bill.discount))
         add("Tax, " + DispatchText.percent(basisPoints: taxBasisPoints), money(bill.tax))
         add("Tip", money(bill.tip))
@@ -108,9 +108,9 @@ extension FactList {
 
     mutating func add(_ details: RequestDetails, now: Instant) {
         add("Address", details.address)
-        add("Place", details.place?.description)
+        add("Location", details.place?.description)
         add("Starts", at: details.startsAt, now: now)
-        add("Expected to take", details.minutes.map(DispatchText.duration(minutes:)))
+        add("Estimated duration", details.minutes.map(DispatchText.duration(minutes:)))
         add("For", details.recipient)
         add("Skills", details.skills.isEmpty ? nil : details.skills.joined(separator: ", "))
         add("Note", details.note)

@@ -34,7 +34,7 @@ struct EngagementPages: PageGroup {
         let rows = zip(page.items, names).map { item, user in
             let shift = item.isReachable ? "Online" : item.isOnline ? "No position" : "Offline"
             let engagement = item.engagement
-            let skills = engagement.skills.isEmpty ? "No skills named" : engagement.skills.joined(separator: ", ")
+            let skills = engagement.skills.isEmpty ? "No skills listed" : engagement.skills.joined(separator: ", ")
             return DispatchRow(
                 href: "\(desk.path)/\(engagement.user)",
                 name: user.label,
@@ -47,7 +47,7 @@ struct EngagementPages: PageGroup {
             desk: desk,
             heading: "Helpers",
             rows: rows,
-            none: "There is no helper yet. Helpers sign up like everybody else, and you add them here.",
+            none: "There are no helpers yet. Helpers sign up like everybody else, and you add them here.",
             more: call.next(page),
             action: .init(desk.path + "/new", "Add a helper")
         ).reply
@@ -85,7 +85,7 @@ struct EngagementPages: PageGroup {
             if call.request.isRead { chosen = engagement.zones ?? [] }
         }
         let needed = Set(services.flatMap(\.skills)).sorted().joined(separator: ", ")
-        let hint = "With commas between." + (needed.isEmpty ? "" : " Your services need: \(needed).")
+        let hint = "Separate them with commas." + (needed.isEmpty ? "" : " Your services need: \(needed).")
         let zones = Set(services.flatMap { $0.zones.map(\.name) } + chosen).sorted()
         let view = Editor(
             back: desk.path,
@@ -94,8 +94,8 @@ struct EngagementPages: PageGroup {
                 ? nil
                 : DispatchField(
                     "person",
-                    "Email address or user name",
-                    hint: "Of their account here",
+                    "Email address or username",
+                    hint: "As used for their account on this site",
                     mode: "email",
                     in: form
                 ),
@@ -132,7 +132,7 @@ struct EngagementPages: PageGroup {
     /// Finds the user that a manager has named. An address counts only once it is confirmed: anybody can sign up with
     /// another person's address, and associates learn where people live.
     private func person(in form: Form) async throws -> UserID {
-        let label = "Email address or user name"
+        let label = "Email address or username"
         guard let typed = form.text("person") else { throw form.rejecting("person", label, "Please fill this in.") }
         // Mail programs copy an address as `Ivo <ivo@example.org>`.
         let text = String(typed.split { $0 == "<" || $0 == ">" }.last ?? "").trimmed.replacing("mailto:", with: "")
@@ -141,13 +141,14 @@ struct EngagementPages: PageGroup {
             if let name = Username(String(text.drop { $0 == "@" })), let user = try await accounts.user(named: name) {
                 return user.record.id
             }
-            throw form.rejecting("person", label, "Nobody has this user name.")
+            throw form.rejecting("person", label, "No account has this username.")
         }
         let address = FoldedAddress(text)
         let holder = text.utf8.count <= 254 ? try await snapshot.userID(confirmed: address) : nil
         guard let holder else {
             let advice =
-                "No account has confirmed this address. Ask the helper to open the link in our welcome mail, or enter their user name."
+                "No account has confirmed this address. Ask the helper to open the link in our welcome email, "
+                + "or enter their username."
             throw form.rejecting("person", label, advice)
         }
         return holder

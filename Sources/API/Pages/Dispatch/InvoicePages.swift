@@ -85,7 +85,7 @@ struct InvoicePages: PageGroup {
             heading: "Invoices",
             filters: [all] + years,
             rows: page.items.map { DispatchRow($0.invoice, now: now) },
-            none: "There is no invoice here. An order gets one when it is paid.",
+            none: "There are no invoices. An invoice is issued when an order is paid.",
             more: call.next(page, keeping: "\(desk.path)?year=\(year.map { "\($0)" } ?? "all")")
         ).reply
     }

@@ -68,7 +68,7 @@ struct OrderListPages: DispatchPageGroup {
             heading: "Orders",
             filters: Self.filters(desk.path, current: list?.name),
             rows: page.items.map { DispatchRow($0, now: now) },
-            none: "There is no order in this list.",
+            none: "There are no orders in this list.",
             more: call.next(page, keeping: "\(desk.path)?list=\(list?.name ?? "recent")")
         ).reply
     }

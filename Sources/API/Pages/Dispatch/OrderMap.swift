@@ -52,7 +52,7 @@ struct OrderMap: Sendable {
             )
         }
         summary =
-            (["Map with the place in the centre"] + shown.map { "\($0.0): \(Self.offset(of: $0.1, from: place))" })
+            (["Map centred on the location"] + shown.map { "\($0.0): \(Self.offset(of: $0.1, from: place))" })
             .joined(separator: ". ")
     }
 
@@ -60,7 +60,8 @@ struct OrderMap: Sendable {
     static func offset(of point: GeoPoint, from place: GeoPoint) -> String {
         let meters = place.distanceMeters(to: point)
         return meters < 25
-            ? "at the place" : "\(DispatchText.distance(meters)) \(direction(from: place, to: point)) of the place"
+            ? "at the location"
+            : "\(DispatchText.distance(meters)) \(direction(from: place, to: point)) of the location"
     }
 
     static func direction(from start: GeoPoint, to end: GeoPoint) -> String {

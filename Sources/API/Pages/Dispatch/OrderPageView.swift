@@ -139,7 +139,7 @@ struct OrderPageView: Sendable {
         let isArrival = order.status == .accepted
         let hint =
             isArrival
-            ? "Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the place" : "Four digits"
+            ? "Only needed if we do not see you within \(OrderLimits.arrivalMeters) m of the location" : "Four digits"
         codeForm = CodeForm(
             isArrival: isArrival,
             field: DispatchField("code", "Code", hint: hint, mode: "numeric", in: form),
@@ -159,7 +159,7 @@ struct OrderPageView: Sendable {
         if view.isManager, order.billing.refundable > 0 {
             let isCash = order.billing.payment?.method == .cash
             let hint =
-                "Empty for all that is left, \(money(order.billing.refundable))."
+                "Leave it empty to refund the rest, \(money(order.billing.refundable))."
                 + (isCash ? " Cash is returned by hand." : "")
             let fields = [
                 DispatchField("amount", "Amount", hint: hint, mode: "decimal", in: form),
@@ -185,7 +185,8 @@ struct OrderPageView: Sendable {
             total: money(order.bill.total - order.bill.tip),
             dues: money(order.bill.commission + order.bill.tax),
             confirm: isOwn ? "I have received the cash" : "The cash was paid",
-            deny: isDisputed && !isOwn ? "No cash was paid" : claim == .awaitingCash && isOwn ? "I did not get it" : nil
+            deny: isDisputed && !isOwn
+                ? "No cash was paid" : claim == .awaitingCash && isOwn ? "I did not receive it" : nil
         )
     }
 
@@ -202,7 +203,7 @@ struct OrderPageView: Sendable {
             total: total
         )
         list.add("Refunded", Money(-order.billing.refunded, order.bill.currency))
-        list.add("Taken back by the bank", Money(-order.billing.disputed, order.bill.currency))
+        list.add("Charged back", Money(-order.billing.disputed, order.bill.currency))
         return list
     }
 
@@ -213,13 +214,13 @@ struct OrderPageView: Sendable {
             party.name + (party.rating.mean.map { ", rated " + DispatchText.rating($0) } ?? "")
         }
         if view.role != .associate { facts.add("Helper", describe(view.associate)) }
-        if view.role != .requester { facts.add("Asked by", describe(view.requester)) }
+        if view.role != .requester { facts.add("Requested by", describe(view.requester)) }
         facts.add(order.details, now: now)
         facts.add("Price", DispatchText.price(order.terms.rules))
         if order.status == .accepted { facts.add("Expected by", at: order.arriveBy, now: now) }
         facts.add("Arrived", at: order.arrivedAt, now: now)
         facts.add("Started", at: order.startedAt, now: now)
-        if order.status == .started { facts.add("Stops at the latest", at: order.stopAt, now: now) }
+        if order.status == .started { facts.add("Latest end time", at: order.stopAt, now: now) }
         facts.add("Ended", at: order.endedAt, now: now)
         facts.add("Why the bill was lowered", order.billing.correctionReason)
         facts.add("Order", "\(order.id)")

@@ -33,7 +33,7 @@ extension OrderPages {
                 mode: "decimal",
                 in: form
             ),
-            DispatchField("why", "Why?", hint: "Both parties see it", in: form),
+            DispatchField("why", "Reason for the change", hint: "Both parties see it", in: form),
         ]
         return .init(fields: fields.compactMap(\.self), isOpen: form.text("step") == "correct")
     }
@@ -44,6 +44,10 @@ extension OrderPages {
         if price ?? 0 > order.bill.gross || minutes == nil && price == nil && form.faults.isEmpty {
             form.refuse("price", "New price", "Please enter a lower price, or fewer minutes.")
         }
-        return BillCorrection(minutes: minutes, price: price, reason: form.required("why", "Why", OrderSchemas.reason))
+        return BillCorrection(
+            minutes: minutes,
+            price: price,
+            reason: form.required("why", "Reason for the change", OrderSchemas.reason)
+        )
     }
 }

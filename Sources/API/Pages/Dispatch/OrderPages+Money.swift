@@ -13,7 +13,7 @@ extension OrderPages {
         let what = "\(MoneyText.exact(order.bill.money)) for \(order.terms.serviceName)"
         if let page = CheckoutView.page(of: payment, for: what, cancel: "Pay another way", call) { return page }
         guard let bank = payment?.bankURL else { return nil }
-        let lead = "Confirm the payment on your bank’s page. You come back here afterwards."
+        let lead = "Confirm the payment on your bank’s page. You will return here afterwards."
         return ResultView(.waiting, "Your bank wants you to confirm", lead, []).leading(
             to: bank,
             "Continue to your bank"
@@ -67,7 +67,7 @@ extension OrderPages {
             if platform.cardPage != nil { return .redirect(order.id.page + "/card?" + call.form.query(["tip"])) }
             let source = CardSource.checkout(returnURL: call.site(or: platform.site) + order.id.page)
             return try await pay(order, with: .card(source), tip: tip, call, query: "?" + CheckoutView.forward)
-        default: throw call.form.rejecting("source", "Pay with", "Please choose how you pay.")
+        default: throw call.form.rejecting("source", "Pay with", "Please choose a payment method.")
         }
     }
 

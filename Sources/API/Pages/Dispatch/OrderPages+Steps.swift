@@ -36,23 +36,28 @@ extension OrderPages {
         guard let error = error as? DomainError else { return nil }
         return switch error.code {
         case "illegal-transition":
-            form.rejecting("The order has changed meanwhile, so nothing was done. This is how it is now")
-        case "already-paid": form.rejecting("The order is settled already, so nothing was paid twice")
-        case "payment-in-progress": form.rejecting("Another payment of this order is under way, so nothing was done")
-        case "insufficient-funds": form.rejecting("Your wallet has too little money")
-        case "already-rated": form.rejecting("You have rated this order already")
+            form.rejecting("The order has changed, so nothing was done. Its current status is below")
+        case "already-paid": form.rejecting("The order is already settled, so nothing was paid twice")
+        case "payment-in-progress": form.rejecting("Another payment for this order is in progress, so nothing was done")
+        case "insufficient-funds": form.rejecting("Your wallet balance is too low")
+        case "already-rated": form.rejecting("You have already rated this order")
         case "too-early": form.rejecting("Please wait a little longer before you report that nobody is there")
         case "wrong-code":
-            form.rejecting("code", "Code", "This is not the code. It has four digits, and is on the requester’s page.")
+            form.rejecting(
+                "code",
+                "Code",
+                "This code is incorrect. It has four digits, and is on the requester’s page."
+            )
         case "associate-unavailable":
             form.rejecting("This helper is busy, too far away or not qualified, so nothing was changed")
         case "too-far" where form.text("step") == "no-show":
-            form.rejecting("We do not see you at the place. Share an accurate position there, or cancel the order")
+            form.rejecting("We do not see you at the location. Share an accurate position there, or cancel the order")
         case "too-far":
             form.rejecting(
                 "code",
                 "Code",
-                "We do not see you within \(OrderLimits.arrivalMeters) m of the place. If you are there, enter the requester’s code.",
+                "We do not see you within \(OrderLimits.arrivalMeters) m of the location. "
+                    + "If you are there, enter the requester’s code.",
                 status: 409
             )
         case "refund-too-large":

@@ -85,7 +85,7 @@ struct OrderPages: DispatchPageGroup {
             .collect()
         view.remarks = items.map { item in
             let party = item.feedback.role == .requester ? found.requester : found.associate
-            let poster = item.post.map { "\($0.content.author ?? "Somebody") on \($0.content.network)" }
+            let poster = item.post.map { "\($0.content.author ?? "Someone") on \($0.content.network)" }
             return OrderPageView.Remark(
                 author: poster ?? (item.feedback.role == found.role ? "You" : party.name),
                 rating: item.feedback.rating.map { "\($0) of 5" },
@@ -142,6 +142,6 @@ struct OrderPages: DispatchPageGroup {
             )
         }
         let view = History(back: order.id.page, name: order.terms.serviceName, entries: entries, more: call.next(page))
-        return .page("order-history", view, title: "History of the order")
+        return .page("order-history", view, title: "Order history")
     }
 }

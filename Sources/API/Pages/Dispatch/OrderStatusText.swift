@@ -14,11 +14,14 @@ struct OrderStatusText: Sendable {
             case .processing:
                 (
                     "The payment is being confirmed",
-                    "The bank has not answered yet. This page says so as soon as it does."
+                    "The bank has not answered yet. This page will update when it does."
                 )
             case .closed: Self.closed(view)
             case .cancelled where searchesAgain:
-                ("\(view.associate.name) is not coming", "We went on to ask other helpers. This order costs nothing.")
+                (
+                    "\(view.associate.name) is not coming",
+                    "We resumed the search for a helper. This order costs nothing."
+                )
             case .cancelled:
                 (
                     "The order is cancelled",
@@ -30,21 +33,22 @@ struct OrderStatusText: Sendable {
     private static func ongoing(_ view: OrderView) -> (String, String) {
         let (helper, requester) = (view.associate.name, view.requester.name)
         return switch (view.order.status, view.role) {
-        case (.accepted, .associate): ("Go to \(requester)", "Say that you have arrived when you are there.")
+        case (.accepted, .associate): ("Go to \(requester)", "Confirm your arrival when you get there.")
         case (.accepted, .requester): ("\(helper) is on the way", "Give the code only when you have met.")
         case (.accepted, .manager): ("\(helper) is on the way", "\(requester) is waiting.")
-        case (.arrived, .associate): ("Ask \(requester) for the code", "The work and its clock start with the code.")
+        case (.arrived, .associate):
+            ("Ask \(requester) for the code", "Entering the code starts the work and the timer.")
         case (.arrived, .requester): ("\(helper) has arrived", "Give the code when the work should start.")
         case (.arrived, .manager): ("\(helper) has arrived", "The work starts when \(requester) gives the code.")
-        case (_, .associate): ("You are at work", "Stop when it is done. Each minute that has begun is billed.")
-        case (_, .requester): ("\(helper) is at work", "Either of you stops it when it is done.")
-        case (_, .manager): ("\(helper) is at work", "Either of the two stops it when it is done. You can too.")
+        case (_, .associate): ("You are at work", "Stop when it is done. Time is rounded up to the next minute.")
+        case (_, .requester): ("\(helper) is at work", "Either of you can stop it when it is done.")
+        case (_, .manager): ("\(helper) is at work", "Either of them can stop it when it is done. You can too.")
         }
     }
 
     private static func outcome(of order: Order) -> String {
         switch order.outcome {
-        case .noShow: "Nobody was at the place"
+        case .noShow: "Nobody was at the location"
         case .cancelled: "Cancelled with a fee"
         case .completed, nil: "\(DispatchText.duration(minutes: order.minutes ?? 0)) of help"
         }
@@ -58,11 +62,12 @@ struct OrderStatusText: Sendable {
         case (.awaitingCash, .requester): "Give \(total) in cash to \(helper), who then confirms it."
         case (.awaitingCash, _): "\(requester) pays \(total) in cash."
         case (.disputed, .manager): "\(helper) says that the cash was not received. Please decide."
-        case (.disputed, .associate): "You said that the cash was not received. A manager decides."
-        case (.disputed, .requester): "\(helper) says that the cash was not received. A manager decides."
+        case (.disputed, .associate): "You said that the cash was not received. A manager will decide."
+        case (.disputed, .requester): "\(helper) says that the cash was not received. A manager will decide."
         case (.declined, .requester) where payment?.method == .cash:
             "A manager decided that no cash was paid. Please pay the bill."
-        case (.declined, .requester): "The card payment did not go through, and you paid nothing. Please pay the bill."
+        case (.declined, .requester):
+            "The card payment did not go through, and you were not charged. Please pay the bill."
         case (_, .requester): "Please pay the bill."
         default: "\(requester) has not paid yet."
         }
@@ -113,7 +118,7 @@ struct OrderStatusText: Sendable {
         case .expired: "The helper did not come"
         case .requestCancelled: "The request was cancelled"
         case .requestCancelledWithFee: "The request was cancelled with a fee"
-        case .noShow: "Nobody was at the place"
+        case .noShow: "Nobody was at the location"
         case .paid: "The bill was paid"
         case .paymentBegan: "A card payment began"
         case .paymentSucceeded: "The card payment succeeded"

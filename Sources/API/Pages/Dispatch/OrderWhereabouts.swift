@@ -33,7 +33,7 @@ struct OrderWhereabouts: Sendable {
         let minutes = "About \(DispatchText.duration(minutes: TrackedPosition.minutes(toTravel: meters))) away"
         summary =
             if meters < 25 {
-                isHelper ? "You are at the place." : "\(view.associate.name) is at the place."
+                isHelper ? "You are at the location." : "\(view.associate.name) is at the location."
             } else if isHelper {
                 "\(minutes): \(DispatchText.distance(meters)) to the \(OrderMap.direction(from: helper.point, to: place))."
             } else {

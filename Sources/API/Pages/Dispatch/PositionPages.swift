@@ -40,7 +40,7 @@ struct PositionPages: DispatchPageGroup {
             throw call.form.rejecting(
                 "place",
                 "Position",
-                "A position has only just arrived. Please send it again.",
+                "Your position was just updated. Please try again.",
                 status: 429
             )
         }
@@ -56,7 +56,7 @@ struct LocationSharing: Sendable {
     static let optional = LocationSharing(isRequired: false, typed: nil)
 
     static func required(_ form: Form) -> LocationSharing {
-        let hint = "Coordinates, or a link from a map. Without JavaScript it counts for two minutes."
+        let hint = "Coordinates, or a link from a map. Without JavaScript it is valid for two minutes."
         return LocationSharing(isRequired: true, typed: DispatchField("place", "Position", hint: hint, in: form))
     }
 }

@@ -20,12 +20,12 @@ enum ServiceForm {
     }
 
     private static let fees = [
-        Fee(name: "baseFee", label: "Base fee", hint: "Once for each order", path: \.baseFee),
-        Fee(name: "minuteFee", label: "Fee per minute", hint: "0.40 makes 24 an hour", path: \.minuteFee),
+        Fee(name: "baseFee", label: "Base fee", hint: "Charged once per order", path: \.baseFee),
+        Fee(name: "minuteFee", label: "Fee per minute", hint: "0.40 equals 24 per hour", path: \.minuteFee),
         Fee(
             name: "cancelFee",
             label: "Cancellation fee",
-            hint: "Also if nobody is there; at most the estimate",
+            hint: "Also charged for a no-show; capped at the estimate",
             path: \.cancelFee
         ),
     ]
@@ -40,21 +40,21 @@ enum ServiceForm {
     private static let rules = [
         Number(
             name: "minimumMinutes",
-            label: "Minutes billed at least",
+            label: "Minimum minutes billed",
             unit: "min",
             range: BillPrices.minutes,
             path: \.minimumMinutes
         ),
         Number(
             name: "maximumMinutes",
-            label: "Minutes until the work is stopped",
+            label: "Maximum duration, in minutes",
             unit: "min",
             range: 1...BillPrices.minutes.upperBound,
             path: \.maximumMinutes
         ),
         Number(
             name: "searchMeters",
-            label: "Kilometres within which helpers are asked",
+            label: "Search radius, in kilometres",
             unit: "km",
             digits: 3,
             range: MatchingLimits.meters,
@@ -83,7 +83,7 @@ enum ServiceForm {
         ),
         Number(
             name: "noShowSeconds",
-            label: "Seconds that a helper waits at the place",
+            label: "Seconds that a helper waits at the location",
             unit: "s",
             range: MatchingLimits.graceSeconds,
             path: \.noShowSeconds
@@ -120,7 +120,7 @@ enum ServiceForm {
         init(_ form: Form, zones: Int) {
             basics = [
                 DispatchField("name", "Name", hint: "What people ask for, such as “Carry and lift”", in: form),
-                DispatchField("skills", "Skills that helpers need", hint: "Optional, with commas between", in: form),
+                DispatchField("skills", "Skills that helpers need", hint: "Optional, separated by commas", in: form),
                 DispatchField("currency", "Currency", hint: "Such as USD or EUR", in: form),
             ]
             prices =
@@ -179,7 +179,7 @@ enum ServiceForm {
             form.refuse(
                 "minimumMinutes",
                 rules[0].label,
-                "Please enter at most \(terms.maximumMinutes), when the work is stopped."
+                "Please enter at most \(terms.maximumMinutes), the maximum duration."
             )
         }
         let rows = (1...MatchingLimits.zones.upperBound).filter { row in

@@ -41,7 +41,7 @@ struct ServicePages: DispatchPageGroup {
             desk: desk,
             heading: "Services",
             rows: rows,
-            none: "There is no service yet. A service says what helpers do, where, and at what price.",
+            none: "There are no services yet. A service defines what helpers do, where, and at what price.",
             more: call.next(page),
             action: .init(desk.path + "/new", "New service")
         ).reply
@@ -66,7 +66,7 @@ struct ServicePages: DispatchPageGroup {
         ServiceForm.suggest(nil, in: &form)
         let view = Editor(
             back: desk.path,
-            heading: "A new service",
+            heading: "New service",
             version: nil,
             commission: commission,
             editor: .init(form, zones: 0)
@@ -122,7 +122,7 @@ struct ServicePages: DispatchPageGroup {
             // Equal details are this form's own, sent twice.
             guard current.record.details != details else { return .redirect(desk.path) }
             var form = call.form.withNotice(
-                "Somebody has changed this service meanwhile. Save again to replace their change with what you typed"
+                "Someone else has changed this service. Save again to overwrite their changes"
             )
             form.put("\(current.version.rawValue)", for: "version")
             throw FormRejection(form: form, status: 412)

@@ -175,11 +175,11 @@ struct CausePages: PageGroup {
     private static func status(of event: Event) -> String {
         if event.isHiddenByAdmin { return Listing.hidden.explanation }
         switch event.status {
-        case .cancelled: return tr("This cause was cancelled. It takes no gifts.")
-        case .closed: return tr("This cause is closed. It takes no more gifts.")
+        case .cancelled: return tr("This cause was cancelled. It no longer accepts gifts.")
+        case .closed: return tr("This cause is closed. It no longer accepts gifts.")
         case .open:
             let amounts = event.offeredAmounts.map { MoneyText.short($0) }.joined(separator: " · ")
-            return tr("Once it is published, the form is here, with these amounts: \(amounts)")
+            return tr("Once you publish, the gift form will appear here with these amounts: \(amounts)")
         }
     }
 }

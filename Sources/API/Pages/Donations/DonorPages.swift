@@ -151,8 +151,8 @@ struct DonorPages: PageGroup {
         case .concluded(.refused):
             return ResultView(
                 .red,
-                tr("Your gift was not taken"),
-                tr("You paid nothing."),
+                tr("Your gift did not go through"),
+                tr("You have not been charged."),
                 [.init("/#causes", tr("Back to the causes"))]
             ).page()
         case .absent, .begun, .refunding: break
@@ -160,9 +160,9 @@ struct DonorPages: PageGroup {
         if let id { return .redirect("/me/gifts/\(id)") }
         return ResultView(
             .waiting,
-            tr("We are still looking for your gift"),
-            tr("Nobody can tell yet whether it has arrived. Please do not give again before you see it here."),
-            [.init(call.request.uri.path, tr("Look again")), .init("/me/gifts", tr("All my gifts"), isQuiet: true)]
+            tr("We are still checking your gift"),
+            tr("We do not know yet whether it went through. Please do not give again until you see the result here."),
+            [.init(call.request.uri.path, tr("Check again")), .init("/me/gifts", tr("All my gifts"), isQuiet: true)]
         ).page(status: .accepted)
     }
 

@@ -70,7 +70,7 @@ struct GiftForm: Sendable {
         options.fulfillsPledge = form.isTicked("pledge")
         options.taxDetails = GiftAidFields.read(from: &form, for: event) ?? TaxDetails.read(from: &form)
         if form.isTicked("anonymous"), options.showsName || options.allowsContact {
-            let detail = tr("With a hidden name, nobody can show it or write to you. Please untick one or the other.")
+            let detail = tr("If you hide your name, we cannot show it or write to you. Please untick one or the other.")
             form.refuse("anonymous", tr("Hide my name"), detail)
         }
         return options

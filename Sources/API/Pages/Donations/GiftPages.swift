@@ -120,8 +120,8 @@ struct GiftPages: OrganizerPageGroup {
         let transfer = TransferID(try await gift(call, to: event).id)
         let (amount, reason) = try call.read { form in
             (
-                form.amount("amount", "How much", in: event.currency),
-                form.optional("reason", "Why", .text(1...500, lines: true))
+                form.amount("amount", "Amount", in: event.currency),
+                form.optional("reason", "Reason", .text(1...500, lines: true))
             )
         }
         let body = JSONInput.array([amount.map { .integer($0) } ?? .null, reason.map { .string($0) } ?? .null])
@@ -140,10 +140,10 @@ struct GiftPages: OrganizerPageGroup {
             }
         } catch let error as DomainError where error.matches(.refundTooLarge) {
             var form = call.form.renewed()
-            form.refuse("amount", "How much", "There is not as much left of this gift.")
+            form.refuse("amount", "Amount", "This is more than remains of this gift.")
             throw FormRejection(form: form, status: 409)
         } catch let error as DomainError where error.matches(.insufficientFunds) {
-            let words = "The event does not have this money any more: it was paid out or refunded"
+            let words = "The event no longer has this money: it was paid out or refunded"
             throw FormRejection(form: call.form.renewed().withNotice(words), status: 409)
         } catch TransactionError.unknown {
             return ConfirmingView(refundOf: call).reply
@@ -155,7 +155,7 @@ struct GiftPages: OrganizerPageGroup {
 extension ConfirmingView {
     /// Creates the view for an organizer's refund.
     init(refundOf call: PageCall) {
-        let lead = "One of our servers is being replaced. The money goes back once, however often you look."
+        let lead = "Check again in a moment. The money will not be refunded twice."
         self.init("We are confirming the refund", lead, call)
     }
 }

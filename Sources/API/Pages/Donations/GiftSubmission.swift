@@ -99,12 +99,8 @@ struct GiftSubmission: Sendable {
         } catch TransactionError.unknown {
             let lead =
                 gift.interval == nil
-                ? tr(
-                    "One of our servers is being replaced. You have nothing to do but to look again: you pay once, however often you look."
-                )
-                : tr(
-                    "One of our servers is being replaced. You have nothing to do but to look again: one recurring gift begins, however often you look."
-                )
+                ? tr("Check again in a moment. You will not be charged twice.")
+                : tr("Check again in a moment. Only one recurring gift will be set up.")
             return ConfirmingView(
                 tr("We are still confirming your gift"),
                 lead,
@@ -132,9 +128,7 @@ struct GiftSubmission: Sendable {
             }
             form = form.withNotice(
                 isClosed
-                    ? tr(
-                        "You had not paid your earlier choice, and it is cancelled. To give \(gift.words), send the form again"
-                    )
+                    ? tr("Your earlier, unpaid gift has been cancelled. To give \(gift.words), send the form again")
                     : tr("You have given with this form already. To give \(gift.words) as well, send it again")
             )
         case ProblemKind.upgradeNotFinished.code where !gift.options.isEmpty || gift.fee != nil:
@@ -145,7 +139,7 @@ struct GiftSubmission: Sendable {
             form.refuse(
                 "interval",
                 tr("How often"),
-                tr("Gifts cannot repeat yet. Please give once, or come back later.")
+                tr("Recurring gifts are not available yet. Please give once, or come back later.")
             )
         default: throw error
         }

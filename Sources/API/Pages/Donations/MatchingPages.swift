@@ -76,7 +76,7 @@ struct MatchingPages: OrganizerPageGroup {
                 try await add(call, to: event)
             }
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. It is saved once, however often you look."
+            let lead = "Check again in a moment. It will not be saved twice."
             return ConfirmingView("We are saving the pledge", lead, call).reply
         }
         return .redirect("/organize/\(event.id)/matching")

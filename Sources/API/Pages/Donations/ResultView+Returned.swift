@@ -12,9 +12,9 @@ extension ResultView {
         let names = ids.compactMap { events[$0]?.record.details.name }.joined(separator: ", ")
         let headline =
             switch donation.refunded {
-            case 0: tr("Your bank took the payment back")
+            case 0: tr("Your bank reversed the payment")
             case donation.total.amount: tr("Your gift was refunded")
-            default: tr("A part of your gift was refunded")
+            default: tr("Part of your gift was refunded")
             }
         var links = [Link("/me/gifts/\(donation.id)/receipt", tr("Show the receipt"))]
         if let cause = ids.first { links.append(Link("/causes/\(cause)", tr("Back to the cause"), isQuiet: true)) }

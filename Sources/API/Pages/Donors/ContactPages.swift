@@ -107,7 +107,7 @@ extension Form {
     mutating func contactDetails() -> ContactDetails {
         var details = ContactDetails(
             name: required("name", "Name", OfflineGiftSchemas.name),
-            email: optional("email", "E-mail address", OfflineGiftSchemas.email),
+            email: optional("email", "Email address", OfflineGiftSchemas.email),
             address: optional("address", "Postal address", OfflineGiftSchemas.address),
             allowsContact: isTicked("allowsContact")
         )

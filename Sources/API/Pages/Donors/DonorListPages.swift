@@ -98,9 +98,9 @@ struct DonorListPages: PageGroup {
         let shown = page.items.reduce(into: DonorSums()) { $0.add($1.net) }
         if isFirst, page.next == nil { return "Sum: \(text(shown))" }
         if filter.from != nil, let all = try await lists.sum(of: visit.organization, filter, for: visit.user) {
-            return "Sum of all pages: \(text(all))"
+            return "Total of all pages: \(text(all))"
         }
-        return "Sum of this page: \(text(shown))"
+        return "Total of this page: \(text(shown))"
     }
 
     @Sendable private func exportGifts(_ call: PageCall) async throws -> PageReply {

@@ -110,7 +110,7 @@ extension PageCall {
             return try await change()
         } catch TransactionError.unknown, TransactionError.noLeader {
             let lead =
-                "One of our servers is being replaced. Please look again in a moment, to be sure that it is done."
+                "Check again in a moment to make sure that it is done."
             return ConfirmingView(headline, lead, self).reply
         }
     }

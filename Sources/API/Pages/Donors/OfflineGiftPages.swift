@@ -86,7 +86,7 @@ struct OfflineGiftPages: PageGroup {
         if form.text("amount") == nil { form.refuse("amount", "Amount", "Please enter the amount.") }
         let amount = form.amount("amount", "Amount", in: event.currency) ?? 1
         let date = form.required("date", "Received on", .date)
-        let method = form.required("method", "Given as", .choice(OfflineGift.Method.self))
+        let method = form.required("method", "Payment method", .choice(OfflineGift.Method.self))
         let isNamed = ["name", "email", "address"].contains { form.text($0) != nil }
         var entry = OfflineGiftEntry(
             amount: amount,
@@ -100,7 +100,7 @@ struct OfflineGiftPages: PageGroup {
         let contact = form.optional("contact", "Donor", .id(DonorID.self))
         let sendsReceipt = form.isTicked("sendReceipt")
         if sendsReceipt, contact == nil, form.text("email") == nil {
-            form.refuse("email", "E-mail address", "Please enter an address for the receipt, or untick sending it.")
+            form.refuse("email", "Email address", "Please enter an address for the receipt, or untick sending it.")
         }
         return OfflineGifts.Draft(event: event.id, entry: entry, contact: contact, sendsReceipt: sendsReceipt)
     }

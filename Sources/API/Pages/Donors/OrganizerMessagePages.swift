@@ -64,7 +64,7 @@ struct OrganizerMessagePages: PageGroup {
         let view = View(
             head: visit.head(.messages),
             obstacle: Self.obstacle(quota),
-            remaining: DonorsText.count(quota.remaining, "more mail"),
+            remaining: DonorsText.count(quota.remaining, "more email"),
             audiences: choices.map { DonorsOption(value: $0, text: $1, isChosen: $0 == form.text("to")) },
             messages: page.items.map { row($0.record, visit) },
             more: call.next(page),

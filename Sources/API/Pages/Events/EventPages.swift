@@ -64,21 +64,25 @@ struct EventPages: PageGroup {
         for shown in reservations where shown.reservation.event == event.id {
             let reservation = shown.reservation
             let count = CountText.capital(CountText.number(reservation.places))
-            let held = tr(reservation.places, "\(count) place held for you", "\(count) places held for you")
+            let held = tr(reservation.places, "\(count) ticket held for you", "\(count) tickets held for you")
             let address = "/reservations/\(reservation.id)"
             switch shown.status {
             case .held: found.append(.init(text: held, address: address, action: tr("Pay now")))
             case .processing:
-                found.append(.init(text: tr("Your payment is being confirmed"), address: address, action: tr("Look")))
+                found.append(.init(text: tr("Your payment is being confirmed"), address: address, action: tr("View")))
             default: break
             }
         }
         let waiting = try await ListCursor { try await platform.tickets.waitlist.list(of: user, $0) }.collect()
         for shown in waiting where shown.entry.event == event.id && shown.status == .waiting {
             let count = CountText.number(shown.entry.quantity)
-            let text = tr(shown.entry.quantity, "You wait for \(count) place", "You wait for \(count) places")
+            let text = tr(
+                shown.entry.quantity,
+                "You are on the waitlist for \(count) ticket",
+                "You are on the waitlist for \(count) tickets"
+            )
             let address = "/events/\(event.id)/waitlist?type=\(shown.entry.type)"
-            found.append(.init(text: text, address: address, action: tr("Look")))
+            found.append(.init(text: text, address: address, action: tr("View")))
         }
         return found
     }
@@ -122,8 +126,8 @@ struct EventPages: PageGroup {
                 var form = call.form.renewed()
                 let text = tr(
                     count,
-                    "This code is good for only {n} more place.",
-                    "This code is good for only {n} more places."
+                    "This code is good for only {n} more ticket.",
+                    "This code is good for only {n} more tickets."
                 )
                 form.refuse("code", tr("Code"), text)
                 throw FormRejection(form: form, status: 409)
@@ -131,8 +135,8 @@ struct EventPages: PageGroup {
             throw FormRejection(form: Self.explained(error, call.form.renewed()), status: Problem(error).status.code)
         } catch TransactionError.unknown {
             return ConfirmingView(
-                tr("We are asking for your places"),
-                tr("One of our servers is being replaced. You have paid nothing, and you do not have to choose again."),
+                tr("We are checking availability"),
+                tr("Check again in a moment. You have not been charged, and you do not have to choose again."),
                 call
             ).reply
         }
@@ -154,11 +158,11 @@ struct EventPages: PageGroup {
         }
         switch error.code {
         case ReservationRoutes.soldOut.code:
-            return form.withNotice(tr("There are not as many places left. Please choose fewer, or join the waitlist"))
+            return form.withNotice(tr("There are not enough tickets left. Please choose fewer, or join the waitlist"))
         case ReservationRoutes.tooManyUnconfirmed.code:
-            return form.withNotice(tr("Many places are waiting to be confirmed. Please try again later, or sign in"))
+            return form.withNotice(tr("Many tickets are waiting to be confirmed. Please try again later, or sign in"))
         case ReservationRoutes.limitReached.code:
-            return form.withNotice(tr("One person cannot have as many places. Please choose fewer"))
+            return form.withNotice(tr("That is over the ticket limit per person. Please choose fewer"))
         default: return form.refused(Problem(error))
         }
     }

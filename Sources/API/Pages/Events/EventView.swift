@@ -55,7 +55,7 @@ struct EventView: Sendable {
         isCancelled = event.status == .cancelled
         left = places.capacity.available.map { places in
             let count = CountText.capital(CountText.number(places))
-            return tr(places, "\(count) place left", "\(count) places left")
+            return tr(places, "\(count) ticket left", "\(count) tickets left")
         }
         types = places.types.enumerated().map {
             PlaceView($1, at: $0, of: event, form, isOnly: places.types.count == 1, now)
@@ -63,10 +63,11 @@ struct EventView: Sendable {
         let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
         closed = isOpen ? nil : Self.closed(event, places, now)
         hasPrices = places.types.contains { $0.type.details.price > 0 }
-        action = hasPrices ? tr("Hold these places") : tr("Register")
+        action = hasPrices ? tr("Hold these tickets") : tr("Register")
         hint =
             hasPrices
-            ? tr("We hold them for some minutes while you pay.") : tr("It costs nothing. You get a ticket at once.")
+            ? tr("We will hold them for a few minutes while you pay.")
+            : tr("Registration is free. You will get your ticket immediately.")
         rules = Self.rules(places.types.map(\.type), in: details.timeZone, now)
         self.holdings = holdings
         giftForm = event.acceptsDonations ? "/causes/\(event.id)#give" : nil
@@ -75,8 +76,8 @@ struct EventView: Sendable {
 
     private static func closed(_ event: Event, _ places: Availability, _ now: Instant) -> String {
         switch event.status {
-        case .cancelled: tr("No tickets are sold.")
-        case .closed: tr("The sale has ended.")
+        case .cancelled: tr("No tickets are on sale.")
+        case .closed: tr("Tickets are no longer on sale.")
         case .open where event.details.isOver(at: now): tr("This event is over.")
         case .open where places.types.isEmpty: tr("No tickets are needed.")
         case .open: tr("Nothing can be booked at the moment.")
@@ -91,8 +92,8 @@ struct EventView: Sendable {
             let day = TimeText.span(until, nil, in: zone, now: now)
             rules.append(
                 until > now
-                    ? tr("Give your tickets back until \(day), and you get the full price back.")
-                    : tr("Tickets could be given back until \(day). Now only the organizer can refund them.")
+                    ? tr("Return your tickets by \(day) for a full refund.")
+                    : tr("Tickets could be returned until \(day). Now only the organizer can refund them.")
             )
         } else if untils == [nil] {
             rules.append(tr("Only the organizer can refund a ticket."))
@@ -100,12 +101,12 @@ struct EventView: Sendable {
             for type in types {
                 let until = type.details.refundableUntil.map { TimeText.span($0, nil, in: zone, now: now) }
                 rules.append(
-                    "\(type.details.name): " + (until.map { tr("give it back until \($0)") } ?? tr("no refund")) + "."
+                    "\(type.details.name): " + (until.map { tr("refundable until \($0)") } ?? tr("no refund")) + "."
                 )
             }
         }
         if types.allSatisfy(\.details.isTransferable) {
-            rules.append(tr("You can pass a ticket on to somebody else, on your page."))
+            rules.append(tr("You can transfer a ticket to someone else from your page."))
         }
         return rules
     }
@@ -146,7 +147,7 @@ struct PlaceView: Sendable {
         let isSoldOut = places.isOnSale && maxPlaces <= 0
         waitlist = isSoldOut ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
         if isSoldOut {
-            state = tr("Sold out. Places sometimes come back.")
+            state = tr("Sold out. More tickets may become available.")
         } else if let starts = details.saleStarts, now < starts {
             state = tr("On sale from \(TimeText.span(starts, nil, in: event.details.timeZone, now: now))")
         } else if !places.isOnSale {

@@ -22,7 +22,7 @@ struct PlaceChoice: Sendable {
             if count > 0 { items.append(.init(type: type.id, quantity: count)) }
         }
         if items.isEmpty, form.faults.isEmpty {
-            form.refuse(name(at: 0), tr("Tickets"), tr("Please choose at least one place."))
+            form.refuse(name(at: 0), tr("Tickets"), tr("Please choose at least one ticket."))
         }
         return Self(items: items, code: form.optional("code", tr("Code"), .text(1...40))?.composed)
     }

@@ -80,7 +80,7 @@ package struct GuestAdmission: Sendable {
         let details = try call.read { form in
             GuestVisits.Details(
                 name: form.required("name", tr("Your name"), .text(1...200)),
-                email: form.required("email", tr("E-mail"), .email),
+                email: form.required("email", tr("Email"), .email),
                 language: PageLanguage.current
             )
         }

@@ -57,7 +57,7 @@ struct GuestConfirmationPages: PageGroup {
         let view = View(
             id: "\(id)",
             name: try await platform.events.event(reservation.event).record.details.name,
-            places: tr(reservation.places, "{n} free place is held for you", "{n} free places are held for you"),
+            places: tr(reservation.places, "{n} free ticket is held for you", "{n} free tickets are held for you"),
             isConfirmed: pass.mark.isConfirmed,
             email: holder?.profile.email ?? "",
             minutes: tr(max(1, seconds / 60), "The hold ends in {n} minute.", "The hold ends in {n} minutes.")
@@ -79,7 +79,7 @@ struct GuestConfirmationPages: PageGroup {
                 )
             }
         } catch let error as DomainError where error.matches(ReservationRoutes.limitReached) {
-            let notice = tr("This address already has as many of these tickets as one person can have")
+            let notice = tr("This email address has reached the limit per person for these tickets")
             throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
         } catch let error as DomainError where error.matches(TicketGuestRoutes.attendeesMissing) {
             return .redirect("/reservations/\(id)?\(Self.answers)")

@@ -63,7 +63,11 @@ struct GuestLiabilityPages: PageGroup {
                 )
             }
         } catch TransactionError.unknown {
-            return ConfirmingView("We are booking it", "It is booked once, however often you look.", call).reply
+            return ConfirmingView(
+                "We are recording it",
+                "Check again in a moment. It will not be recorded twice.",
+                call
+            ).reply
         }
         return .redirect(Self.path)
     }

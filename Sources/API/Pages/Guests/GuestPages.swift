@@ -42,7 +42,7 @@ struct GuestPages: PageGroup {
     /// Moves the token from the URL into the cookie, so that no page's address or history entry holds it.
     @Sendable private func open(_ call: PageCall) async throws -> PageReply {
         guard let (pass, shown) = try await guests.openLink(call.query["token"] ?? "") else {
-            return Self.invalidLink(tr("It may be incomplete, or what it led to is no longer yours."))
+            return Self.invalidLink(tr("It may be incomplete, or you may no longer have access."))
         }
         return sessions.adding(pass, to: .redirect(shown.pagePath), call.request)
     }
@@ -70,7 +70,7 @@ struct GuestPages: PageGroup {
     }
 
     @Sendable private func requestLink(_ call: PageCall) async throws -> PageReply {
-        let address = try call.read { $0.required("email", tr("E-mail"), .email) }
+        let address = try call.read { $0.required("email", tr("Email"), .email) }
         try rate.require(for: call)
         try await guests.requestSignIn(for: address, in: PageLanguage.current.rawValue)
         return .redirect("/guest?sent")
@@ -113,7 +113,9 @@ struct GuestPages: PageGroup {
     @Sendable private func erase(_ call: PageCall) async throws -> PageReply {
         let guest = try Self.guest(call)
         try call.read { form in
-            if !form.isTicked("sure") { form.refuse("sure", tr("Erase my data"), tr("Please tick this to go on.")) }
+            if !form.isTicked("sure") {
+                form.refuse("sure", tr("Erase my data"), tr("Please tick this box to continue."))
+            }
         }
         _ = try await personalData.erase(guest: guest)
         return sessions.removingGuestPasses(redirectingTo: "/guest?erased")

@@ -90,7 +90,7 @@ struct Form: Sendable {
         {
             return value
         }
-        refuse(name, label, found.all.first.map { Self.sentence($0.detail) } ?? tr("This cannot be read."))
+        refuse(name, label, found.all.first.map { Self.sentence($0.detail) } ?? tr("This value is not valid."))
         return nil
     }
 

@@ -155,7 +155,7 @@ package struct PageDispatcher: Sendable {
         do {
             // The CSRF token is not this session's, as after signing in since the page was opened.
             guard visitor.caller == nil || call.form.hasValidToken else {
-                let form = call.form.renewed().withNotice(tr("Please look at this once more, and send it again"))
+                let form = call.form.renewed().withNotice(tr("Please check the form and send it again"))
                 throw FormRejection(form: form, status: 403)
             }
             if let attachments = route.attachments, let files = multipart?.form.files, !files.isEmpty {

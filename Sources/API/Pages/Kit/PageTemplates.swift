@@ -10,6 +10,7 @@ internal import Mustache
 ///     {{^empty(gifts)}}…{{/empty(gifts)}}   once, if the list is not empty
 ///     {{>summary}}                          a partial
 ///     [[Thank you, {{name}}]]               a text to translate; see ``TextCatalogue``
+///     …\                                    the line continues on the next one
 ///
 /// A name without a value is looked up in the enclosing contexts, ending with the ``PageFrame``. Use `{{.name}}` for
 /// optional values: it searches only the current context.
@@ -75,7 +76,7 @@ enum PageTemplates {
         for (path, text) in files where path.hasPrefix(folder) && path.hasSuffix(fileExtension) {
             do {
                 let name = String(path.dropFirst(folder.count).dropLast(fileExtension.count))
-                let source = catalogue.translate(template: withoutIndentation(text))
+                let source = catalogue.translate(template: normalized(text))
                 templates[name] = try MustacheTemplate(string: "{{%CONTENT_TYPE:PAGE}}" + source)
             } catch {
                 preconditionFailure("cannot parse template \(path): \(error)")
@@ -85,8 +86,18 @@ enum PageTemplates {
     }
 
     /// Strips indentation. Mustache would otherwise indent every line of a partial, including user-written text.
-    private static func withoutIndentation(_ text: String) -> String {
-        text.split(separator: "\n").map { $0.drop { $0 == " " } }.filter { !$0.isEmpty }.joined(separator: "\n")
+    ///
+    /// A line that ends in a backslash is joined to the next, with nothing between them.
+    static func normalized(_ text: String) -> String {
+        let lines = text.split(separator: "\n").map { $0.drop { $0 == " " } }.filter { !$0.isEmpty }
+        return lines.reduce(into: "") { source, line in
+            if source.last == "\\" {
+                source.removeLast()
+            } else if !source.isEmpty {
+                source += "\n"
+            }
+            source += line
+        }
     }
 }
 

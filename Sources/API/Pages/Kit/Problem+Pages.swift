@@ -23,7 +23,7 @@ extension Problem {
         status: .forbidden,
         code: "forbidden",
         title: trKey("The form came from another site."),
-        detail: trKey("It was not taken. If you want what it says, please fill in the form here.")
+        detail: trKey("The form was not accepted. Please fill it in again.")
     )
 
     /// What went wrong, in the page's language. A detail without a translation gives way to a translated title.
@@ -82,42 +82,38 @@ struct ProblemView: Sendable {
         var id: String?
         switch (problem.status.code, problem.code) {
         case (404, _), (405, _), (501, _):
-            headline = tr("There is nothing here")
-            lead = tr("The address may have a letter too many or too few, or what was here is gone.")
+            headline = tr("Page not found")
+            lead = tr("The address may be mistyped, or the page may have been removed.")
         case (401, _):
             headline = tr("Please sign in")
-            lead = tr("This page is for people who have signed in.")
+            lead = tr("You need to sign in to see this page.")
         case (403, _):
             headline =
                 problem.matches(.forbidden) && problem.detail != nil
-                ? tr("This form was not taken") : tr("This is not yours to see")
+                ? tr("This form was not accepted") : tr("You do not have access to this page")
             lead =
                 problem.detail.flatMap(ServiceMessages.translation)
-                ?? tr("If you think it should be, ask who runs it to let you in.")
+                ?? tr("If you need access, ask the person who manages it.")
         case (429, _):
             headline = tr("Too many attempts")
             lead = problem.waitAdvice
             detail = problem.detail.flatMap(ServiceMessages.translation)
         case (503, "gateway-unavailable"):
-            headline = tr("Payments are not available just now")
+            headline = tr("Payments are temporarily unavailable")
             lead = problem.message
         case (503, _):
-            headline = tr("We cannot answer just now")
+            headline = tr("This site is temporarily unavailable")
             lead =
                 isForm
-                ? tr(
-                    "Nothing was changed and nothing was paid. One of our servers is being replaced, which takes a few seconds."
-                )
-                : tr(
-                    "One of our servers is being replaced, which takes a few seconds. This page tries again by itself."
-                )
+                ? tr("Nothing was changed and nothing was charged. Please try again in a few seconds.")
+                : tr("This page will reload in a few seconds.")
             detail = isForm ? tr("Go back, and send the form again: what you typed is still there.") : nil
         case (504, _):
             headline = tr("We do not know yet whether that worked")
-            lead = tr("The answer got lost on its way. Please look before you do it again.")
+            lead = tr("We did not receive a confirmation. Please check before you try again.")
         case (500, _):
-            headline = tr("That was our mistake")
-            lead = tr("Something went wrong here, not with what you did.")
+            headline = tr("Something went wrong")
+            lead = tr("Sorry, the problem is on our side.")
             id = requestID
         default:
             headline = tr("That did not work")

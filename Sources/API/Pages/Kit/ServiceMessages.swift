@@ -7,6 +7,10 @@ internal import Domain
 enum ServiceMessages {
     /// Returns a message in the page's language, or nil if it has no translation.
     static func translation(_ message: String) -> String? {
+        for (pattern, text) in rewordings {
+            guard let values = message == pattern ? [] : arguments(of: message, matching: pattern) else { continue }
+            return TranslatableText.fill(tr(key: text), with: values)
+        }
         let language = PageLanguage.current
         if language == .english { return message }
         if let known = TextCatalogue.of(language).entries[message]?.first { return known }

@@ -65,9 +65,9 @@ struct AttendeePages: MeetingPageGroup {
     private static func remark(on attendee: MeetingAttendee, _ mail: MailStatus?) -> String? {
         let fate: String? =
             switch mail?.fate {
-            case .delayed: "The last mail is delayed by a daily limit."
-            case .bounced, .blocked, .failed: "The last mail could not be delivered."
-            case .optedOut: "They have turned off mail about meetings."
+            case .delayed: "The last email is delayed by a daily limit."
+            case .bounced, .blocked, .failed: "The last email could not be delivered."
+            case .optedOut: "They have turned off email about meetings."
             case .queued, .sent, .withdrawn, nil: nil
             }
         let remarks = [attendee.isEntered ? "Entered by an organizer." : nil, fate].compactMap(\.self)
@@ -117,7 +117,7 @@ struct AttendeePages: MeetingPageGroup {
     private static func sentence(_ fault: DomainError.Fault, _ invitees: [MeetingInvitee]) -> String {
         let position = fault.pointer.split(separator: "/").dropFirst().first.flatMap { Int($0) }
         switch position.map({ invitees[$0] }) {
-        case .user(let username): return "“\(username.prefix(80))” is neither a username nor an e-mail address."
+        case .user(let username): return "“\(username.prefix(80))” is neither a username nor an email address."
         case .guest(let email, let name):
             return "“\((fault.pointer.hasSuffix("/name") ? name : email).prefix(80))” \(fault.detail)."
         case nil: return "The list \(fault.detail)."

@@ -71,7 +71,7 @@ struct CalendarPages: PageGroup {
             return .redirect(Self.path + (step == "renew" ? "?done=renewed" : "?done=created"))
         } catch TransactionError.unknown, TransactionError.noLeader {
             let lead =
-                "One of our servers is being replaced. Please look again in a moment, to be sure that it is done."
+                "Check again in a moment to make sure that it is done."
             return ConfirmingView("We are changing your calendar address", lead, call).reply
         }
     }

@@ -52,7 +52,7 @@ struct MeetingEditorPages: MeetingPageGroup {
             reminders: MeetingForm.reminders(in: form),
             hasBegun: false
         )
-        return .page("meeting-editor", view, title: "A new meeting", form: form)
+        return .page("meeting-editor", view, title: "New meeting", form: form)
     }
 
     /// Returns the organizations that the user manages, and their open events. Empty if there is no choice.
@@ -96,7 +96,7 @@ struct MeetingEditorPages: MeetingPageGroup {
             }
             return .redirect("/meetings/\(try response.made(MeetingID.self))/attendees?done=created")
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. The meeting is created once, however often you look."
+            let lead = "Check again in a moment. The meeting will not be created twice."
             return ConfirmingView("We are creating the meeting", lead, call).reply
         }
     }
@@ -146,7 +146,7 @@ struct MeetingEditorPages: MeetingPageGroup {
             hasBegun: false,
             following: first.occurrence.date.inWords
         )
-        return .page("meeting-editor", view, title: "Change the coming dates of " + visit.meeting.name, form: form)
+        return .page("meeting-editor", view, title: "Change the upcoming dates of " + visit.meeting.name, form: form)
     }
 
     @Sendable private func changeFollowing(_ call: PageCall) async throws -> PageReply {

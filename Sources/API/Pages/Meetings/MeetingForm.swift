@@ -9,7 +9,9 @@ enum MeetingForm {
         let start = form.meetingStart()
         let duration = form.meetingDuration()
         let zone = form.text("timeZone").flatMap { NamedTimeZone($0.replacing(" ", with: "_")) }
-        if zone == nil { form.refuse("timeZone", "Time zone", "Please write it as Europe/Berlin or America/New_York.") }
+        if zone == nil {
+            form.refuse("timeZone", "Time zone", "Please enter a time zone such as Europe/Berlin or America/New_York.")
+        }
         var details = MeetingDetails(
             name: name,
             start: start ?? LocalDateTime(minutesSince1970: 0),
@@ -18,9 +20,9 @@ enum MeetingForm {
         details.durationMinutes = duration
         details.recurrence = RecurrencePicker.read(&form, start: start, zone: zone ?? .utc)
         (details.location, details.link) = form.meetingPlace()
-        details.capacity = form.number("capacity", "Places", MeetingLimits.capacity).map { Int($0) }
+        details.capacity = form.number("capacity", "Capacity", MeetingLimits.capacity).map { Int($0) }
         if details.capacity != nil, details.recurrence != nil {
-            form.refuse("capacity", "Places", "Only a meeting that does not repeat can limit its places.")
+            form.refuse("capacity", "Capacity", "Only a meeting that does not repeat can have a capacity.")
         }
         details.reminderMinutes = form.number("reminder", "Reminder", MeetingLimits.reminderMinutes).map { Int($0) }
         return details
@@ -75,7 +77,7 @@ enum MeetingForm {
 extension Form {
     mutating func meetingStart() -> LocalDateTime? {
         let start = text("start").flatMap { LocalDateTime($0) }
-        if start == nil { refuse("start", "Begins", "Please write it as 2027-06-12 19:00.") }
+        if start == nil { refuse("start", "Begins", "Please use the format 2027-06-12 19:00.") }
         return start
     }
 
@@ -84,7 +86,7 @@ extension Form {
     }
 
     mutating func meetingPlace() -> (location: String?, link: String?) {
-        let location = optional("location", "Place", .text(MeetingLimits.locationCharacters))
+        let location = optional("location", "Location", .text(MeetingLimits.locationCharacters))
         guard let typed = text("link") else { return (location, nil) }
         let link = typed.contains("://") || !typed.contains(".") ? typed : "https://" + typed
         if !MeetingLimits.isLink(link) { refuse("link", "Link", "Please enter an address that begins with https://.") }

@@ -172,7 +172,7 @@ extension PageCall {
 
     /// The rejection of a form whose meeting was changed after it was opened.
     var meetingChangedMeanwhile: FormRejection {
-        let message = "Somebody has changed this meanwhile. What you typed is kept: look at it, and save it again"
+        let message = "Someone else has changed this. Review your entries and save again"
         return FormRejection(form: form.withNotice(message), status: 412)
     }
 }

@@ -82,11 +82,11 @@ struct RecurrencePicker: Sendable {
         let times = form.number("times", "How many times", 1...Int64(RecurrenceRule.counts.upperBound))
         guard let text = form.text("until") else { return times.map { .count(Int($0)) } ?? .never }
         guard let last = LocalDateTime(text + "T00:00")?.date else {
-            form.refuse("until", "Last day", "Please write it as 2027-06-12.")
+            form.refuse("until", "Last day", "Please use the format 2027-06-12.")
             return .never
         }
-        if times != nil { form.refuse("until", "Last day", "Please give a number of times or a last day, not both.") }
-        if let start, last < start.date { form.refuse("until", "Last day", "It is before the first day.") }
+        if times != nil { form.refuse("until", "Last day", "Please enter a number of times or a last day, not both.") }
+        if let start, last < start.date { form.refuse("until", "Last day", "The last day is before the first day.") }
         return .until(zone.startOfDay(last.adding(days: 1)).advanced(by: .seconds(-1)))
     }
 

@@ -40,7 +40,7 @@ struct OrganizationModerationPages: Sendable {
             rows.append(Row(id: hidden.organization.description, name: name, since: since))
         }
         let view = All(unknown: typed, hidden: rows, more: call.next(page))
-        return .page("moderation-organizations", view, title: "Moderation of organizations")
+        return .page("moderation-organizations", view, title: "Organization moderation")
     }
 
     private func find(_ text: String, _ snapshot: Snapshot) async throws -> OrganizationID? {

@@ -59,7 +59,7 @@ struct UserModerationPages: PageGroup {
             blocked: rows,
             more: call.next(page)
         )
-        return .page("moderation-users", view, title: "Moderation of users")
+        return .page("moderation-users", view, title: "User moderation")
     }
 
     private func admins() async throws -> [Admin] {

@@ -17,8 +17,8 @@ struct BouncePages: PageGroup {
                 try await call.repeating { try await bounces.clear(for: call.user()) }
                 return ResultView(
                     .lit,
-                    tr("We send you mail again"),
-                    tr("Messages from the meantime are not sent again. You find them in your account."),
+                    tr("We will email you again"),
+                    tr("Messages that you missed will not be resent. You can find them in your account."),
                     [.init("/me/settings", tr("Back to your settings"))]
                 ).page()
             }

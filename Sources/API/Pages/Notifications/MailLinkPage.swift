@@ -70,18 +70,18 @@ extension Reply where Result == MailLinkPage? {
 
 extension MailLinkPage {
     /// Asks the user to confirm unsubscribing from a topic. The form has no action, so it posts to the page's own URL.
-    static var unsubscribe: MailLinkPage { MailLinkPage("unsubscribe", title: tr("Stop these mails?")) }
+    static var unsubscribe: MailLinkPage { MailLinkPage("unsubscribe", title: tr("Unsubscribe from these emails?")) }
 
     static var unsubscribed: MailLinkPage {
         MailLinkPage(
             "answer",
             ResultView(
                 .lit,
-                tr("It is done"),
-                tr("You get no more mails of this kind."),
-                [.init("/", tr("To the start page"))]
+                tr("You have unsubscribed"),
+                tr("You will no longer receive emails of this kind."),
+                [.init("/", tr("Go to the home page"))]
             ),
-            title: tr("It is done")
+            title: tr("You have unsubscribed")
         )
     }
 

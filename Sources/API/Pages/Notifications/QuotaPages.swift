@@ -32,7 +32,7 @@ struct QuotaPages: PageGroup {
         let more = usage.delayedMails == QuotaUsage.maxDelayedMails ? "+" : ""
         let remedy =
             switch usage.tier {
-            case .unconfirmed: tr("For larger quotas, confirm your e-mail address.")
+            case .unconfirmed: tr("For larger quotas, confirm your email address.")
             case .confirmed: tr("For larger quotas, ask an admin of this site to approve your organization.")
             case .approved: tr("For larger quotas, ask an admin of this site.")
             }

@@ -85,7 +85,7 @@ struct Dashboard: Sendable {
         let parts = try await parts()
         let activity = try await analytics.activity(of: event.id, for: user, zone: zone)
         let chart = DayChart(
-            "Gifts a day",
+            "Gifts per day",
             DayWindow(activity, length: Self.chartDays),
             money: \.combined,
             event.currency

@@ -91,10 +91,10 @@ extension DashboardView.Sales {
         let all = places.capacity
         var parts = ["\(MoneyText.grouped(all.sold.magnitude)) sold"]
         if all.held > 0 { parts.append("\(all.held) held by people who are paying") }
-        if all.blocked > 0 { parts.append("\(all.blocked) kept back by you") }
+        if all.blocked > 0 { parts.append("\(all.blocked) set aside by you") }
         if all.returned > 0 { parts.append("\(all.returned) offered to the waitlist") }
         if let left = all.available { parts.append("\(MoneyText.grouped(left.magnitude)) left") }
-        let size = all.size.map { "\(MoneyText.grouped($0.magnitude)) places: " } ?? ""
+        let size = all.size.map { "\(MoneyText.grouped($0.magnitude)) tickets: " } ?? ""
         summary = size + parts.joined(separator: ", ") + "."
     }
 }

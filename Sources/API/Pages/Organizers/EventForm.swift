@@ -16,18 +16,18 @@ struct EventForm: Sendable {
             details.name = form.required("name", "Name", .text(1...200))
         }
         if form.differs("description", from: details.description) {
-            details.description = form.optional("description", "What it is about", .text(1...5_000, lines: true))
+            details.description = form.optional("description", "Description", .text(1...5_000, lines: true))
         }
         if form.differs("location", from: details.location) {
-            details.location = form.optional("location", "Place", .text(1...500))
+            details.location = form.optional("location", "Location", .text(1...500))
         }
         readTimes(&form, &details)
         // An amount cannot be judged without its currency.
         let goal = details.goal.map { MoneyText.plain(Money($0, currency)) }
         if !form.faults.contains(where: { $0.name == "currency" }), form.differs("goal", from: goal) {
-            details.goal = form.amount("goal", "How much you need", in: currency)
+            details.goal = form.amount("goal", "Goal", in: currency)
         }
-        details.capacity = form.number("capacity", "Places", 1...EventDetails.greatestCapacity)
+        details.capacity = form.number("capacity", "Capacity", 1...EventDetails.greatestCapacity)
         return Self(currency: currency, organization: form.optional("organization", "For", .id()), details: details)
     }
 
@@ -36,7 +36,7 @@ struct EventForm: Sendable {
         let typed = form.text("timeZone").map { LocalTime.zoneName($0) ?? $0 }
         let zone = typed ?? "UTC"
         guard zone == old.timeZone || LocalTime.hasZone(zone) else {
-            form.refuse("timeZone", "Time zone", "Please write it as Europe/Berlin or America/New_York.")
+            form.refuse("timeZone", "Time zone", "Please enter a time zone such as Europe/Berlin or America/New_York.")
             _ = (form.time("startsAt", "Begins", in: "UTC"), form.time("endsAt", "Ends", in: "UTC"))
             return
         }
@@ -46,7 +46,7 @@ struct EventForm: Sendable {
         if let starts = details.starts, let ends = details.ends, ends < starts {
             // In the hour that repeats when daylight saving ends, 2.15 can follow 2.45.
             details.ends = form.text("endsAt").flatMap { LocalTime.occurrences($0, in: zone).last { $0 >= starts } }
-            if details.ends == nil { form.refuse("endsAt", "Ends", "It ends before it begins.") }
+            if details.ends == nil { form.refuse("endsAt", "Ends", "The end must be after the start.") }
         }
         // The script fills in the browser's zone, which means nothing to an event without times.
         let hasTimes = details.starts != nil || details.ends != nil

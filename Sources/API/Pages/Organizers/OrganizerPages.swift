@@ -121,7 +121,7 @@ struct OrganizerPages: PageGroup {
             asksForWhom: !isCharity,
             version: nil,
             currency: nil,
-            button: "Create it",
+            button: "Create",
             canEnd: false
         )
         return .page("event-editor", view, title: "New cause or event", form: form)
@@ -151,7 +151,7 @@ struct OrganizerPages: PageGroup {
                 }
             }
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. What you typed is here, and the event is made once."
+            let lead = "Check again in a moment. Your entries are kept, and the event will not be created twice."
             return ConfirmingView("We are saving your event", lead, call).reply
         }
         let next = draft.isDraft ? "/story" : draft.details.starts == nil ? "" : "/tickets"
@@ -185,7 +185,7 @@ struct OrganizerPages: PageGroup {
             try await lookup.save(changed.details, over: stored, call)
         } catch let error as DomainError where error.matches(.capacityBelowSold) {
             var form = call.form
-            form.refuse("capacity", "Places", "More places than that are sold or held.")
+            form.refuse("capacity", "Capacity", "More tickets than that are already sold or held.")
             throw FormRejection(form: form, status: 409)
         }
         return .redirect("/organize/\(event.id)")
@@ -236,7 +236,7 @@ struct OrganizerPages: PageGroup {
                 }
             }
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. It happens once, however often you look."
+            let lead = "Check again in a moment. It will not be done twice."
             return ConfirmingView("We are ending the event", lead, call).reply
         }
         return .redirect("/organize/\(event.id)")

@@ -28,7 +28,7 @@ enum StoryForm {
             }
             guard let amount = kept ?? form.amount(name, "Amount \(index + 1)", in: event.currency) else { continue }
             if details.suggestedAmounts.contains(amount) {
-                form.refuse(name, "Amount \(index + 1)", "This amount is in the list already.")
+                form.refuse(name, "Amount \(index + 1)", "This amount is already in the list.")
             }
             details.suggestedAmounts.append(amount)
         }

@@ -55,7 +55,7 @@ struct StoryPages: OrganizerPageGroup {
             linkPrefix: platform.site + "/c/",
             isDraft: event.isDraft
         )
-        return .page("story-editor", view, title: "The story of " + event.details.name, form: form)
+        return .page("story-editor", view, title: "Story: " + event.details.name, form: form)
     }
 
     /// The picture is converted before anything is written, so a refused form changes nothing.
@@ -119,7 +119,7 @@ struct StoryPages: OrganizerPageGroup {
                 }
             }
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. Nothing is lost if you look again."
+            let lead = "Check again in a moment. Nothing will be lost."
             return ConfirmingView("We are publishing your event", lead, call).reply
         }
         return .redirect("/organize/\(id)/share")
@@ -161,7 +161,7 @@ extension OrganizerLookup {
             }
         } catch let error as DomainError where error.kind == .stale {
             let message =
-                "Somebody has changed this event meanwhile. What you typed is kept: look at it, and save it again"
+                "Someone else has changed this event. Review your entries and save again"
             throw FormRejection(form: call.form.withNotice(message), status: 412)
         }
     }

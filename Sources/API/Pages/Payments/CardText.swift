@@ -16,18 +16,18 @@ struct DeclineText: Sendable {
             switch cause {
             case .card, .cardUnusable: (tr("Your bank declined the card"), reason)
             case .rejected: (tr("The card could not be used"), reason)
-            case .amount: (tr("A card cannot pay this amount"), reason)
+            case .amount: (tr("This amount cannot be paid by card"), reason)
             case .wrongMode: (tr("This card cannot be used here"), reason)
             case .unavailable, .timedOut:
                 (
                     tr("We could not take your payment"),
-                    " " + tr("The fault is on our side, not with your card. Please try again later.")
+                    " " + tr("The problem is on our side, not with your card. Please try again later.")
                 )
             case .expired: (tr("The payment was not finished in time"), "")
             case .cancelled: (tr("The payment was cancelled"), "")
             }
         self.headline = headline
-        lead = tr("You paid nothing.") + more
+        lead = tr("You have not been charged.") + more
         isAboutCard = cause.isAboutCard
     }
 }
@@ -37,13 +37,15 @@ extension Platform {
     func cardFault(in money: Money) -> String? {
         guard let gateway = payments.gateway, let fault = payments.fault(in: money, onHostedPage: cardPage == nil)
         else { return nil }
-        if fault.code == "unsupported-currency" { return tr("Cards cannot pay in \(money.currency.code) here.") }
+        if fault.code == "unsupported-currency" {
+            return tr("We cannot accept card payments in \(money.currency.code).")
+        }
         let limits = gateway.extended.limits(for: money.currency)
         let text = { MoneyText.exact(Money($0, money.currency)) }
-        if money.amount < limits.minimum { return tr("A card cannot pay less than \(text(limits.minimum)).") }
-        if money.amount > limits.maximum { return tr("A card cannot pay more than \(text(limits.maximum)) at once.") }
-        if money.amount % limits.step != 0 { return tr("A card can only pay in steps of \(text(limits.step)).") }
-        return tr("A card cannot pay this amount.")
+        if money.amount < limits.minimum { return tr("The minimum card payment is \(text(limits.minimum)).") }
+        if money.amount > limits.maximum { return tr("The maximum card payment is \(text(limits.maximum)).") }
+        if money.amount % limits.step != 0 { return tr("A card payment must be a multiple of \(text(limits.step)).") }
+        return tr("This amount cannot be paid by card.")
     }
 }
 
@@ -51,16 +53,16 @@ extension FormRejection {
     /// Returns the form with the reason why a card was not charged, or nil if the error is about something else.
     ///
     /// - Parameter outcome: The consequence for the payer.
-    init?(card error: any Error, _ form: Form, outcome: String = tr("You paid nothing")) {
+    init?(card error: any Error, _ form: Form, outcome: String = tr("You have not been charged")) {
         let (reason, status): (String, Int)
         switch error {
         case let error as DomainError where error.matches(.paymentDeclined):
             (reason, status) = (ServiceMessages.translation(error.detail) ?? tr("The card was declined."), 402)
         case let error as DomainError where error.faults.first?.code == "unsupported-amount":
-            (reason, status) = (tr("A card cannot pay this amount."), 422)
+            (reason, status) = (tr("This amount cannot be paid by card."), 422)
         case let error as GatewayUnavailable:
             (reason, status) = (
-                ServiceMessages.translation(error.reason) ?? tr("The payment gateway is unavailable."), 503
+                ServiceMessages.translation(error.reason) ?? tr("Our payment provider is unavailable."), 503
             )
         default: return nil
         }

@@ -56,24 +56,24 @@ struct CheckoutView: Sendable {
         let (headline, lead) =
             if !payment.awaitsCheckout {
                 (
-                    tr("We are closing the card page"),
+                    tr("We are closing the payment page"),
                     tr("If you have already paid there, this page will say so in a moment.")
                 )
             } else if provider == nil {
                 (
-                    tr("We are opening the card page"),
-                    tr("Our payment provider is slow to answer. You have paid nothing so far.")
+                    tr("We are opening the payment page"),
+                    tr("Our payment provider is slow to respond. You have not been charged yet.")
                 )
             } else if isForwarded {
                 (
-                    tr("On to the card page"),
-                    tr("You pay on the page of our payment provider, and come back here afterwards.")
+                    tr("Taking you to the payment page"),
+                    tr("You will pay on our payment provider’s page, then return here.")
                 )
             } else {
                 // The gateway may not have answered, so the page cannot say that nothing was paid.
                 (
                     tr("We have not received your payment"),
-                    tr("The card page is still open for you. If you have just paid there, this page updates itself.")
+                    tr("The payment page is still open for you. If you have just paid there, this page updates itself.")
                 )
             }
         let view = CheckoutView(

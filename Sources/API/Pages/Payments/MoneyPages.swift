@@ -119,14 +119,14 @@ struct MoneyPages: OrganizerPageGroup {
         var form = call.form
         let saved = try? await platform.profiles.bankAccount(of: event.organizationID, call.actor())
         form.suggest(saved?.account, for: "bankAccount")
-        return .page("event-money", view, title: "Money of " + event.details.name, form: form)
+        return .page("event-money", view, title: "Money: " + event.details.name, form: form)
     }
 
     @Sendable private func request(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let order = try call.read { form in
-            let amount = form.amount("amount", "How much", in: event.currency)
-            if amount == nil, form.faults.isEmpty { form.refuse("amount", "How much", "Please fill this in.") }
+            let amount = form.amount("amount", "Amount", in: event.currency)
+            if amount == nil, form.faults.isEmpty { form.refuse("amount", "Amount", "Please fill this in.") }
             let account = form.bankAccount("bankAccount")
             return PayoutOrder(
                 from: form.text("from") == "sales" ? .sales : .gifts,
@@ -148,19 +148,19 @@ struct MoneyPages: OrganizerPageGroup {
             let outlook = try await platform.payouts.outlook(of: event.id)
             let payable = Money(order.purse == .sales ? outlook.payableSales : outlook.payableGifts, event.currency)
             let limit = payable.amount > 0 ? "At most \(MoneyText.exact(payable))" : "Nothing"
-            form.refuse("amount", "How much", "There is not as much available. \(limit) can be paid out now.")
+            form.refuse("amount", "Amount", "This is more than is available. \(limit) can be paid out now.")
             throw FormRejection(form: form, status: 409)
         } catch let error as DomainError where error.matches(PayoutRoutes.notOver) {
             var form = call.form.renewed()
-            form.refuse("from", "From", "Ticket money can be paid out once the event has ended or was closed.")
+            form.refuse("from", "From", "Ticket money can be paid out once the event has ended or been closed.")
             throw FormRejection(form: form, status: 409)
         } catch let error as DomainError where error.matches(PayoutRoutes.cancelled) {
             var form = call.form.renewed()
             form.refuse("from", "From", "The event was cancelled, so its ticket money goes back to the buyers.")
             throw FormRejection(form: form, status: 409)
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. The money is asked for once, however often you look."
-            return ConfirmingView("We are asking for the payout", lead, call).reply
+            let lead = "Check again in a moment. The payout will not be requested twice."
+            return ConfirmingView("We are requesting the payout", lead, call).reply
         }
         return .redirect("/organize/\(event.id)/money")
     }
@@ -191,13 +191,13 @@ extension MoneyPages.PayoutRow {
         account = payout.bankAccount
         (state, tone) =
             switch payout.status {
-            case .requested: ("Waits for approval", "wait")
+            case .requested: ("Awaiting approval", "wait")
             case .approved: ("On its way", "wait")
             case .paid: ("Paid", "good")
             case .rejected: ("Rejected", "bad")
             case .cancelled where payout.isVoided: ("Stopped", "bad")
-            case .cancelled: ("Taken back", "")
-            case .failed: ("The bank refused it", "bad")
+            case .cancelled: ("Request cancelled", "")
+            case .failed: ("Refused by the bank", "bad")
             }
         reason = payout.reason ?? payout.bankReference.map { "Bank reference: " + $0 }
         canBeCancelled = payout.status == .requested

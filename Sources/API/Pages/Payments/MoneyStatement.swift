@@ -26,10 +26,10 @@ struct MoneyStatement: Sendable {
         add(returns.onWayToCard) { tr("\($0) is on its way back to your card.") }
         add(returns.toWallet) {
             payer.isGuest
-                ? tr("Your card could not take back \($0), so it is paid to you in another way.")
+                ? tr("We could not refund \($0) to your card, so it is paid to you in another way.")
                 : tr("\($0) went back to your wallet.")
         }
-        add(returns.chargedBack) { tr("Your bank has taken back \($0).") }
+        add(returns.chargedBack) { tr("Your bank has reversed \($0).") }
         add(returns.reclaimed) { tr("\($0) reached you twice, so it was taken from your wallet.") }
         self.sentences = sentences.isEmpty ? [] : [tr("You paid \(MoneyText.exact(paid)).")] + sentences
     }

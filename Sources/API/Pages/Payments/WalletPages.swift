@@ -152,7 +152,7 @@ struct WalletPages: PageGroup {
         }
         let what = tr("\(amount) for your wallet")
         if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this payment"), call) { return page }
-        let wallet = ResultView.Link("/me/wallet", tr("To my wallet"), isQuiet: topUp.status == .declined)
+        let wallet = ResultView.Link("/me/wallet", tr("Go to your wallet"), isQuiet: topUp.status == .declined)
         var view: ResultView
         switch topUp.status {
         case .succeeded:
@@ -176,8 +176,8 @@ struct WalletPages: PageGroup {
                 payment?.bankURL == nil
                     ? tr("We are still confirming your payment") : tr("Your bank wants you to confirm"),
                 payment?.bankURL == nil
-                    ? tr("Your bank has not answered yet. You have nothing to do, and you can close this page.")
-                    : tr("Confirm \(amount) on your bank’s page. You come back here afterwards."),
+                    ? tr("Your bank has not answered yet. You can safely close this page.")
+                    : tr("Confirm \(amount) on your bank’s page. You will then return here."),
                 [wallet]
             )
             if let bank = payment?.bankURL { view = view.leading(to: bank, tr("Continue to your bank")) }
@@ -205,9 +205,12 @@ struct WalletPages: PageGroup {
         if let id { return .redirect("/me/wallet/top-ups/\(id)") }
         return ResultView(
             .waiting,
-            tr("We are still looking for your payment"),
-            tr("Nobody can tell yet whether it has begun. Please do not pay again before you see it here."),
-            [.init(call.request.uri.path, tr("Look again")), .init("/me/wallet", tr("To my wallet"), isQuiet: true)]
+            tr("We are still checking your payment"),
+            tr("We do not know yet whether it was started. Please do not pay again until you see the result here."),
+            [
+                .init(call.request.uri.path, tr("Check again")),
+                .init("/me/wallet", tr("Go to your wallet"), isQuiet: true),
+            ]
         ).page(status: .accepted)
     }
 }

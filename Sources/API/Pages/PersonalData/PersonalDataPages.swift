@@ -50,7 +50,7 @@ struct PersonalDataPages: PageGroup {
             _ = try await requests.erase(call.session().user, password: password, address: call.address)
         } catch let problem as Problem where problem.matches(.wrongPassword) {
             var form = call.form
-            form.refuse("password", tr("Password"), tr("This is not your password."))
+            form.refuse("password", tr("Password"), tr("The password is incorrect."))
             throw FormRejection(form: form, status: 403)
         }
         // The browser keeps pages for its back button.
@@ -66,9 +66,9 @@ struct PersonalDataPages: PageGroup {
         if call.isSignedIn { return .redirect("/me/data") }
         return ResultView(
             .lit,
-            tr("Your account is deleted"),
-            tr("You are signed out everywhere. Within a few minutes, the last of your data is erased."),
-            [.init("/", tr("To the start page"))]
+            tr("Your account has been deleted"),
+            tr("You are signed out everywhere. Your remaining data will be erased within a few minutes."),
+            [.init("/", tr("Go to the home page"))]
         ).page()
     }
 
@@ -79,7 +79,7 @@ struct PersonalDataPages: PageGroup {
     }
 
     @Sendable private func search(_ call: PageCall) async throws -> PageReply {
-        let text = try call.read { $0.required("user", "User name or id", .text(1...64)) }
+        let text = try call.read { $0.required("user", "Username or ID", .text(1...64)) }
         if let id = UserID(text), try await requests.isKnown(id) {
             return .redirect("/console/personal-data/\(id)")
         }
@@ -87,7 +87,7 @@ struct PersonalDataPages: PageGroup {
             return .redirect("/console/personal-data/\(found.record.id)")
         }
         var form = call.form
-        form.refuse("user", "User name or id", "There is no such user. An erased user can be found by id only.")
+        form.refuse("user", "Username or ID", "There is no such user. An erased user can be found by ID only.")
         throw FormRejection(form: form, status: 404)
     }
 

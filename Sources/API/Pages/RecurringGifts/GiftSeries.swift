@@ -16,17 +16,17 @@ struct GiftSeries: Sendable {
         address = RecurringPages.address(of: id, for: donation.donor)
         guard let gift else {
             guard donation.status == .processing else { return nil }
-            (text, due) = (tr("It belongs to a recurring gift"), nil)
+            (text, due) = (tr("It is part of a recurring gift"), nil)
             return
         }
         due = gift.next.map { Moment($0, now: now) }
         text =
             switch gift.status {
-            case .active where donation.status == .declined && gift.isTriedAgain: tr("We try again on")
+            case .active where donation.status == .declined && gift.isTriedAgain: tr("We will try again on")
             case .active: tr("You give \(gift.interval.words), next on")
             case .paused: tr("Your recurring gift is paused")
-            case .declined: tr("No recurring gift has begun")
-            case .processing, .ended: tr("It belongs to a recurring gift")
+            case .declined: tr("No recurring gift was set up")
+            case .processing, .ended: tr("It is part of a recurring gift")
             }
     }
 }

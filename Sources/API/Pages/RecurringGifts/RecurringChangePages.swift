@@ -87,7 +87,7 @@ struct RecurringChangePages: PageGroup {
                 ? changeCard(of: gift, call) : changeAmounts(of: gift, call)
         } catch TransactionError.unknown, TransactionError.noLeader {
             let lead =
-                tr("One of our servers is being replaced. Please look again in a moment, to be sure that it is done.")
+                tr("Check again in a moment to make sure the change was saved.")
             return ConfirmingView(tr("We are changing your recurring gift"), lead, call).reply
         }
     }
@@ -104,7 +104,7 @@ struct RecurringChangePages: PageGroup {
         } catch let error as DomainError where error == .stale {
             // Not an error after a double click or a lost response.
             guard try await gifts.gift(gift.id, for: user).record.gift.allocations == allocations else {
-                let form = call.form.withNotice(tr("This gift has changed meanwhile. Please look at it once more"))
+                let form = call.form.withNotice(tr("This gift has changed since you opened the page. Please review it"))
                 throw FormRejection(form: form, status: 412)
             }
         }
@@ -160,8 +160,8 @@ struct RecurringChangePages: PageGroup {
         case .succeeded:
             let next =
                 gift.status == .paused
-                ? tr("The gift is paused until you continue it.") : tr("It pays from the next gift on.")
-            return ResultView(.lit, tr("Your new card is saved"), tr("You paid nothing now.") + " " + next, [list])
+                ? tr("The gift is paused until you resume it.") : tr("It will be used for your next gift.")
+            return ResultView(.lit, tr("Your new card is saved"), tr("You have not been charged.") + " " + next, [list])
                 .page()
         case .expired:
             let links = [.init(again, tr("Try again")), list]
@@ -175,12 +175,12 @@ struct RecurringChangePages: PageGroup {
             let isForwarded = call.query[CheckoutView.forward] != nil
             return ResultView(
                 .waiting,
-                isForwarded ? tr("On to the card page") : tr("We have not received a new card"),
+                isForwarded ? tr("Taking you to the payment page") : tr("We have not received a new card"),
                 gift.isFromCard
-                    ? tr("Until you have entered one on the page of our payment provider, the gift uses your old card.")
-                    : tr("Until you have entered one on the page of our payment provider, the gift uses your wallet."),
+                    ? tr("Until you have entered one on our payment provider’s page, the gift uses your old card.")
+                    : tr("Until you have entered one on our payment provider’s page, the gift uses your wallet."),
                 [list]
-            ).leading(to: change.url ?? again, tr("Continue to the card page")).page()
+            ).leading(to: change.url ?? again, tr("Continue to the payment page")).page()
                 .forwarding(to: isForwarded ? change.url : nil)
         }
     }

@@ -74,7 +74,8 @@ struct RecurringPages: PageGroup {
         } catch let error as DomainError where error == .notFound {
             guard try await gifts.hasEnded(call.id("gift"), of: call.user()) else { throw error }
             let links = [ResultView.Link("/#causes", tr("See the causes"))]
-            return ResultView(.off, tr("Your recurring gift has ended"), tr("No further gift begins."), links).page()
+            return ResultView(.off, tr("Your recurring gift has ended"), tr("You will not be charged again."), links)
+                .page()
         }
         let last = try await gifts.lastDonations(of: [stored.record])
         let events = try await platform.events.events(stored.record.gift.allocations.map(\.event))
@@ -129,9 +130,10 @@ struct RecurringPages: PageGroup {
     private static func refusal(of error: DomainError, _ call: PageCall) -> FormRejection {
         let words =
             switch error.code {
-            case DomainError.stale.code: tr("This gift has changed meanwhile. Please look at it once more")
-            case DomainError.notFound.code: tr("This gift has ended already")
-            case ProblemKind.eventClosed.code: tr("A cause of this gift takes no more gifts. You can only end it")
+            case DomainError.stale.code: tr("This gift has changed since you opened the page. Please review it")
+            case DomainError.notFound.code: tr("This gift has already ended")
+            case ProblemKind.eventClosed.code:
+                tr("One of its causes no longer accepts gifts. You can only end this gift")
             default: error.detail
             }
         return FormRejection(form: call.form.withNotice(words), status: Problem(error).status.code)
@@ -141,7 +143,7 @@ struct RecurringPages: PageGroup {
     private static func confirming(_ headline: String, _ call: PageCall) -> PageReply {
         ConfirmingView(
             headline,
-            tr("One of our servers is being replaced. Please look again in a moment, to be sure that it is done."),
+            tr("Check again in a moment to make sure the change was saved."),
             call
         ).reply
     }

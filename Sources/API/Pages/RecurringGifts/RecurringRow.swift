@@ -72,9 +72,9 @@ extension RecurringRow.Latest {
         outcome =
             switch donation.status {
             case .processing: tr("pending")
-            case .succeeded where donation.net <= 0: tr("gone back to you")
+            case .succeeded where donation.net <= 0: tr("returned to you")
             case .succeeded: tr("arrived")
-            case .declined: tr("not completed, you paid nothing")
+            case .declined: tr("not completed, you were not charged")
             }
     }
 }
@@ -92,27 +92,27 @@ extension RecurringGift {
         case (.active, _):
             if isTriedAgain {
                 isFromCard
-                    ? tr("Your card did not pay, and no money was taken. We try again on")
-                    : tr("Your wallet did not have enough, and no money was taken. We try again on")
+                    ? tr("The card payment failed, and no money was taken. We will try again on")
+                    : tr("Your wallet balance was too low, and no money was taken. We will try again on")
             } else {
                 tr("Next on")
             }
         case (.paused, .eventClosed?):
             gift.allocations.count == 1
-                ? tr("The cause takes no more gifts.")
-                : tr("One of the causes takes no more gifts, so none of them gets any.")
+                ? tr("The cause no longer accepts gifts.")
+                : tr("One of the causes no longer accepts gifts, so the whole gift has stopped.")
         case (.paused, _) where stopCause == .cardUnusable:
-            tr("Your bank does not allow this card to be charged again. Change the card, then continue.")
+            tr("Your bank does not allow this card to be charged again. Change the card, then resume.")
         case (.paused, _) where stopCause == .cardReplaced:
-            tr("Your new card is saved. No gift begins until you continue.")
+            tr("Your new card is saved. You will not be charged until you resume.")
         case (.paused, .notPaid?) where stopCause == .disputed:
-            tr("Your bank took one of the gifts back. No further gift begins until you continue.")
+            tr("Your bank reversed one of the gifts. You will not be charged until you resume.")
         case (.paused, .notPaid?):
             isFromCard
-                ? tr("Your card did not pay several times. Continue if it works again, or change the card first.")
-                : tr("Your wallet did not have enough several times. Add money to it, then continue.")
-        case (.paused, _): tr("You paused it. No further gift begins until you continue.")
-        case (.declined, _): tr("The first gift was not paid, and no recurring gift has begun.")
+                ? tr("Several card payments failed. Resume if the card works again, or change it first.")
+                : tr("Your wallet balance was too low several times. Add money, then resume.")
+        case (.paused, _): tr("You paused it. You will not be charged until you resume.")
+        case (.declined, _): tr("The first gift was not paid, so no recurring gift was set up.")
         case (.ended, _): tr("You ended it.")
         }
     }
@@ -122,7 +122,7 @@ extension RecurringGift {
         switch status {
         case .active: RecurringRow.Button(step: RecurringPages.Step.pause.rawValue, text: tr("Pause"))
         case .paused where pauseReason != .eventClosed && stopCause != .cardUnusable:
-            RecurringRow.Button(step: RecurringPages.Step.resume.rawValue, text: tr("Continue"))
+            RecurringRow.Button(step: RecurringPages.Step.resume.rawValue, text: tr("Resume"))
         default: nil
         }
     }

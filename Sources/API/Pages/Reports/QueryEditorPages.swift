@@ -107,7 +107,7 @@ struct QueryEditorPages: PageGroup {
         }
         let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []
         let view = Editor(
-            headline: subject.saved?.record.name ?? "A new query",
+            headline: subject.saved?.record.name ?? "New query",
             isSaved: subject.saved != nil,
             wasJustSaved: call.request.isRead && call.query["saved"] != nil,
             excerpt: form.text("query").flatMap(QueryExcerpt.init(ofMistakeIn:)),
@@ -118,7 +118,7 @@ struct QueryEditorPages: PageGroup {
     }
 
     private static let changedMeanwhile =
-        "Somebody has changed this query meanwhile. What you typed is kept: save it again to replace their version"
+        "Someone else has changed this query. Save again to overwrite their changes"
 
     @Sendable private func submit(_ call: PageCall) async throws -> PageReply {
         let subject = try await subject(call)

@@ -36,7 +36,7 @@ struct ReportForm: Sendable {
         let zone = form.reportZone(or: defaultZone)
         let preset = form.optional("period", "Period", .choice(Preset.self)) ?? .all
         let (first, last) = (day(&form, "from", "First day"), day(&form, "to", "Last day"))
-        if let first, let last, last < first { form.refuse("to", "Last day", "It is before the first day.") }
+        if let first, let last, last < first { form.refuse("to", "Last day", "The last day is before the first day.") }
         let days = first == nil && last == nil ? preset.days(at: zone.date(at: now)) : nil
         return Self(
             from: (first ?? days?.from).map(zone.startOfDay),
@@ -49,7 +49,7 @@ struct ReportForm: Sendable {
     private static func day(_ form: inout Form, _ name: String, _ label: String) -> CalendarDate? {
         guard let text = form.text(name) else { return nil }
         if let day = LocalDateTime(text + "T00:00")?.date { return day }
-        form.refuse(name, label, "Please write it as 2027-06-12.")
+        form.refuse(name, label, "Please use the format 2027-06-12.")
         return nil
     }
 
@@ -80,7 +80,7 @@ extension Form {
     mutating func reportZone(or defaultZone: NamedTimeZone) -> NamedTimeZone {
         guard let text = text("timeZone") else { return defaultZone }
         if let zone = NamedTimeZone(text) { return zone }
-        refuse("timeZone", "Time zone", "Please give a name such as Europe/Berlin.")
+        refuse("timeZone", "Time zone", "Please enter a name such as Europe/Berlin.")
         return .utc
     }
 }
@@ -104,7 +104,7 @@ extension PageCall {
             guard let id = response.location?.split(separator: "/").last else { throw Problem.internalError }
             return .redirect(prefix + id)
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. It happens once, however often you look."
+            let lead = "Check again in a moment. It will not be done twice."
             return ConfirmingView(headline, lead, self).reply
         }
     }

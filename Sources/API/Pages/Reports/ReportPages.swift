@@ -135,7 +135,7 @@ struct ReportPages: PageGroup {
         case .tooManyColumns: "A PDF file holds \(ReportLimits.pdfColumns) columns. Choose CSV, or fewer columns."
         case .noFonts: "The server has no fonts for PDF files. Choose CSV, or ask its operator to install some."
         case .interrupted: "Several servers stopped while they were working on it. Please request it again."
-        case .internalError, nil: "Something went wrong here, not with what you did."
+        case .internalError, nil: "Something went wrong on our side."
         }
     }
 }

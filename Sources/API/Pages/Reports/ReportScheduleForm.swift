@@ -21,7 +21,7 @@ enum ReportScheduleForm {
         let period = form.required("period", "Each report covers", .choice(ReportPeriod.self))
         let format = form.required("format", "Format", .choice(ReportFormat.self))
         let start = form.text("start").flatMap { LocalDateTime($0) }
-        if start == nil { form.refuse("start", startLabel, "Please write it as 2027-06-12 08:00.") }
+        if start == nil { form.refuse("start", startLabel, "Please use the format 2027-06-12 08:00.") }
         let zone = form.reportZone(or: defaultZone)
         var draft = ReportSchedules.Draft(
             source,
@@ -53,7 +53,7 @@ enum ReportScheduleForm {
         do {
             return try await change()
         } catch let error as DomainError where error.kind == .stale {
-            let notice = "The schedule has run or was changed meanwhile. What you typed is kept: save it again"
+            let notice = "The schedule has run or was changed. Review your entries and save again"
             throw FormRejection(form: call.form.withNotice(notice), status: 412)
         } catch let error as DomainError where error.faults.first?.code == "no-occurrence" {
             var form = call.form

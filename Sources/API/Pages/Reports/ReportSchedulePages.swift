@@ -214,7 +214,7 @@ struct ReportSchedulePages: PageGroup {
         }
         try await lookup.enter(organization, call)
         let view = Editor(
-            headline: stored == nil ? "A new schedule" : "Edit this schedule",
+            headline: stored == nil ? "New schedule" : "Edit this schedule",
             choices: choices,
             periods: Self.periods.map {
                 ReportChoice(value: $0.name, title: Self.coverage(of: $0), isChosen: $0.name == form.text("period"))

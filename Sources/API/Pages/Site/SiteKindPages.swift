@@ -43,7 +43,7 @@ struct SiteKindPages: PageGroup {
             isCharity: site.isCharity,
             isSaved: call.query["saved"] != nil
         )
-        return .page("console-site", view, title: "Whose site this is", form: form)
+        return .page("console-site", view, title: "Site owner", form: form)
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {

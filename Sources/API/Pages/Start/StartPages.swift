@@ -82,8 +82,8 @@ struct StartPages: PageGroup {
         return .page(
             "start",
             view,
-            title: tr("Give to a cause, or spend an evening for one"),
-            about: tr("Causes near you and evenings for them. You pay once, and see where your money went."),
+            title: tr("Give to a cause, or join a fundraising event"),
+            about: tr("Causes and fundraising events near you. Give, and see where your money goes."),
             style: "home"
         )
     }

@@ -71,7 +71,7 @@ struct SupportAdminPages: PageGroup {
             let id = try await users.accounts.user(named: name)?.record.id
         else {
             var form = call.form
-            form.refuse("username", "User name", "Nobody has this user name.")
+            form.refuse("username", "Username", "No account has this username.")
             throw FormRejection(form: form)
         }
         try await call.repeating {
@@ -130,7 +130,7 @@ struct SupportAdminPages: PageGroup {
             try await allTeams(call).contains(where: { $0.name.searchable == team.name.searchable && $0 != team })
         {
             var form = call.form
-            form.refuse("name", "Name", "A team has this name already.")
+            form.refuse("name", "Name", "A team with this name already exists.")
             throw FormRejection(form: form)
         }
         try await call.repeating { _ = try await teams.put(team, actor) }

@@ -221,7 +221,7 @@ struct SupportCasePages: PageGroup {
         case .closed: "Closed"
         case .merged: "Merged into another case"
         case .absorbed: "Another case was merged into this one"
-        case .expired: "Closed because no reply came"
+        case .expired: "Closed without a reply"
         case .archived: "Archived"
         case .overdue: "Target missed"
         case .rated: "Rated"

@@ -81,7 +81,7 @@ struct SupportIntakePages: PageGroup {
                 at: Moment(held.createdAt, now: now)
             )
         }
-        return .page("support-held", HeldView(mails: rows, more: call.next(page)), title: "Held mail")
+        return .page("support-held", HeldView(mails: rows, more: call.next(page)), title: "Held email")
     }
 
     @Sendable private func decide(_ call: PageCall) async throws -> PageReply {
@@ -100,12 +100,12 @@ struct SupportIntakePages: PageGroup {
 
     private static func words(for reason: HeldMail.Reason) -> String {
         switch reason {
-        case .noSender: "It names no sender."
-        case .ownAddress: "It is from this site’s own address, and names no other for the answer."
-        case .automaticLimit: "A program at this address has opened many cases today."
-        case .automaticReply: "It is an automatic reply that fits no case."
+        case .noSender: "It has no sender."
+        case .ownAddress: "It is from this site’s own address, and has no other reply address."
+        case .automaticLimit: "An automated sender at this address has opened many cases today."
+        case .automaticReply: "It is an automatic reply that matches no case."
         case .unverifiedAgent: "It looks like an agent’s reply, but was not accepted. The requester did not get it."
-        case .report: "A mail server has returned a message of a case."
+        case .report: "A mail server has returned a message from a case."
         }
     }
 }

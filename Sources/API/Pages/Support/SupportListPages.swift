@@ -121,7 +121,7 @@ struct SupportListPages: PageGroup {
             categories: try await platform.supportTeams.categories().map { SupportOption($0, $0, chosen: category) },
             organizations: organizations.map { SupportOption("\($0.id)", $0.name, chosen: organization) }
         )
-        return .page("support-new", view, title: "Ask for help")
+        return .page("support-new", view, title: "Contact support")
     }
 
     @Sendable private func raise(_ call: PageCall) async throws -> PageReply {

@@ -38,7 +38,7 @@ struct SupportMessageRow: Sendable {
         omitted = message.envelope?.omittedText
         original = message.envelope?.original.map { "/files/\($0)" }
         addresses = Self.addresses(of: message, in: reader.record)
-        fate = message.mailFate.map { (message.kind == .answer ? "Mail " : "Notification ") + Self.words(for: $0) }
+        fate = message.mailFate.map { (message.kind == .answer ? "Email " : "Notification ") + Self.words(for: $0) }
         isUndelivered = message.mailFate?.isFailure ?? false
     }
 
@@ -47,7 +47,7 @@ struct SupportMessageRow: Sendable {
         return switch (message.envelope?.channel, message.author) {
         case (.call, _): "by telephone, logged by " + names.agent(message.envelope?.loggedBy)
         case (.form, _): "on the site, not signed in"
-        case (.mail, _), (nil, .mail): "by e-mail"
+        case (.mail, _), (nil, .mail): "by email"
         case (nil, .user), (nil, .chat(SupportMessage.erasedText)): nil
         case (nil, .chat): "by chat"
         }

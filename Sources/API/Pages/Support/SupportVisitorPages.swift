@@ -36,7 +36,7 @@ struct SupportVisitorPages: PageGroup {
         .page(
             "support-ask",
             View(number: call.query["case"].flatMap { UInt32($0)?.description }),
-            title: tr("Ask for help")
+            title: tr("Contact support")
         )
     }
 
@@ -55,7 +55,7 @@ struct SupportVisitorPages: PageGroup {
             try await call.repeating { number = try await platform.supportInbound.ask(question) }
         } catch is TooManyAttempts {
             let notice = tr(
-                "Your question was not sent, because too many have come today. Sign in, or try again tomorrow."
+                "Your question was not sent, because we have received too many today. Sign in, or try again tomorrow."
             )
             throw FormRejection(form: call.form.withNotice(notice), status: 429)
         }

@@ -51,7 +51,7 @@ struct AddedGiftView: Sendable {
         let held = shown.reservation
         let amount = typed(in: call.form, held.currency)
         let total = held.total(withGift: amount)
-        let review = tr("You pay \(MoneyText.short(total)) in all. Please check it, and press the button again")
+        let review = tr("The total is \(MoneyText.short(total)). Please check it and press the button again")
         if let open = shown.payment, open.awaitsCheckout, amount != held.addedGift {
             // The buyer went back and changed the gift. The open card page would charge the earlier one.
             try await call.repeating { _ = try await platform.payments.cancel(open.id, by: user) }

@@ -194,7 +194,7 @@ struct DoorPages: PageGroup {
             scans: scans,
             more: call.next(page)
         )
-        return .page("flagged", view, title: "To look at: " + event.details.name)
+        return .page("flagged", view, title: "Tickets to review: " + event.details.name)
     }
 }
 

@@ -29,7 +29,7 @@ struct EventWaitlistPages: OrganizerPageGroup {
         let times = EventTimeFormatter(event, platform.services.now)
         let rows = page.items.map(\.entry).map { entry in
             View.Row(
-                who: names[entry.user] ?? "Somebody",
+                who: names[entry.user] ?? "Someone",
                 since: times.text(entry.made),
                 quantity: entry.quantity,
                 type: types.first { $0.id == entry.type }?.details.name ?? "Ticket"

@@ -36,7 +36,7 @@ struct GuestListPages: PageGroup {
         let questions = try await platform.tickets.attendees.questions(of: event.id).questions
         let list = try await GuestListView(event, questions, call, platform)
         let view = View(list: list)
-        return .page("event-guests", view, title: "Guests of " + event.details.name)
+        return .page("event-guests", view, title: "Guests: " + event.details.name)
     }
 }
 

@@ -55,20 +55,20 @@ struct PromoCodePages: OrganizerPageGroup {
             codes: page.items.map { Row($0, at: platform.services.now) },
             more: call.next(page)
         )
-        return .page("promo-codes", view, title: "Codes for " + event.details.name)
+        return .page("promo-codes", view, title: "Promo codes for " + event.details.name)
     }
 
     @Sendable private func make(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let code = try call.read { form in
             let code = form.required("code", "Code", .text(1...40)).composed
-            if code.contains(where: \.isWhitespace) { form.refuse("code", "Code", "Please write it without blanks.") }
+            if code.contains(where: \.isWhitespace) { form.refuse("code", "Code", "Please enter it without spaces.") }
             return PromoCode(
                 code,
                 for: event.id,
                 discount: .percent(form.requiredNumber("percent", "Per cent off", 1...100)),
                 budget: form.amount("budget", "Maximum total discount", in: event.currency),
-                ticketLimit: form.number("limit", "For how many tickets", 1...TicketTypeDetails.greatestQuantity)
+                ticketLimit: form.number("limit", "Ticket limit", 1...TicketTypeDetails.greatestQuantity)
             )
         }
         let choice = ["code", "percent", "limit", "budget"].map { JSONInput.string(call.form.text($0) ?? "") }
@@ -81,7 +81,7 @@ struct PromoCodePages: OrganizerPageGroup {
             }
         } catch let error as DomainError where error.matches(PromoCodeRoutes.taken) {
             var form = call.form.renewed()
-            form.refuse("code", "Code", "The event has this code already.")
+            form.refuse("code", "Code", "The event already has this code.")
             throw FormRejection(form: form, status: 409)
         }
         return .redirect("/organize/\(event.id)/codes")
@@ -150,7 +150,7 @@ struct PromoCodePages: OrganizerPageGroup {
             for: event.id,
             discount: discount,
             budget: form.amount("budget", "Maximum total discount", in: event.currency),
-            ticketLimit: form.number("limit", "For how many tickets", 1...TicketTypeDetails.greatestQuantity),
+            ticketLimit: form.number("limit", "Ticket limit", 1...TicketTypeDetails.greatestQuantity),
             types: known.types,
             starts: known.starts,
             ends: ends

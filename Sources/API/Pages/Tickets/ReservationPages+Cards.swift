@@ -48,16 +48,21 @@ extension ReservationPages {
     static func latePayment(_ shown: VisibleReservation, _ links: [ResultView.Link]) -> ResultView? {
         guard shown.status == .expired || shown.status == .cancelled, let payment = shown.payment else { return nil }
         let headline =
-            shown.status == .expired ? tr("Your places are no longer held") : tr("The event does not take place")
+            shown.status == .expired ? tr("Your tickets are no longer held") : tr("The event has been cancelled")
         switch payment.status {
         case .declined: return nil
         case .processing:
-            let lead = tr("Your bank has not answered yet. If it pays and you get no places, the money is refunded.")
+            let lead = tr(
+                """
+                Your bank has not answered yet. If the payment goes through and you get no tickets, it \
+                will be refunded.
+                """
+            )
             return ResultView(.waiting, headline, lead, links)
         case .succeeded:
             guard shown.reservation.tickets.isEmpty else { return nil }
             let lead = tr(
-                "Your payment of \(MoneyText.exact(payment.money)) came too late for places, so it is refunded."
+                "Your payment of \(MoneyText.exact(payment.money)) came too late for tickets, so it is refunded."
             )
             return ResultView(.off, headline, lead, links)
         }

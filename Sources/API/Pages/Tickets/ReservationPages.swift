@@ -73,7 +73,7 @@ struct ReservationPages: PageGroup {
         let count = tickets.count { $0.code != nil && $0.ticket.isLive }
         let places = CountText.number(Int64(count))
         let headline =
-            count == 0 ? tr("Your reservation") : tr(count, "You have \(places) place", "You have \(places) places")
+            count == 0 ? tr("Your tickets") : tr(count, "You have \(places) ticket", "You have \(places) tickets")
         var view = try await PurchaseView(headline, tickets, event, catalog, call, platform)
         if shown.reservation.hasReceipt {
             view.links.append(.init("/reservations/\(shown.reservation.id)/receipt.pdf", tr("Receipt")))
@@ -132,9 +132,7 @@ struct ReservationPages: PageGroup {
             return ResultView(
                 .waiting,
                 tr("Your bank wants you to confirm"),
-                tr(
-                    "Confirm the payment on your bank’s page. The places stay yours meanwhile, and you come back here afterwards."
-                ),
+                tr("Confirm the payment on your bank’s page. We will hold your tickets until you return."),
                 [page]
             ).leading(to: bank, tr("Continue to your bank")).page()
         }
@@ -147,7 +145,10 @@ struct ReservationPages: PageGroup {
                     .waiting,
                     tr("Your payment is being confirmed"),
                     tr(
-                        "Your bank has not answered yet. The places stay yours meanwhile, and you pay once. This page tells you as soon as we know."
+                        """
+                        Your bank has not answered yet. Your tickets stay held, and you will not be \
+                        charged twice. The result will appear on this page.
+                        """
                     ),
                     [page]
                 )
@@ -156,19 +157,24 @@ struct ReservationPages: PageGroup {
             case .expired:
                 ResultView(
                     .off,
-                    tr("Your places are no longer held"),
-                    tr("The time is over. You paid nothing, and what you chose is still filled in."),
+                    tr("Your tickets are no longer held"),
+                    tr("Time ran out. You have not been charged, and your choices are still filled in."),
                     [.init(again, tr("Hold them again"))]
                 )
             case .released:
                 ResultView(
                     .off,
-                    tr("The places were given back"),
-                    tr("You paid nothing."),
+                    tr("The tickets were released"),
+                    tr("You have not been charged."),
                     [.init(again, tr("Hold them again")), page]
                 )
             case .cancelled:
-                ResultView(.off, tr("The event does not take place"), what + ". " + tr("You paid nothing."), [page])
+                ResultView(
+                    .off,
+                    tr("The event has been cancelled"),
+                    what + ". " + tr("You have not been charged."),
+                    [page]
+                )
             }
         return view.page()
     }
@@ -207,19 +213,21 @@ struct ReservationPages: PageGroup {
             // The reservation's page shows its current state.
         } catch let error as DomainError where error.matches(.insufficientFunds) {
             throw FormRejection(
-                form: call.form.renewed().withNotice(tr("Your wallet has too little money")),
+                form: call.form.renewed().withNotice(tr("Your wallet balance is too low")),
                 status: 409
             )
         } catch TransactionError.unknown {
             return ConfirmingView(
                 tr("We are confirming your payment"),
-                tr(
-                    "One of our servers is being replaced. Your places stay held, and you pay once, however often you look."
-                ),
+                tr("Check again in a moment. Your tickets stay held, and you will not be charged twice."),
                 call
             ).reply
         } catch {
-            throw FormRejection(card: error, call.form, outcome: tr("You paid nothing, and the places are still held"))
+            throw FormRejection(
+                card: error,
+                call.form,
+                outcome: tr("You have not been charged, and the tickets are still held")
+            )
                 ?? error
         }
         return .redirect("/reservations/\(id)" + query)
@@ -276,7 +284,7 @@ struct HoldView: Sendable {
         seconds: Int64
     ) {
         let count = CountText.capital(CountText.number(reservation.places))
-        headline = tr(reservation.places, "\(count) place is held for you", "\(count) places are held for you")
+        headline = tr(reservation.places, "\(count) ticket is held for you", "\(count) tickets are held for you")
         name = event.details.name
         id = reservation.id.description
         self.event = event.id.description
@@ -292,7 +300,7 @@ struct HoldView: Sendable {
             }
             let less = MoneyText.short(Money(item.discount, currency))
             return Line(
-                text: name + ", " + tr("\(less) less with your code"),
+                text: name + ", " + tr("\(less) off with your promo code"),
                 amount: MoneyText.exact(Money(item.quantity * item.toPay, currency))
             )
         }

@@ -11,16 +11,16 @@ extension ResultView {
         guard shown.status == .paid || shown.status == .refunded else { return nil }
         let isSuspended = shown.isSuspended
         let headline: String
-        var lead = tr("The tickets are not valid any more.")
+        var lead = tr("The tickets are no longer valid.")
         if shown.status == .refunded, reservation.refunds.last?.isByBank == true {
-            headline = tr("Your bank took the payment back")
+            headline = tr("Your bank reversed the payment")
         } else if event.status == .cancelled {
-            headline = tr("The event does not take place")
+            headline = tr("The event has been cancelled")
             let left = Money(reservation.total.amount - reservation.refunded.amount, reservation.currency)
             if reservation.total.amount == 0 {
-                lead = tr("You paid nothing.")
+                lead = tr("You have not been charged.")
             } else if shown.status == .paid, !isSuspended, left.amount > 0 {
-                lead = tr("You get \(MoneyText.exact(reservation.total)) back in all.")
+                lead = tr("Your total refund is \(MoneyText.exact(reservation.total)).")
             }
         } else if isSuspended {
             headline = tr("Your payment is disputed")

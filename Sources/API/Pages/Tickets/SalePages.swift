@@ -51,7 +51,7 @@ struct SalePages: OrganizerPageGroup {
                 id: reservation.id.description,
                 who: reservation.holderName(in: names),
                 what:
-                    "\(CountText.capital(CountText.of(reservation.places, "place"))), \(clock.text(reservation.made))"
+                    "\(CountText.capital(CountText.of(reservation.places, "ticket"))), \(clock.text(reservation.made))"
                     + (kept.note.map { "; " + $0 } ?? ""),
                 total: reservation.total.amount == 0 ? "free" : MoneyText.exact(kept.money),
                 state: state,
@@ -62,7 +62,7 @@ struct SalePages: OrganizerPageGroup {
             sales: rows,
             more: call.next(page)
         )
-        return .page("event-sales", view, title: "Sales of " + event.details.name)
+        return .page("event-sales", view, title: "Sales: " + event.details.name)
     }
 
     // MARK: Details and refunds
@@ -140,7 +140,7 @@ struct SalePages: OrganizerPageGroup {
         let (amount, reason) = try call.read { form in
             (
                 form.amount("amount", "Money only", in: event.currency),
-                form.optional("reason", "Why", .text(1...500, lines: true))
+                form.optional("reason", "Reason", .text(1...500, lines: true))
             )
         }
         guard chosen.isEmpty != (amount == nil) else {
@@ -156,7 +156,7 @@ struct SalePages: OrganizerPageGroup {
         do {
             _ = try await call.runIdempotent { try await platform.refund(id, draft, once: key) }
         } catch let error as DomainError where error.matches(.insufficientFunds) {
-            let words = "The event does not have this money any more: it was paid out or refunded"
+            let words = "The event no longer has this money: it was paid out or refunded"
             throw FormRejection(form: call.form.renewed().withNotice(words), status: 409)
         } catch TransactionError.unknown {
             return ConfirmingView(refundOf: call).reply
@@ -169,11 +169,11 @@ extension Reservation.Status {
     /// The status label for organizers, and its CSS class.
     fileprivate var words: (state: String, tone: String) {
         switch self {
-        case .held: ("Waits for the payment", "wait")
+        case .held: ("Awaiting payment", "wait")
         case .processing: ("Payment is being confirmed", "wait")
         case .paid: ("Paid", "good")
         case .expired: ("Not paid in time", "")
-        case .released: ("Given back before paying", "")
+        case .released: ("Released before payment", "")
         case .cancelled: ("Cancelled", "")
         case .refunded: ("Refunded", "")
         }

@@ -32,7 +32,7 @@ struct ScanResultView: Sendable {
         }
     }
 
-    static let unknown = "No ticket for this event has this code. Check the typing, or search for the guest’s name."
+    static let unknown = "No ticket for this event has this code. Check for typos, or search for the guest’s name."
 
     struct Reason: Sendable {
         let name: String
@@ -141,10 +141,10 @@ struct ScanDetails: Sendable {
 extension CheckIn.Reason {
     fileprivate var words: String {
         switch self {
-        case .transferred: "The guest has passed this ticket on. Whoever has it now has a new code."
-        case .refunded: "This ticket was given back or refunded."
+        case .transferred: "This ticket was transferred. Its new holder has a new code."
+        case .refunded: "This ticket was returned or refunded."
         case .eventCancelled: "The event was cancelled."
-        case .disputed: "The payment for this ticket is disputed, or was taken back."
+        case .disputed: "The payment for this ticket is disputed or was charged back."
         }
     }
 }

@@ -91,7 +91,7 @@ extension VisibleTicket {
     /// A short label that explains why the ticket does not admit the viewer.
     fileprivate var state: String {
         switch ticket.status {
-        case .valid where code == nil, .used where code == nil: tr("Passed on")
+        case .valid where code == nil, .used where code == nil: tr("Transferred")
         case .valid: tr("Over")
         case .used: tr("Used")
         case .refunded where ticket.price.amount > 0: tr("Refunded")
@@ -127,7 +127,7 @@ struct PurchaseView: Sendable {
         if when != nil { links.insert(.init("/events/\(event.id)/calendar.ics", tr("Add to calendar")), at: 0) }
         if call.optionalUser?.isGuest != true { links.append(.init("/me/tickets", tr("All your tickets"))) }
         self.links = links
-        list = try await TicketListView(tickets, othersTitle: tr("Not valid for you"), catalog, platform)
+        list = try await TicketListView(tickets, othersTitle: tr("No longer valid"), catalog, platform)
     }
 
     var page: PageReply { .page("purchase", self, title: headline) }

@@ -147,12 +147,12 @@ struct TicketPages: PageGroup {
     }
 
     @Sendable private func showPassingOn(_ call: PageCall) async throws -> PageReply {
-        .page("pass-on", try await one(call).view, title: tr("Pass a ticket on"))
+        .page("pass-on", try await one(call).view, title: tr("Transfer a ticket"))
     }
 
     @Sendable private func passOn(_ call: PageCall) async throws -> PageReply {
         let id: TicketID = try call.id("ticket")
-        let label = tr("Who gets it?")
+        let label = tr("Recipient")
         let (typed, name) = try call.read { form in
             (
                 form.required("username", label, .text(1...254)),
@@ -176,23 +176,21 @@ struct TicketPages: PageGroup {
             }
         } catch let error as DomainError where error.matches(.unknownUser) || error.faults.first?.pointer == "/email" {
             var form = call.form.renewed()
-            let unknown = tr("Nobody here is called “\(typed)”. Use their e-mail address.")
+            let unknown = tr("There is no user named “\(typed)”. Use their email address.")
             form.refuse(
                 "username",
                 label,
-                isAddress ? tr("Please enter one e-mail address, such as ada@example.org.") : unknown
+                isAddress ? tr("Please enter one email address, such as ada@example.org.") : unknown
             )
             throw FormRejection(form: form)
         } catch TransactionError.unknown {
-            let lead = tr(
-                "One of our servers is being replaced. The ticket goes to \(typed) once, however often you look."
-            )
-            return ConfirmingView(tr("We are passing the ticket on"), lead, call).reply
+            let lead = tr("Check again in a moment. The ticket will only be transferred to \(typed) once.")
+            return ConfirmingView(tr("We are transferring the ticket"), lead, call).reply
         }
         return ResultView(
             .lit,
-            tr("The ticket is passed on"),
-            tr("\(typed) has it now, with a new code. Yours does not open the door any more."),
+            tr("The ticket has been transferred"),
+            tr("\(typed) has it now, with a new code. Your code is no longer valid."),
             [
                 call.optionalUser?.isGuest == true
                     ? .init("/#events", tr("Find an event")) : .init("/me/tickets", tr("Your tickets"))
@@ -206,7 +204,7 @@ struct TicketPages: PageGroup {
         let found = try await one(call)
         var view = found.view
         view.refund = try await refundable(found.ticket).map { MoneyText.exact($0) }
-        return .page("give-back", view, title: tr("Give a ticket back"))
+        return .page("give-back", view, title: tr("Return a ticket"))
     }
 
     /// Returns the price, or less if an organizer has refunded money before. Nil if the holder would get nothing.
@@ -228,18 +226,18 @@ struct TicketPages: PageGroup {
         do {
             _ = try await call.runIdempotent { try await platform.refund(ticket.reservation, draft, once: key) }
         } catch TransactionError.unknown {
-            let lead = tr("One of our servers is being replaced. The ticket goes back once, however often you look.")
-            return ConfirmingView(tr("We are taking the ticket back"), lead, call).reply
+            let lead = tr("Check again in a moment. The ticket will only be returned once.")
+            return ConfirmingView(tr("We are processing your return"), lead, call).reply
         }
         // Less than the price is left if an organizer has refunded money before.
         let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: call.user()).reservation
         let amount = sold.refunds.first { $0.tickets.contains(ticket.id) }?.amount ?? 0
         let refunded = MoneyText.exact(Money(amount, sold.currency))
-        let money = amount > 0 ? tr("\(refunded) goes back to where it came from.") + " " : ""
+        let money = amount > 0 ? tr("\(refunded) will be refunded to the original payment method.") + " " : ""
         return ResultView(
             .lit,
-            tr("The ticket is given back"),
-            money + tr("The place is free for somebody else."),
+            tr("The ticket has been returned"),
+            money + tr("It is now available to someone else."),
             next(after: ticket, call)
         ).page()
     }

@@ -49,7 +49,7 @@ struct TicketQuestionPages: OrganizerPageGroup {
             }
             let (isNew, type) = (field("id").value.isEmpty, field("type"))
             return Row(
-                legend: isNew ? "A new question" : "Question \(index + 1)",
+                legend: isNew ? "New question" : "Question \(index + 1)",
                 isNew: isNew,
                 id: field("id"),
                 label: field("label"),
@@ -115,7 +115,7 @@ struct TicketQuestionPages: OrganizerPageGroup {
 
     private static func read(_ index: Int, _ form: inout Form) -> TicketQuestion {
         let id = form.text("id\(index)").flatMap { UInt64($0) }
-        var kind = form.optional("kind\(index)", "Kind of answer", .choice(TicketQuestion.Kind.self)) ?? .text
+        var kind = form.optional("kind\(index)", "Answer type", .choice(TicketQuestion.Kind.self)) ?? .text
         let choices = (form.text("choices\(index)") ?? "").split(separator: "\n").map { String($0).trimmed }
             .filter { !$0.isEmpty }
         // Whoever types answers for a new question wants them offered.
@@ -126,7 +126,7 @@ struct TicketQuestionPages: OrganizerPageGroup {
             kind,
             choices: kind == .choice ? choices : [],
             isRequired: form.isTicked("required\(index)"),
-            type: form.optional("type\(index)", "Asked for", .id(TicketTypeID.self))
+            type: form.optional("type\(index)", "Applies to", .id(TicketTypeID.self))
         )
     }
 }

@@ -69,28 +69,28 @@ struct TicketTypePages: OrganizerPageGroup {
             form.refuse(
                 "price",
                 "Price",
-                "A card can only pay in steps of \(MoneyText.exact(Money(step, event.currency)))."
+                "A card payment must be a multiple of \(MoneyText.exact(Money(step, event.currency)))."
             )
         }
         let quantities = 0...TicketTypeDetails.greatestQuantity
-        details.quantity = form.number("quantity", "Places", quantities)
-        details.blocked = form.number("blocked", "Kept back", quantities) ?? 0
+        details.quantity = form.number("quantity", "Quantity", quantities)
+        details.blocked = form.number("blocked", "Tickets set aside", quantities) ?? 0
         details.placesPerUser =
-            form.number("perUser", "Places for one person", 1...TicketTypeDetails.greatestPlacesPerUser)
+            form.number("perUser", "Limit per person", 1...TicketTypeDetails.greatestPlacesPerUser)
             ?? details.placesPerUser
         let zone = event.pageTimeZone ?? "UTC"
         details.saleStarts = form.time("saleStartsAt", "On sale from", in: zone, keeping: known?.saleStarts)
         details.saleEnds = form.time("saleEndsAt", "On sale until", in: zone, keeping: known?.saleEnds)
         details.refundableUntil = form.time(
             "refundableUntil",
-            "Can be given back until",
+            "Refundable until",
             in: zone,
             keeping: known?.refundableUntil
         )
         details.isTransferable = form.isTicked("transferable")
         details.valueReceived = form.amount("valueReceived", "Value received", in: event.currency, allowingZero: true)
         if let quantity = details.quantity, details.blocked > quantity {
-            form.refuse("blocked", "Kept back", "There are only \(quantity) places of this type.")
+            form.refuse("blocked", "Tickets set aside", "There are only \(quantity) tickets of this type.")
         }
         if let starts = details.saleStarts, let ends = details.saleEnds, ends < starts {
             form.refuse("saleEndsAt", "On sale until", "The sale ends before it begins.")
@@ -103,7 +103,7 @@ struct TicketTypePages: OrganizerPageGroup {
         var form = call.form
         if call.request.isRead { form.suggest("yes", for: "transferable") }
         form.suggest("10", for: "perUser")
-        return page(event, form, "A new ticket type", version: nil, button: "Add it")
+        return page(event, form, "New ticket type", version: nil, button: "Add")
     }
 
     private func page(_ event: Event, _ form: Form, _ headline: String, version: String?, button: String) -> PageReply {
@@ -132,7 +132,7 @@ struct TicketTypePages: OrganizerPageGroup {
         } catch let error as DomainError where error.matches(.capacityBelowSold) {
             throw Self.tooManyBlocked(call.form.renewed())
         } catch TransactionError.unknown {
-            let lead = "One of our servers is being replaced. The ticket type is added once, however often you look."
+            let lead = "Check again in a moment. The ticket type will not be added twice."
             return ConfirmingView("We are adding the ticket type", lead, call).reply
         }
         return .redirect("/organize/\(event.id)/tickets")
@@ -140,7 +140,7 @@ struct TicketTypePages: OrganizerPageGroup {
 
     private static func tooManyBlocked(_ form: Form) -> FormRejection {
         var form = form
-        form.refuse("quantity", "Places", "More places than that are sold, held or kept back.")
+        form.refuse("quantity", "Quantity", "More tickets than that are already sold, held or set aside.")
         return FormRejection(form: form, status: 409)
     }
 
@@ -175,7 +175,7 @@ struct TicketTypePages: OrganizerPageGroup {
                 by: call.user()
             ) { _ in details }
         } catch let error as DomainError where error.kind == .stale {
-            let message = "Somebody has changed this meanwhile. What you typed is kept: look at it, and save it again"
+            let message = "Someone else has changed this. Review your entries and save again"
             throw FormRejection(form: call.form.withNotice(message), status: 412)
         } catch let error as DomainError where error.matches(.capacityBelowSold) {
             throw Self.tooManyBlocked(call.form)

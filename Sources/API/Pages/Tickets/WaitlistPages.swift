@@ -46,7 +46,7 @@ struct WaitlistPages: PageGroup {
             let waiting = Waiting(
                 event: id.description,
                 entry: shown.entry.id.description,
-                places: tr(shown.entry.quantity, "\(count) place", "\(count) places"),
+                places: tr(shown.entry.quantity, "\(count) ticket", "\(count) tickets"),
                 name: type.details.name
             )
             return .page("waiting", waiting, title: tr("You are on the waitlist"))
@@ -71,7 +71,7 @@ struct WaitlistPages: PageGroup {
         let event: EventID = try call.id("event")
         let type = try await type(of: event, call)
         let maxPlaces = type.details.placesPerUser
-        let count = try call.read { $0.requiredNumber("places", tr("How many places?"), 1...maxPlaces) }
+        let count = try call.read { $0.requiredNumber("places", tr("How many tickets?"), 1...maxPlaces) }
         let body = JSONInput.object([
             .init(name: "ticketTypeId", value: .string(type.id.description)),
             .init(name: "quantity", value: .integer(count)),

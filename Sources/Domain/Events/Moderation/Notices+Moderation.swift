@@ -63,7 +63,7 @@ extension Notices {
                 "Your causes and events can now appear on the start page and in its search."
             ),
             .german: .init(
-                "Sie sind als Veranstalter freigegeben",
+                "Sie sind als Organisator freigegeben",
                 "Ihre Spendenaktionen und Veranstaltungen können jetzt auf der Startseite und in der Suche "
                     + "erscheinen."
             ),
@@ -89,8 +89,8 @@ extension Notices {
                     + "services are not public, and it sends no messages. Contact the site's administrators."
             ),
             .german: .init(
-                "Veranstalter {organization} wurde ausgeblendet",
-                "Die Administration hat den Veranstalter {organization} ausgeblendet. Seine Seiten, "
+                "Organisator {organization} wurde ausgeblendet",
+                "Die Administration hat den Organisator {organization} ausgeblendet. Seine Seiten, "
                     + "Veranstaltungen, Treffen und Dienste sind nicht öffentlich, und er versendet keine "
                     + "Nachrichten. Wenden Sie sich an die Betreiber dieser Website."
             ),
@@ -119,8 +119,8 @@ extension Notices {
                 "An administrator has made the organizer {organization} visible again."
             ),
             .german: .init(
-                "Veranstalter {organization} ist wieder sichtbar",
-                "Die Administration hat den Veranstalter {organization} wieder sichtbar gemacht."
+                "Organisator {organization} ist wieder sichtbar",
+                "Die Administration hat den Organisator {organization} wieder sichtbar gemacht."
             ),
             .spanish: .init(
                 "El organizador {organization} vuelve a ser visible",

@@ -163,7 +163,7 @@ private struct Labels {
             reason = "Reason:"
             withdrawn = "This has been cancelled in the meantime."
         case .german:
-            (organizer, start, end) = ("Veranstalter:", "Beginn:", "Ende:")
+            (organizer, start, end) = ("Organisator:", "Beginn:", "Ende:")
             (location, link, agenda) = ("Ort:", "Online teilnehmen:", "Tagesordnung:")
             reason = "Grund:"
             withdrawn = "Das wurde inzwischen abgesagt."

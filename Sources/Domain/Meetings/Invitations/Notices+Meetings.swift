@@ -105,7 +105,7 @@ extension Notices {
             ],
             "answer": [
                 .english: "An organizer has entered your answer for",
-                .german: "Ein Veranstalter hat Ihre Antwort eingetragen für den",
+                .german: "Ein Organisator hat Ihre Antwort eingetragen für den",
                 .spanish: "La organización ha anotado su respuesta para el",
                 .french: "Un organisateur a saisi votre réponse pour le",
             ],
@@ -283,7 +283,7 @@ extension Notices {
             ),
             .german: words(
                 "Wie war {meeting}{day}?",
-                "Bitte bewerten Sie {meeting} vom {start}. Die Veranstalter sehen Ihren Namen nicht.",
+                "Bitte bewerten Sie {meeting} vom {start}. Die Organisatoren sehen Ihren Namen nicht.",
                 mail: "Hier geht es zur Bewertung:\n{link}"
             ),
             .spanish: words(

@@ -115,7 +115,9 @@ import Testing
                     try await scene.client.send(.get, "\(scene.uri)/books?\(query)", as: scene.tess).code == "invalid"
                 )
             }
-            #expect(try await tess.open(root + "?from=1970-01-01&to=9999-12-31").text.contains("There is no money"))
+            #expect(
+                try await tess.open(root + "?from=1970-01-01&to=9999-12-31").text.contains("There are no transactions")
+            )
             #expect(try await tess.open(root + "?payout=%00").status == 404)
             #expect(try await scene.client.send(.get, scene.uri + "/books").status == 403, "an admin")
         }

@@ -76,7 +76,7 @@ struct BookPayoutPages: OrganizerPageGroup {
                 amount: MoneyText.exact(payout.money)
             )
         }
-        let lead = "Payouts that you have asked for, to your own bank account."
+        let lead = "Payouts that you have requested to your own bank account."
         return List(name: "From this site", lead: lead, rows: rows, more: call.next(page, ofList: "site"))
     }
 

@@ -182,7 +182,7 @@ function tell() {
   const note = document.getElementById("offline");
   note.hidden = isOnline && !queue.length;
   const waiting = queue.length === 1 ? "1 scan" : `${queue.length} scans`;
-  const knows = list.at ? `This phone knows all tickets as of ${clock(list.at)}.` : "This phone has no list of tickets yet: it can check nothing.";
+  const knows = list.at ? `This phone has the ticket list as of ${clock(list.at)}.` : "This phone has no ticket list yet, so it cannot check tickets.";
   note.querySelector("b").textContent = isOnline ? "Connected again." : list.at ? "No connection. Keep scanning." : "No connection.";
   note.querySelector("span").textContent = (isOnline ? "" : knows) + (queue.length ? ` It has ${waiting} to send.` : "");
   const wrong = document.getElementById("flagged");
