@@ -32,10 +32,10 @@ class Person(Client):
     def get(self, path):
         return self.must("GET", path)
 
-    def post(self, path, body):
-        return self.must("POST", path, body, key=f"{self.username}-{next(self.keys)}")
+    def post(self, path, body, nodes=None):
+        return self.must("POST", path, body, key=f"{self.username}-{next(self.keys)}", nodes=nodes)
 
-    def give(self, event, amount, message=None, anonymous=False, card=None, interval=None):
+    def give(self, event, amount, message=None, anonymous=False, card=None, interval=None, nodes=None):
         source = {"type": "card", "token": card} if card else {"type": "wallet"}
         gift = {
             "allocations": [{"eventId": event, "amount": amount}], "currency": "USD", "source": source,
@@ -43,7 +43,7 @@ class Person(Client):
         }
         gift |= {"message": message} if message else {}
         gift |= {"interval": interval} if interval else {}
-        return self.post("/v1/recurring-gifts" if interval else "/v1/donations", gift)
+        return self.post("/v1/recurring-gifts" if interval else "/v1/donations", gift, nodes)
 
     def hold(self, event, places, seconds=None):
         """Reserves places: `places` has how many of each ticket type."""

@@ -38,8 +38,10 @@ def test_reports_are_downloaded_written_and_scheduled(scene):
     organizer = Person(scene.cluster, "rita", "Rita")
     donor = Person(scene.cluster, "joerg", "Jörg Groß", 10_000)
     event = organizer.post("/v1/events", {"name": "Books for the school", "currency": "USD"})["id"]
-    donor.give(event, 1_250, message="=1+1 is a long message, which has to wrap in the preview")
-    donor.give(event, 2_000)
+    # The report is in the order of ids, which only one node mints in strict time order.
+    node = scene.cluster.serving()[:1]
+    donor.give(event, 1_250, message="=1+1 is a long message, which has to wrap in the preview", nodes=node)
+    donor.give(event, 2_000, nodes=node)
     with scene.visitor(organizer, width=390, timezone_id="Europe/Berlin") as visitor:
         page = visitor.page
         visitor.go("/")
