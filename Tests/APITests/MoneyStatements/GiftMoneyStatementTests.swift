@@ -91,7 +91,11 @@ import Testing
         let donor = "\(root)/donors/\(scene.site.dora.id)"
         for address in [root + "/gifts", donor] {
             let page = try await scene.organizerPage(address)
-            scene.expectRow(page.text, books, format: Dollars.short)
+            // The gateway keeps one per cent, also after a refund.
+            let fee = "card fee \(Dollars.exact(books.paid / 100))"
+            let isByCard = !books.wallet.contains { $0.kind == .donation }
+            #expect(page.text.contains(fee) == isByCard, "\(page.text)")
+            scene.expectRow(page.text.replacing(fee, with: "", maxReplacements: 1), books, format: Dollars.short)
             #expect(page.html.contains(#"<b class="num">\#(kept)</b>"#), "\(page.text)")
             #expect(page.text.contains("\(Dollars.short(books.paid)) given") == (books.returned > 0), "\(page.text)")
         }
