@@ -3,10 +3,18 @@ package import DomainPayments
 package import KVStore
 
 extension Donation {
-    fileprivate var credits: [PaymentCredit] {
+    package var credits: [PaymentCredit] {
         guard status == .succeeded else { return [] }
-        return legs.map {
-            PaymentCredit($0.event, .gifts, amount: $0.amount, transfer: $0.transfer, isAnonymous: isAnonymous)
+        return legs.map { leg in
+            var credit = PaymentCredit(
+                leg.event,
+                .gifts,
+                amount: leg.amount,
+                transfer: leg.transfer,
+                subject: leg.transfer
+            )
+            (credit.refunded, credit.isAnonymous) = (leg.refunded, isAnonymous)
+            return credit
         }
     }
 }

@@ -30,9 +30,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         registry.add(payouts, jobHandlers: payouts.handlers)
         registry.add(Disputes(services, payments: payments))
         let disputes = registry[Disputes.self]
-        var reconciliation = Reconciliation(services, payments: payments, refunds: refunds, disputes: disputes)
-        reconciliation.partProvider = registry.capabilities.compactMap { $0 as? any PaymentPartProvider.Type }.first
-        registry.add(reconciliation)
+        registry.add(Reconciliation(services, payments: payments, refunds: refunds, disputes: disputes))
         registry.add(TopUps(services, gateway: settings.builtInGateway, payments: payments, limits: settings.limits))
     }
 

@@ -35,9 +35,11 @@ extension Snapshot {
 }
 
 extension Reservation {
-    var credits: [PaymentCredit] {
+    package var credits: [PaymentCredit] {
         guard isSold, let sale else { return [] }
-        return [PaymentCredit(event, .sales, amount: total.amount, transfer: sale)]
+        var credit = PaymentCredit(event, .sales, amount: total.amount, transfer: sale, subject: id)
+        credit.refunded = refunded.amount
+        return [credit]
     }
 
     /// The places that were not refunded or cancelled.

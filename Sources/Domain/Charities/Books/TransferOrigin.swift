@@ -1,7 +1,7 @@
 internal import DomainCore
 internal import DomainDonations
 package import DomainLedger
-package import DomainPayments
+internal import DomainPayments
 internal import DomainTickets
 package import KVStore
 
@@ -62,28 +62,22 @@ private struct Purchase {
     }
 }
 
-extension CharitiesCapability: PaymentPartProvider {
-    package static func parts(of payments: [Payment], in snapshot: Snapshot) async throws -> [[PaymentPart]] {
-        try await zip(payments, snapshot.parts(of: payments.map { Purchase($0) })).map { payment, parts in
-            parts.filter { $0.payment == payment.id }
-        }
-    }
-}
-
 extension Snapshot {
     /// Returns the references of each transfer.
     package func references(of origins: [TransferOrigin]) async throws -> [TransferReferences] {
         let purchases = try await purchases(of: origins)
         var found = origins.map { _ in TransferReferences() }
         var charged: [(index: Int, id: PaymentID, payer: UserID)] = []
-        for (index, parts) in try await parts(of: purchases).enumerated() {
+        for (index, (reservation, donation)) in try await records(of: purchases).enumerated() {
             let origin = origins[index]
-            let part = parts.first { $0.event == origin.account.event && $0.fund == origin.fund }
-            (found[index].subject, found[index].method) = (
-                part?.subject, part.map { $0.payment == nil ? "wallet" : "card" }
-            )
-            let isAnonymous = part?.isAnonymous ?? parts.contains(where: \.isAnonymous)
-            if !isAnonymous, let purchase = purchases[index], let id = purchase.payment ?? part?.payment {
+            let credits = (reservation?.credits ?? []) + (donation?.credits ?? [])
+            let credit = credits.first { $0.event == origin.account.event && $0.fund == origin.fund }
+            let payment = credit.flatMap { $0.fund == .sales ? reservation?.payment : donation?.payment }
+            if let credit {
+                (found[index].subject, found[index].method) = (credit.subject, payment == nil ? "wallet" : "card")
+            }
+            let isAnonymous = credit?.isAnonymous ?? donation?.isAnonymous ?? false
+            if !isAnonymous, let purchase = purchases[index], let id = purchase.payment ?? payment {
                 charged.append((index, id, purchase.payer))
             }
         }
@@ -124,17 +118,15 @@ extension Snapshot {
         }
     }
 
-    /// A part has its payment only if the event has received the money. A payment can arrive too late for that.
-    fileprivate func parts(of purchases: [Purchase?]) async throws -> [[PaymentPart]] {
+    private func records(of purchases: [Purchase?]) async throws -> [(Reservation?, Donation?)] {
         let all = purchases.compactMap(\.self)
         var donations = try await donations(all.compactMap { each in each.donation.map { ($0, each.payer) } })[...]
         var reservations = try await reservations(
             withIDs: all.compactMap { each in each.reservation.map { ($0, each.payer) } }
         )[...]
         return purchases.map { purchase in
-            let tickets =
-                purchase?.reservation == nil ? [] : [reservations.removeFirst()?.paymentPart].compactMap(\.self)
-            return tickets + (purchase?.donation == nil ? [] : donations.removeFirst().record.paymentParts)
+            let reservation = purchase?.reservation == nil ? nil : reservations.removeFirst()
+            return (reservation, purchase?.donation == nil ? nil : donations.removeFirst().record)
         }
     }
 }
@@ -142,25 +134,5 @@ extension Snapshot {
 extension [TransferOrigin] {
     fileprivate func references<ID: Identifier>(of kinds: [Transfer.Kind]) -> [ID] {
         filter { kinds.contains($0.kind) }.compactMap { ID(checking: $0.reference) }
-    }
-}
-
-extension Donation {
-    fileprivate var paymentParts: [PaymentPart] {
-        legs.map { leg in
-            var part = PaymentPart(leg.event, .gifts, subject: leg.transfer, amount: leg.amount)
-            (part.refunded, part.isAnonymous) = (leg.refunded, isAnonymous)
-            part.payment = status == .succeeded ? payment : nil
-            return part
-        }
-    }
-}
-
-extension Reservation {
-    fileprivate var paymentPart: PaymentPart? {
-        guard !tickets.isEmpty, total.amount > 0 else { return nil }
-        var part = PaymentPart(event, .sales, subject: id, amount: total.amount)
-        (part.refunded, part.payment) = (refunded.amount, payment)
-        return part
     }
 }

@@ -105,7 +105,7 @@ package struct GatewayPayoutLine: Record, Hashable {
     package let created: Instant
     package let event: EventID
     package let fund: Fund
-    /// See ``PaymentPart/subject``.
+    /// See ``PaymentCredit/subject``.
     package let subject: UInt64
     /// Nil for an anonymous gift.
     package let intent: String?
@@ -117,7 +117,7 @@ package struct GatewayPayoutLine: Record, Hashable {
 
     package var net: Int64 { gross - fee }
 
-    init(_ entry: BalanceEntry, _ part: PaymentPart, gross: Int64, fee: Int64) {
+    init(_ entry: BalanceEntry, _ part: PaymentCredit, gross: Int64, fee: Int64) {
         (kind, created) = (entry.kind, entry.created)
         (event, fund, subject) = (part.event, part.fund, part.subject)
         intent = part.isAnonymous ? nil : entry.intent

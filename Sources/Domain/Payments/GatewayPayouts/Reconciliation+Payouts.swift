@@ -93,15 +93,14 @@ extension Reconciliation {
         let entries: [BalanceEntry?] = try await snapshot.optionalRecords(
             at: transactions.map { ReconciliationKeys.entry($0.id) }
         )
-        let payments = try await snapshot.payments(withIDs: transactions.compactMap(\.payment))
-        let parts = try await partProvider?.parts(of: payments, in: snapshot) ?? []
+        let charged = try await snapshot.payments(withIDs: transactions.compactMap(\.payment))
         var organizations: [EventID: OrganizationID] = [:]
         var (items, count) = ([Item](), 0)
         for (transaction, entry) in zip(transactions, entries) {
             guard let entry, entry.obstacle == nil, count < Self.linesPerCommit else { break }
             var item = Item(entry: entry)
-            if let (payment, parts) = zip(payments, parts).first(where: { $0.0.intent == entry.intent }), !parts.isEmpty
-            {
+            if let payment = charged.first(where: { $0.intent == entry.intent }) {
+                let parts = try await payments.purpose(of: payment).eventCredits(of: payment, in: snapshot)
                 let weights = try await weights(of: transaction, payment, parts, snapshot)
                 for line in Self.lines(of: entry, parts, weights) {
                     if organizations[line.event] == nil {
@@ -120,7 +119,7 @@ extension Reconciliation {
     private func weights(
         of transaction: BalanceTransaction,
         _ payment: Payment,
-        _ parts: [PaymentPart],
+        _ parts: [PaymentCredit],
         _ snapshot: Snapshot
     ) async throws -> [Int64] {
         switch transaction.source {
@@ -146,8 +145,11 @@ extension Reconciliation {
         return try await snapshot.refunds(ids.map { ($0, payment.payer) }).map(\.record)
     }
 
-    private static func lines(of entry: BalanceEntry, _ parts: [PaymentPart], _ weights: [Int64]) -> [GatewayPayoutLine]
-    {
+    private static func lines(
+        of entry: BalanceEntry,
+        _ parts: [PaymentCredit],
+        _ weights: [Int64]
+    ) -> [GatewayPayoutLine] {
         guard let money = entry.money, let settled = entry.settled, weights.contains(where: { $0 > 0 }) else {
             return []
         }

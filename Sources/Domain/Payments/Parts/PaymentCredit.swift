@@ -7,20 +7,23 @@ package struct PaymentCredit: Hashable, Sendable {
     /// In minor units.
     package let amount: Int64
     package let transfer: TransferID
-    package let isAnonymous: Bool
+    /// The id by which organizers know it: a gift's transaction, or a reservation.
+    package let subject: UInt64
+    package var refunded: Int64 = 0
+    package var isAnonymous = false
 
-    package init(_ event: EventID, _ fund: Fund, amount: Int64, transfer: TransferID, isAnonymous: Bool = false) {
+    package init(_ event: EventID, _ fund: Fund, amount: Int64, transfer: TransferID, subject: some Identifier) {
         self.event = event
         self.fund = fund
         self.amount = amount
         self.transfer = transfer
-        self.isAnonymous = isAnonymous
+        self.subject = subject.rawValue
     }
 }
 
 /// A purpose whose money goes to events.
 package protocol CreditingPurpose: PaymentPurpose {
-    /// Empty unless the payment has succeeded and its money was kept.
+    /// In the order in which fees are divided. Empty unless the payment has succeeded and its money was kept.
     func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit]
 }
 

@@ -21,7 +21,6 @@ package struct Reconciliation: Sendable {
     let payments: Payments
     let refunds: Refunds
     let disputes: Disputes
-    var partProvider: (any PaymentPartProvider.Type)?
     /// The last report that this node has made, for metrics.
     package let latest = LatestReport()
 
