@@ -1,7 +1,8 @@
 public import DomainCore
 internal import DomainDonations
+internal import DomainDonors
+internal import DomainEvents
 public import DomainNotifications
-internal import DomainPayments
 internal import KVStore
 
 /// Annual donation statements.
@@ -43,15 +44,15 @@ extension DocumentContents {
         let today = CalendarDate(daysSince1970: Int(snapshot.timestamp.instant.milliseconds / 86_400_000))
         let year = year ?? today.year
         let found = try await snapshot.donations(of: user, Self.start(of: year)..<Self.start(of: year + 1), Self.slack)
-        let donations = found.map(\.donation)
+        let donations = found.map(\.record)
         let receipts = try await snapshot.receipts(of: donations)
-        let returns = try await snapshot.returnsByLeg(of: donations)
+        let received = try await snapshot.receivedGifts(of: found)
         let (donor, language) = try await snapshot.reader(user)
-        let gifts = zip(found, receipts).reversed().map { gift, issued in
-            let (donation, made) = gift
-            let returned = donation.legs.map { returns[$0.transfer] ?? 0 }
+        let gifts = zip(donations, receipts).reversed().map { donation, issued in
+            let shares = donation.legs.compactMap { received[$0.transfer] }
+            let returned = shares.map(\.returnedToDonor)
             return Year.Gift(
-                made: made,
+                made: shares[0].createdAt,
                 shares: Receipt.Share.all(of: donation, issued),
                 returned: Money(returned.reduce(0, +), donation.currency),
                 returnedByShare: returned
@@ -69,17 +70,28 @@ extension DocumentContents {
 }
 
 extension Snapshot {
+    /// Returns a gift for each leg of settled donations.
+    fileprivate func receivedGifts(of donations: [Stored<Donation>]) async throws -> [TransferID: ReceivedGift] {
+        let events = try await requiredEvents(Set(donations.flatMap { $0.record.legs.map(\.event) }).sorted())
+        var gifts: [TransferID: ReceivedGift] = [:]
+        for organization in Set(events.map(\.organizationID)).sorted() {
+            let reader = try await GiftReader(of: organization, among: events, in: self, details: .returns)
+            for gift in try await reader.gifts(of: donations) { gifts[TransferID(gift.id)] = gift }
+        }
+        return gifts
+    }
+
     /// Returns a user's settled donations in a time range, newest first.
     fileprivate func donations(
         of user: UserID,
         _ time: Range<Instant>,
         _ slack: Duration
-    ) async throws -> [(donation: Donation, made: Instant)] {
-        var found: [(Donation, Instant)] = []
+    ) async throws -> [Stored<Donation>] {
+        var found: [Stored<Donation>] = []
         for try await stored in ListCursor({ try await donations(of: user, $0) }) {
             let made = stored.record.made ?? stored.version.instant
             if made.advanced(by: slack) < time.lowerBound { return found }
-            if time.contains(made), stored.record.status == .succeeded { found.append((stored.record, made)) }
+            if time.contains(made), stored.record.status == .succeeded { found.append(stored) }
             guard found.count <= DocumentContents.yearLimit else {
                 throw DomainError(
                     .conflict,

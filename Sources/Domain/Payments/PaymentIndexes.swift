@@ -126,7 +126,7 @@ extension BalanceEntry: TableRecord {
             value: .record(BalanceEntry.self),
             personalData: .none
         ),
-        indexes: [waiting],
+        indexes: [waiting, bySource],
         key: { ReconciliationKeys.entry($0.id) }
     )
 }

@@ -24,7 +24,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         case .sales: Self.list("currency, amount, returned, type, status, holder", of: .tickets)
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
         case .refunds: Self.list("currency, amount, status, reason", of: .refunds)
-        case .statement: Self.list("currency, amount, account, kind", of: .movements)
+        case .statement: Self.list(Self.movementColumns + ", reference", of: .movements)
         case .orders:
             """
             select id, at, service, associate, status, source, invoice, currency, amount, tax, earnings, returned
@@ -34,14 +34,21 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The query for a cluster whose older nodes know no `all_gifts`.
-    package var level3Query: String { self == .donations ? Self.list(Self.giftColumns, of: .gifts) : query }
+    /// The query for a cluster whose older nodes know neither `all_gifts` nor `reference`.
+    package var level3Query: String {
+        switch self {
+        case .donations: Self.list(Self.giftColumns, of: .gifts)
+        case .statement: Self.list(Self.movementColumns, of: .movements)
+        case .sales, .attendance, .refunds, .orders: query
+        }
+    }
 
     package var plan: QueryPlan {
         do { return try QueryPlan(query) } catch { preconditionFailure("a default query is invalid: \(error)") }
     }
 
     private static let giftColumns = "currency, amount, returned, donor, source, message"
+    private static let movementColumns = "currency, amount, account, kind"
 
     private static func list(_ columns: String, of table: QueryTable, by time: QueryField = .at) -> String {
         """

@@ -41,7 +41,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         case .allGifts:
             let first: [(QueryField, String)] = [
                 (.id, "The id of the transaction or the offline gift"),
-                (.at, "When it was settled; for an offline gift, the start of its day"),
+                (.at, "When it was given; for an offline gift, the start of its day"),
             ]
             return first + event + gift + [
                 (.source, "wallet, card, cash, cheque, transfer or other"), donorID,
@@ -69,6 +69,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
             return [(.id, "The transaction's id"), (.at, "When it was posted")] + event + [
                 currency, (.amount, "The change of the balance; negative if money left"), (.account, "gifts or sales"),
                 (.kind, "donation, ticket-sale, refund, dispute, dispute-won, payout, …"),
+                (.reference, "The bank's reference of a payout"),
             ]
         case .answers:
             return [(.id, "The attendee's id"), (.at, "When they answered, or else were invited")] + event + [

@@ -112,7 +112,7 @@ import Testing
         #expect(try await world.lines("select donor from gifts where donor = 'Zoe\u{308}' or donor = 'zoë'") == [])
         #expect(try await world.lines("select count(*), sum(amount) from gifts where currency = 'EUR'") == ["0|"])
 
-        guard case .time(let last) = try await world.rows("select max(at) from gifts")[0][0] else { return }
+        guard case .time(let last) = try await world.rows("select max(at) from all_gifts")[0][0] else { return }
         for (from, to, count) in [(last, nil, 1), (nil, last, 2)] as [(Instant?, Instant?, Int)] {
             let scope = QueryScope(organization: .personal(world.owner), from: from, to: to)
             #expect(

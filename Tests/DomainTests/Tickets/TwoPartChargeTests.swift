@@ -141,10 +141,10 @@ import Testing
         #expect(part?.chargedBack == 2_000 && part?.fee == 425)
         #expect(try await snapshot.returns(of: reservation()).chargedBack == 6_000)
         #expect(try await snapshot.returns(of: gift).chargedBack == 2_000 && gift.disputed == 2_000)
-        #expect(try await snapshot.returnsByLeg(of: [gift]) == [gift.legs[0].transfer: 2_000])
         let node = platform.node
         let documents = DocumentContents(platform.services, donations: node.donations, tickets: node.tickets.holders)
         #expect(try await documents.receipt(of: gift.id, for: buyer, isPrivileged: false).returned == 2_000)
+        #expect(try await documents.year(nil, of: buyer).gifts.map(\.returnedByShare) == [[2_000]])
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         #expect(try await both { $0.disputed + $0.fees } == [150, 50])

@@ -117,7 +117,8 @@ extension BalanceTransaction {
         )
         var amount: Int64?
         switch transaction.source {
-        case .charge(let id): (source, intent, amount) = (.charge, id, book.intent(id, at: 0)?.amount)
+        case .charge(let id):
+            (source, intent, charge, amount) = (.charge, id, "ch_\(id)", book.intent(id, at: 0)?.amount)
         case .refund(let id):
             guard let refund = book.refund(id, at: 0) else { break }
             (source, intent, amount) = (.refund(GatewayRefund(refund)), refund.intent, -refund.amount)

@@ -9,7 +9,7 @@ internal import DomainPayments
 internal import DomainTickets
 internal import KVStore
 
-/// Drafts one organization's receipts from the records of a snapshot.
+/// Drafts one organization's receipts at a snapshot. The figures of gifts come from ``GiftReader``.
 struct ReceiptDrafter {
     private let organization: OrganizationID
     private let snapshot: Snapshot
@@ -26,7 +26,7 @@ struct ReceiptDrafter {
             Backfill.donorRecords.stateKey,
         ])
         self.organization = organization
-        self.snapshot = snapshot
+        self.snapshot = cached
         identity = try await cached.identity(of: organization)
         start = try await SeriesStart(cached)
         issuer = ReceiptIssuer(identity, try await cached.receiptSettings(of: organization))
@@ -36,30 +36,20 @@ struct ReceiptDrafter {
     /// The payer can fetch these, so they show only what the payer has typed, and nothing from the donor record.
     func drafts(of stored: [Stored<Donation>]) async throws -> [Receipt] {
         let donations = stored.map(\.record)
-        let events = try await snapshot.statementEvents(donations.flatMap { $0.legs.map(\.event) })
-        let returned = try await snapshot.returnsByLeg(of: donations)
-        let parts = try await snapshot.money(of: donations.filter { $0.payment != nil })
-        return zip(stored, try await snapshot.receipts(of: donations)).compactMap { stored, names in
-            let (donation, paidAt) = (stored.record, stored.record.made ?? stored.version.instant)
-            let shares = zip(donation.legs, names.shares).filter { events[$0.0.event]?.organizationID == organization }
-            guard let first = shares.first?.1 else { return nil }
-            let lines = shares.map { leg, share in
-                ReceiptLine(
-                    gift: leg.transfer.rawValue,
-                    event: leg.event,
-                    cause: share.cause,
-                    date: zone.date(at: paidAt),
-                    method: donation.payment == nil ? "wallet" : "card",
-                    money: Money(leg.amount, donation.currency),
-                    returned: returned[leg.transfer] ?? 0
-                )
+        let found = try await reader(of: donations.flatMap { $0.legs.map(\.event) }).gifts(of: stored)
+        let gifts = Dictionary(found.map { ($0.id, $0) }) { first, _ in first }
+        return zip(donations, try await snapshot.receipts(of: donations)).compactMap { donation, names in
+            let shares = zip(donation.legs, names.shares).compactMap { leg, share in
+                gifts[leg.transfer.rawValue].map { (gift: $0, names: share) }
             }
+            guard let first = shares.first else { return nil }
+            let (lines, paidAt) = (shares.map { ReceiptLine($0.gift, cause: $0.names.cause) }, first.gift.createdAt)
             let stated = donation.options.taxDetails
             let recipient = ReceiptRecipient(name: stated?.name ?? names.donor, address: stated?.address)
             var draft = draft(.donation, donation.id.rawValue, to: recipient, lines, isOld: start.follows(paidAt))
-            draft.issuer.name = identity?.profile.legalName ?? first.organization ?? issuer.name
+            draft.issuer.name = identity?.profile.legalName ?? first.names.organization ?? issuer.name
             (draft.paidAt, draft.payer) = (paidAt, donation.donor)
-            if let charge = parts[donation.legs[0].transfer]?.chargeTotal, charge != donation.total {
+            if let charge = first.gift.charge, charge != donation.total {
                 draft.charge = charge.amount
             }
             return draft
@@ -67,19 +57,10 @@ struct ReceiptDrafter {
     }
 
     func targets(of gifts: [OfflineGift]) async throws -> [RegisterTarget] {
-        let events = try await snapshot.statementEvents(gifts.map(\.event))
-        return zip(gifts, try await snapshot.donors(of: gifts.map { .offline($0) }, in: organization)).map {
-            gift,
-            donor in
-            let line = ReceiptLine(
-                gift: gift.id.rawValue,
-                event: gift.event,
-                cause: events[gift.event]?.details.name ?? gift.event.description,
-                date: gift.date,
-                method: gift.method.name,
-                money: gift.money,
-                returned: gift.refunded
-            )
+        let lines = try await reader(of: gifts.map(\.event)).gifts(of: gifts).map { ReceiptLine($0) }
+        let donors = try await snapshot.donors(of: gifts.map { .offline($0) }, in: organization)
+        return gifts.indices.map { index in
+            let (gift, line, donor) = (gifts[index], lines[index], donors[index])
             let isOld = start.follows(gift.recordedAt)
             var draft = draft(.offlineGift, line.gift, to: ReceiptRecipient(donor), [line], isOld: isOld)
             draft.donor = gift.contact
@@ -118,6 +99,11 @@ struct ReceiptDrafter {
         return draft
     }
 
+    private func reader(of ids: [EventID]) async throws -> GiftReader {
+        let events = try await snapshot.events(Set(ids).sorted()).compactMap(\.self)
+        return try await GiftReader(of: organization, among: events, in: snapshot, details: [.payment, .returns])
+    }
+
     private func draft(
         _ kind: Receipt.Kind,
         _ subject: UInt64,
@@ -129,6 +115,21 @@ struct ReceiptDrafter {
         if isOld { (draft.number, draft.issuer.settings) = (.id(subject), nil) }
         draft.applyProfile()
         return draft
+    }
+}
+
+extension ReceiptLine {
+    /// A void gift keeps its amount, because its receipt is cancelled as a whole.
+    init(_ gift: ReceivedGift, cause: String? = nil, date: CalendarDate? = nil) {
+        self.init(
+            gift: gift.id,
+            event: gift.event,
+            cause: cause ?? gift.cause,
+            date: date ?? gift.date,
+            method: gift.method,
+            money: gift.money,
+            returned: gift.isVoid ? gift.refunded : gift.returnedToDonor
+        )
     }
 }
 

@@ -40,15 +40,7 @@ extension Snapshot {
         let events = identity?.profile.timeZone == nil ? try await statementEvents(gifts.map(\.event)) : [:]
         return gifts.map { gift in
             let zone = gift.source == .online ? events[gift.event]?.details.timeZone : nil
-            return ReceiptLine(
-                gift: gift.id,
-                event: gift.event,
-                cause: gift.cause,
-                date: zone.map { NamedTimeZone(storedOrUTC: $0).date(at: gift.createdAt) } ?? gift.date,
-                method: gift.method,
-                money: gift.money,
-                returned: gift.returnedToDonor
-            )
+            return ReceiptLine(gift, date: zone.map { NamedTimeZone(storedOrUTC: $0).date(at: gift.createdAt) })
         }
     }
 

@@ -14,7 +14,7 @@ package struct GiftDetails: OptionSet, Sendable {
 
     /// The donor, and the status of a recurring gift.
     package static let donor = GiftDetails(rawValue: 1)
-    /// The gateway's fee and id.
+    /// The gateway's fee and id, and the whole charge.
     package static let payment = GiftDetails(rawValue: 2)
     /// The dates of refunds and chargebacks. Their sums are always read.
     package static let returns = GiftDetails(rawValue: 4)
@@ -99,7 +99,7 @@ extension GiftReader {
         for index in gifts.indices {
             guard let part = parts[TransferID(gifts[index].id)] else { continue }
             (gifts[index].fee, gifts[index].chargedBack) = (part.gatewayFee, part.chargedBack)
-            gifts[index].absorbed = part.absorbed
+            (gifts[index].absorbed, gifts[index].charge) = (part.absorbed, part.chargeTotal)
             gifts[index].gatewayID = gifts[index].isAnonymous ? nil : part.gatewayID
             gifts[index].returns = part.returns.map {
                 GiftReturn(

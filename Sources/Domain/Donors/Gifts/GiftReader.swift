@@ -2,7 +2,7 @@ internal import DomainAccounts
 package import DomainCalendar
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
+package import DomainEvents
 package import DomainLedger
 package import KVStore
 
@@ -41,6 +41,18 @@ package struct GiftReader: Sendable {
         } else {
             events = try await snapshot.events(of: organization).map(\.record)
         }
+        try await self.init(of: organization, among: events, in: snapshot, details: details, receipts: receipts)
+    }
+
+    /// Limits the reader to those of `events` that are the organization's.
+    package init(
+        of organization: OrganizationID,
+        among events: [Event],
+        in snapshot: Snapshot,
+        details: GiftDetails,
+        receipts: (any GiftReceiptProvider.Type)? = nil
+    ) async throws {
+        let events = events.filter { $0.organizationID == organization }
         zone = NamedTimeZone(storedOrUTC: try await snapshot.identity(of: organization)?.profile.timeZone)
         causes = Dictionary(events.map { ($0.id, $0.details.name) }) { first, _ in first }
         self.snapshot = snapshot

@@ -14,6 +14,8 @@ package actor GiftScan {
         package var details: GiftDetails = []
         /// The sums of refunds and chargebacks.
         package var returned = false
+        /// The time and the day. A card gift's entry has only those of its settlement.
+        package var dates = false
         /// Any other member.
         package var records = false
 
@@ -71,6 +73,7 @@ package actor GiftScan {
         let incomplete = postings.indices.filter { index in
             let entry = postings[index].entry
             if needs.details.contains(.donor), !entry.isAnonymous, gifts[index].donor == nil { return true }
+            if needs.dates, postings[index].isByCard { return true }
             return returns.refunded?.contains(entry.reference) ?? true
                 || returns.hasChargebacks && postings[index].isByCard
         }

@@ -52,6 +52,8 @@ package struct ReceivedGift: Sendable {
     /// Its share of the gateway's fee, whoever bears it; nil until the gateway has reported it.
     package internal(set) var fee: Int64?
     package internal(set) var gatewayID: String?
+    /// The whole card charge. It may include money for other organizations, so only receipts state it.
+    package internal(set) var charge: Money?
     package internal(set) var receiptNumber: String?
     /// Nil for an anonymous gift and for a deleted contact.
     package internal(set) var donor: ListedDonor?

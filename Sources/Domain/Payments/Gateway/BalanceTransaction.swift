@@ -12,6 +12,8 @@ package struct BalanceTransaction: Hashable, Sendable {
     /// The gross amount in the payment's currency, negative for a debit. Nil unless the source is a charge, a refund or
     /// a dispute.
     package var money: Money?
+    /// The gateway's id of the charge, if that is the source.
+    package var charge: String?
     /// The intent that was charged, refunded or disputed.
     package var intent: String?
     /// The payment named in the intent's metadata.

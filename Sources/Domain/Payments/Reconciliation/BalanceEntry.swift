@@ -17,7 +17,7 @@ package struct BalanceEntry: Record, Hashable {
     let fee: Int64
     /// The gross amount in the payment's currency.
     let money: Money?
-    /// The gateway's id of the refund, dispute or payout.
+    /// The gateway's id of the charge, refund, dispute or payout. Entries of earlier releases name no charge.
     let source: String?
     let intent: String?
     /// The payment and the ledger that the intent's metadata names. Kept only while the entry is waiting.
@@ -62,7 +62,7 @@ package struct BalanceEntry: Record, Hashable {
         ledger = transaction.ledger
         (kind, source) =
             switch transaction.source {
-            case .charge: (.charge, nil)
+            case .charge: (.charge, transaction.charge)
             case .refund(let refund): (.refund, refund.id)
             case .refundFailure(let refund): (.refundFailure, refund.id)
             case .dispute(let dispute): (.dispute, dispute.id)

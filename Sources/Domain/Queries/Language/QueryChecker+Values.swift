@@ -51,7 +51,7 @@ extension QueryChecker {
     /// As in SQL, a column hides an item of the same name.
     private mutating func name(_ value: QuerySyntax.Value, _ context: Context) -> Resolved? {
         if let field = field(named: value) {
-            if field == .attendee || field == .donorId { plan.isExtended = true }
+            if [.attendee, .donorId, .reference].contains(field) { plan.isExtended = true }
             if let index = plan.fields.firstIndex(of: field) { return (.field(index), field.type) }
             plan.fields.append(field)
             return (.field(plan.fields.count - 1), field.type)

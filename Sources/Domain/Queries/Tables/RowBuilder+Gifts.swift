@@ -5,22 +5,29 @@ internal import DomainLedger
 internal import KVStore
 
 extension RowBuilder {
-    var giftNeeds: GiftScan.Needs {
+    func giftNeeds(of table: QueryTable) -> GiftScan.Needs {
         var wanted = GiftScan.Needs()
         if needs(.donor) || needs(.donorId) { wanted.details.insert(.donor) }
         if needs(.fee) || needs(.gatewayId) { wanted.details.insert(.payment) }
         if needs(.receipt) { wanted.details.insert(.receipt) }
         wanted.returned = needs(.returned) || needs(.net)
-        wanted.records = needs(.date) || needs(.coveredFee)
+        wanted.dates = needs(.date) || needs(.at) && table == .allGifts
+        wanted.records = needs(.coveredFee)
         return wanted
     }
 
     /// - Parameter entries: Entries of the event's donation account, of any kind.
-    func gifts(_ entries: [EntryPage.Entry], of event: EventSummary, _ scan: GiftScan) async throws -> [[QueryValue]] {
+    func gifts(
+        _ entries: [EntryPage.Entry],
+        of event: EventSummary,
+        in table: QueryTable,
+        _ scan: GiftScan
+    ) async throws -> [[QueryValue]] {
         let postings = try entries.map { try Posting($0) }.filter { $0.entry.kind == .donation }
         let gifts = try await scan.gifts(of: postings, to: event.id)
         return rows(for: gifts.indices, of: event) { index, field in
-            field == .at ? .time(postings[index].at.instant) : Self.value(of: field, in: gifts[index])
+            field == .at && table == .gifts
+                ? .time(postings[index].at.instant) : Self.value(of: field, in: gifts[index])
         }
     }
 
@@ -39,6 +46,7 @@ extension RowBuilder {
         func money(_ amount: Int64) -> QueryValue { .money(Money(amount, gift.money.currency)) }
         return switch field {
         case .id: .text(String(gift.id))
+        case .at: .time(gift.createdAt)
         case .eventId: QueryValue(id: gift.event)
         case .event: .text(gift.cause)
         case .currency: .text(gift.money.currency.code)

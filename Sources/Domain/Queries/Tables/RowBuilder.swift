@@ -48,9 +48,16 @@ struct RowBuilder: Sendable {
 
     // MARK: Tables without derived columns
 
-    func movements(_ entries: [EntryPage.Entry], of event: EventSummary) throws(TransactionError) -> [[QueryValue]] {
+    func movements(_ entries: [EntryPage.Entry], of event: EventSummary) async throws -> [[QueryValue]] {
         let sales = LedgerKeys.entries(of: .eventSales(event.id)).bytes
         let postings = try entries.map { entry throws(TransactionError) in try Posting(entry) }
+        var references: [UInt64: String] = [:]
+        let paid = postings.filter { $0.entry.kind == .payout }.compactMap { PayoutID(checking: $0.entry.reference) }
+        if needs(.reference), !paid.isEmpty {
+            for payout in try await snapshot.payouts(withIDs: paid) {
+                references[payout.id.rawValue] = payout.bankReference
+            }
+        }
         return rows(for: postings.indices, of: event) { index, field in
             let entry = postings[index].entry
             return switch field {
@@ -60,6 +67,7 @@ struct RowBuilder: Sendable {
             case .amount: .money(entry.money)
             case .account: .text(entries[index].key.starts(with: sales) ? "sales" : "gifts")
             case .kind: .text(entry.label?.name ?? entry.kind.name)
+            case .reference: QueryValue(text: references[entry.reference])
             default: .null
             }
         }

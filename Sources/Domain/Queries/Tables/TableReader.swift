@@ -115,8 +115,8 @@ struct TableReader: Sendable {
         case (.orders(let events), _): try await builder.orders(entries, events: events)
         case (.event(let event), .tickets): try await builder.tickets(entries, of: event)
         case (.event(let event), .refunds): try await builder.refunds(entries, of: event)
-        case (.event(let event), .movements): try builder.movements(entries, of: event)
-        case (.event(let event), _): try await builder.gifts(entries, of: event, giftScan())
+        case (.event(let event), .movements): try await builder.movements(entries, of: event)
+        case (.event(let event), _): try await builder.gifts(entries, of: event, in: table, giftScan())
         case (.offlineGifts, _): try await builder.offlineGifts(entries, in: zone, giftScan())
         }
     }
@@ -126,7 +126,7 @@ struct TableReader: Sendable {
         let new = try await GiftScan(
             of: organization,
             in: snapshot,
-            builder.giftNeeds,
+            builder.giftNeeds(of: table),
             receipts: receipts,
             cachedRefunds: limits.cachedRefunds
         )
