@@ -2,7 +2,10 @@ package import DomainCore
 
 /// A UK Gift Aid declaration that a donor makes with a gift. The charity gets its own copy once the gift is paid.
 package struct GiftAidChoice: Record, Hashable {
-    package static let currency = Currency("GBP")!
+    package static let currency: Currency = {
+        guard let pound = Currency("GBP") else { preconditionFailure("GBP is a currency") }
+        return pound
+    }()
 
     package enum Scope: UInt64, Hashable, Sendable, CaseIterable {
         /// With its repeats, if it is recurring.
