@@ -64,6 +64,7 @@ import Testing
                 .dispute(dispute), .charge, .fee,
             ]
             #expect(all.dropLast().map(\.source) == sources)
+            #expect(all.prefix(2).map(\.charge) == ["ch_\(intent)", nil])
             if case .payout = all.last?.source {} else { Issue.record("the last transaction is not a payout") }
             #expect(all.map(\.money?.amount) == [10_000, -1_000, -3_000, 1_000, -10_000, 3_000, 5_000, nil, nil])
             #expect(all.prefix(6).allSatisfy { $0.intent == intent && $0.payment == PaymentID(7) && $0.ledger == "L1" })

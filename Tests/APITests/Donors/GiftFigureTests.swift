@@ -71,10 +71,27 @@ import Testing
             scene.server.backend.level = 3
             try await scene.donate(15_000, key: "a")
             #expect(try await scene.report("donations", "csv").text.contains("USD,150.00"))
-            for (index, query) in ["select count(*) from all_gifts", "select donorId from gifts"].enumerated() {
+            #expect(try await scene.report("statement", "csv").text.contains("USD,150.00"))
+            let queries = [
+                "select count(*) from all_gifts", "select donorId from gifts", "select reference from movements",
+            ]
+            for (index, query) in queries.enumerated() {
                 let body = #"{"query": "\#(query)", "format": "csv"}"#
                 #expect(try await scene.post("/v1/reports", body, key: "q\(index)").code == "upgrade-not-finished")
             }
+        }
+    }
+
+    @Test func theReportDatesALateSettlementAsTheListDoes() async throws {
+        try await CheckoutScene.run { scene in
+            let day = scene.currentDay
+            try scene.pay(try await scene.give(700))
+            try await scene.pass(3 * 86_400)
+            #expect(try await scene.giftAmounts("from=\(day)&to=\(day)") == [700])
+            #expect(try await scene.rows("select day(at) from all_gifts") == [[.string("\(day)")]])
+            #expect(try await scene.rows("select day(at) from gifts") == [[.string("\(scene.currentDay)")]])
+            let file = try await scene.report("donations", "csv", #", "to": "\#(day.adding(days: 1))T00:00:00Z""#)
+            #expect(file.text.contains("USD,7.00"), "\(file.text)")
         }
     }
 

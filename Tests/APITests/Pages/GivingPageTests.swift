@@ -127,6 +127,32 @@ import Testing
         }
     }
 
+    @Test func personalFieldsSurviveSignInAndTheCardPageOutsideURLs() async throws {
+        try await Self.browse { _, browser, cause in
+            try await browser.signUp("ada")
+            browser.session = nil
+            var personal = ["message": String(repeating: "𠮷", count: 500), "tribute": "Grandma"]
+            for name in TaxDetails.fieldNames { personal[name] = name + String(repeating: "𠮷", count: 80) }
+            let typed = personal.merging(["sign-in": "1"]) { $1 }
+            let gate = try await browser.send(browser.open(cause).form(), typed)
+            let back = try await browser.send(gate.form(), ["username": "ada", "password": "password of ada"])
+            let choice = try await browser.send(back.form(), ["amount": "40", "source": "card"])
+            let refused = try await browser.send(Self.card("tok_declined", browser, choice).form())
+            let ready = try await Self.card("tok_ok", browser, refused)
+            let fields = try ready.form().fields
+            for (name, value) in personal {
+                #expect(fields[name] == value)
+                for page in [gate, back, choice, ready] { #expect(!page.address.contains(name)) }
+            }
+            #expect(try await browser.send(ready.form()).text.contains("Your $40 has arrived"))
+
+            // The gift has deleted the draft, and the card page offers no payment without it.
+            let late = try await browser.open(ready.address)
+            #expect(late.address.hasPrefix(cause + "?") && late.text.contains("Please look at this once more"))
+            #expect(!late.html.contains("Grandma"))
+        }
+    }
+
     @Test func anotherCardCanPayAfterADecline() async throws {
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")

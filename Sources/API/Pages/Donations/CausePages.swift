@@ -66,10 +66,10 @@ struct CausePages: PageGroup {
             PageRoute(
                 "/causes/{event}",
                 sending: .users,
-                keeping: GiftForm.names,
+                keeping: GiftForm.linkNames,
                 show: popular.sharing(show),
                 send: giving.give
-            ).admittingGuests(),
+            ).admittingGuests().drafting(GiftForm.personalNames),
             PageRoute("/causes/{event}/live") { call in
                 .feed(try await feed.follow(call.id("event"), for: try? call.actor()))
             },

@@ -4,13 +4,15 @@ internal import Domain
 
 /// The parsed donation form.
 struct GiftForm: Sendable {
-    /// The fields that are preserved across sign-in and that links can prefill.
-    static let names =
-        [
-            "amount", "own", "to-*", "interval", "source", "anonymous", "message", "fee", "public", "contact",
-            "tribute",
-            "pledge", "attempt", GiftAidFields.name,
-        ] + TaxDetails.fieldNames
+    /// The fields that are preserved in the URL across sign-in and a provider's card page.
+    static let names = [
+        "amount", "own", "to-*", "interval", "source", "anonymous", "fee", "public", "contact", "pledge", "attempt",
+        GiftAidFields.name, FormDraft.field,
+    ]
+    /// The fields that are preserved in a ``FormDraft``.
+    static let personalNames = ["message", "tribute"] + TaxDetails.fieldNames
+    /// The fields that links can prefill.
+    static let linkNames = names + ["message", "tribute"]
 
     /// The API route that scopes the idempotency key. Recurring gifts use it too, so a donor who reuses a submitted
     /// form with another interval must confirm first, as with another amount.

@@ -37,10 +37,10 @@ struct GiftSubmission: Sendable {
                 "/causes/{event}/card",
                 for: .users,
                 guests: .visit,
-                keeping: GiftForm.names + ["card"],
+                keeping: GiftForm.linkNames + ["card"],
                 show: showCard,
                 send: giveFromCard
-            ),
+            ).drafting(GiftForm.personalNames),
         ]
     }
 
@@ -176,6 +176,8 @@ struct GiftSubmission: Sendable {
         guard let provider = call.cardPage(of: platform, backTo: "/causes/\(id)/card?\(fields)") else {
             throw Problem.notFound()
         }
+        // The draft has expired, so the gift would lack its message or its tax receipt.
+        if call.request.isRead, call.form.notice != nil { return .redirect(back) }
         do { gift = try call.read { GiftForm.read(&$0, for: event, fee: platform.cardFee) } } catch {
             return .redirect(back)
         }

@@ -93,6 +93,7 @@ package struct PageDispatcher: Sendable {
                     query: query
                 )
                 call.form.fileBytesLimit = route.attachments?.bytesLimit
+                FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure).restore(&call.form)
                 guard let show = route.show else { throw Problem.notFound() }
                 if let other = try signInRedirect(route.access, call) { return await response(other, call) }
                 return await response(try await show(call), call)
@@ -142,8 +143,11 @@ package struct PageDispatcher: Sendable {
         call.form.fileBytesLimit = route.attachments?.bytesLimit
         if route.uploadBytesLimit != nil { call.uploads = multipart?.form.files ?? [] }
         let guests = guests?.isGuestForm(route, call) == true ? guests : nil
-        if guests == nil, let other = try signInRedirect(route.sending, call, keeping: route.kept) {
-            return await response(other, call)
+        let draft = FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure)
+        draft.identify(&call.form)
+        let kept = route.kept.filter { !route.drafted.contains($0) }
+        if guests == nil, let other = try signInRedirect(route.sending, call, keeping: kept) {
+            return draft.saving(call.form, in: await response(other, call))
         }
         do {
             // The CSRF token is not this session's, as after signing in since the page was opened.
@@ -154,8 +158,9 @@ package struct PageDispatcher: Sendable {
             if let attachments = route.attachments, let files = multipart?.form.files, !files.isEmpty {
                 try await call.store(files, in: attachments)
             }
-            if let guests { return await response(try await guests.submit(call, to: send, sessions), call) }
-            return await response(try await send(call), call)
+            let reply =
+                if let guests { try await guests.submit(call, to: send, sessions) } else { try await send(call) }
+            return draft.saving(call.form, in: await response(reply, call))
         } catch {
             let refusal: FormRejection
             if let known = error as? FormRejection {

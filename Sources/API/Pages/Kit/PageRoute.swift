@@ -67,6 +67,8 @@ struct PageRoute: Sendable {
     let sending: Access
     /// The fields that are preserved across sign-in.
     let kept: [String]
+    /// See ``drafting(_:)``.
+    var drafted: [String] = []
     /// The GET handler; nil if the route only receives forms from other pages.
     let show: Handler?
     /// The POST handler; nil if the page has no form.

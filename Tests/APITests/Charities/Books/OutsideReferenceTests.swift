@@ -1,0 +1,40 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import Testing
+
+@testable import API
+
+/// The numbers of the gateway and of the bank.
+@Suite struct OutsideReferenceTests {
+    @Test(arguments: [false, true], [false, true])
+    func everyGatewayIDFindsAGiftThatIsNotAnonymous(isAnonymous: Bool, isBackfilled: Bool) async throws {
+        try await TreasurerScene.run(isBackfilled: isBackfilled) { scene in
+            try await scene.give(7_000)
+            try await scene.give(10_000, anonymous: isAnonymous)
+            let intent = scene.lastIntent
+            let refund = try #require(scene.sandbox.refundInDashboard(intent, amount: 500, at: scene.now))
+            try await scene.reconcile()
+            let dispute = try #require(scene.sandbox.dispute(intent, amount: 1_000, at: scene.now))
+            try await scene.reconcile()
+            try await scene.backfill()
+            for id in [intent, "ch_" + intent, "txn_" + intent, refund, dispute] {
+                let amounts = try await scene.items("/gifts?q=\(id)").map { $0["amount"].int }
+                #expect(amounts == (isAnonymous ? [] : [10_000]), "\(id)")
+            }
+        }
+    }
+
+    @Test func theStatementHasTheBankReferenceOfAPayout() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.give(10_000)
+            try await scene.payOut(4_000, reference: "TR-1")
+            let query = DefaultReport.statement.query.replacing("\n", with: " ")
+            let body = #"{"query": "\#(query)", "organizationId": "\#(scene.organization)"}"#
+            let result = try await scene.client.send(.post, "/v1/queries", as: scene.tess, body: body)
+            let rows = result.json["rows"].array?.compactMap(\.array) ?? []
+            let ends = rows.map { $0.suffix(2).compactMap(\.string).joined(separator: " ") }
+            #expect(ends.sorted() == ["donation", "gateway-fee", "payout TR-1"])
+        }
+    }
+}
