@@ -18,13 +18,16 @@ import Testing
             let gifts = try await world.items("/gifts")
             #expect(gifts.map { $0["net"].int } == [9_000, 7_000, 300, 600])
             #expect(gifts.map { $0["donor"]["id"].string } == [nil, nil, ada.id, ada.id])
-            for query in ["q=AMELIE", "donorId=\(ada.id)"] {
+            for query in ["q=AMELIE", "prefix=true&q=AMELIE", "donorId=\(ada.id)"] {
                 #expect(try await world.items("/gifts?\(query)").map { $0["amount"].int } == [300, 1_000])
             }
             let donors = try await world.items("/donors")
             #expect(donors.count == 1 && donors.first?["gifts"].int == 2)
             #expect(donors.first?["given"].array?.first?["amount"].int == 900)
-            for path in ["/gifts?q=berta", "/donors?q=berta", "/gifts?donorId=\(bo.id)"] {
+            for path in [
+                "/gifts?q=berta", "/donors?q=berta", "/gifts?prefix=true&q=berta", "/donors?prefix=true&q=berta",
+                "/gifts?donorId=\(bo.id)",
+            ] {
                 #expect(try await world.items(path) == [], "\(path)")
             }
             #expect(try await world.get(world.root + "/donors/\(bo.id)").status == 404)
@@ -32,6 +35,29 @@ import Testing
                 let text = try await world.get(world.root + file).text
                 #expect(text.contains("amelie") && !text.contains("berta") && !text.contains("#\(bo.id),"))
             }
+        }
+    }
+
+    @Test func anOperatorsGiftIsNotShownAsThatOfADeletedAccount() async throws {
+        try await DonorWorld.run { world in
+            let admin = TestUser(
+                id: "1",
+                username: "admin",
+                password: "",
+                accessToken: world.client.token,
+                refreshToken: ""
+            )
+            let berta = try await world.client.user("berta")
+            for donor in [admin, berta] { try await world.give(500, by: donor) }
+            #expect(try await world.client.send(.delete, "/v1/users/\(berta.id)").status == 204)
+            let browser = Browser(world.client.client)
+            _ = try await browser.send(
+                browser.open("/sign-in").form(),
+                ["username": "tess", "password": world.tess.password]
+            )
+            try await world.runJobs()
+            let text = try await browser.open("/organize/\(world.event)/gifts").text
+            #expect(text.contains("Operator") && text.contains("Deleted account"), "\(text)")
         }
     }
 

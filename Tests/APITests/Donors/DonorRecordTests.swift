@@ -39,7 +39,9 @@ import Testing
             for _ in 0..<2 { try await world.regroup("merge", user.id, first) }
             #expect(try await world.cheque(4, "Mrs Rot") == second)
             try await world.runJobs()
-            for query in ["", "?q=rot", "?q=mrs"] { #expect(try await world.sums(query) == ["Amy Roth 1234"]) }
+            for query in ["", "?prefix=true&q=rot", "?prefix=true&q=mrs"] {
+                #expect(try await world.sums(query) == ["Amy Roth 1234"])
+            }
             #expect(try await world.get(world.root + "/donors/\(second)").json["donor"]["id"].string == user.id)
             #expect(try await world.get(world.root + "/contacts/\(second)").json["name"].string == "Mrs Rot")
             #expect(
@@ -50,7 +52,7 @@ import Testing
 
             for _ in 0..<2 { try await world.regroup("separate", user.id, first) }
             #expect(try await world.sums() == ["Amy Roth 1000", "A. Roth 234"])
-            #expect(try await world.oneByOne("/donors?q=roth&") == world.items("/donors"))
+            #expect(try await world.oneByOne("/donors?prefix=true&q=roth&") == world.items("/donors"))
             _ = try await world.client.send(.delete, world.root + "/contacts/\(first)", as: world.tess)
             #expect(try await world.sums() == ["Amy Roth 1000", "Mrs Rot 34"])
         }
@@ -120,14 +122,14 @@ import Testing
             try await world.runJobs()
             try await world.edit(user, #"{"name": "Amy Goldberg"}"#)
             try await world.runJobs()
-            #expect(try await world.sums("?q=berg") == ["Amy Goldberg 1000"])
-            #expect(try await world.sums("?q=roth") == [])
+            #expect(try await world.sums("?prefix=true&q=berg") == ["Amy Goldberg 1000"])
+            #expect(try await world.sums("?prefix=true&q=roth") == [])
 
             try await world.regroup("merge", user.id, world.cheque(20, "Acme"))
             #expect(try await world.client.send(.delete, "/v1/users/\(user.id)").status == 204)
             try await world.runJobs()
             #expect(try await world.sums() == [" 1000", "Acme 20"])
-            #expect(try await world.sums("?q=goldberg") == [])
+            #expect(try await world.sums("?prefix=true&q=goldberg") == [])
             #expect(try await world.recordCount() == 1)
         }
     }
@@ -141,7 +143,7 @@ import Testing
             try await world.runJobs()
             let merge = try await world.post(world.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
             #expect(merge.code == "upgrade-not-finished")
-            #expect(try await world.sums("?q=roth") == ["Amy Roth 90", "Amy Roth 500"])
+            #expect(try await world.sums("?prefix=true&q=roth") == ["Amy Roth 90", "Amy Roth 500"])
             #expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
             let before = try await world.get(world.root + "/contacts/\(contact)")
 
@@ -157,7 +159,7 @@ import Testing
             #expect(after.json == before.json && after.headers[.eTag] == before.headers[.eTag])
             _ = try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess)
             #expect(try await world.get(world.root + "/contacts/\(contact)").status == 404)
-            #expect(try await world.sums("?q=roth") == ["Amy Roth 90"])
+            #expect(try await world.sums("?prefix=true&q=roth") == ["Amy Roth 90"])
         }
     }
 

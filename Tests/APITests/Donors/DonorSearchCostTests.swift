@@ -23,6 +23,16 @@ import Testing
         return String([1, 20, 400, 8_000].map { letters[number / $0 % 20] })
     }
 
+    /// About 500 donors are called John, and as many Smith.
+    private static func name(_ number: Int) -> String {
+        switch number {
+        case 100: "John Smith"
+        case 101: "Johnny Smith"
+        case 102..<1_100: (number.isMultiple(of: 2) ? "John " : "Smith ") + surname(number)
+        default: "Ada " + surname(number)
+        }
+    }
+
     /// Stores the rows that the list and the search read of donors with one cheque each.
     private static func seed(_ count: Int, of organization: OrganizationID, in model: ModelBackend) async throws {
         let version = try await Database(model).snapshot().timestamp
@@ -30,7 +40,7 @@ import Testing
         let (euro, now) = (try #require(Currency("EUR")), version.instant)
         var rows: [IndexEntry] = []
         for number in 0..<count {
-            let details = ContactDetails(name: "Ada " + surname(number), email: "a\(number)@example.org")
+            let details = ContactDetails(name: name(number), email: "a\(number)@example.org")
             var record = DonorRecord(DonorID(UInt64(1 << 40 + number)), details, of: organization, user: nil, at: now)
             let gift = OfflineGift(
                 OfflineGiftID(1),
@@ -56,17 +66,21 @@ import Testing
             let (tess, model) = (try await client.user("tess"), server.backend)
             try await Backfills(Database(model), capabilities: [DonorsCapability.self]).complete()
             try await Self.seed(count, of: #require(OrganizationID(tess.id)), in: model)
-            func cost(_ query: String, finds numbers: [Int]) async throws -> (reads: Int, rows: Int, next: String?) {
+            func cost(
+                _ query: String,
+                finds numbers: [Int],
+                continues: Bool = false
+            ) async throws -> (reads: Int, rows: Int, next: String?) {
                 let (reads, rows) = (model.reads, model.rowsRead)
                 let page = try await client.send(
                     .get,
-                    "/v1/organizations/\(tess.id)/donors?limit=50&q=" + query,
+                    "/v1/organizations/\(tess.id)/donors?limit=50&prefix=true&q=" + query,
                     as: tess
                 ).json
                 #expect(
                     page["items"].array?.map { $0["donor"]["email"].string } == numbers.map { "a\($0)@example.org" }
                 )
-                #expect((page["nextCursor"].string == nil) == (numbers.count < 50))
+                #expect((page["nextCursor"].string == nil) == (numbers.count < 50 && !continues))
                 return (model.reads - reads, model.rowsRead - rows, page["nextCursor"].string)
             }
             let newest = Array((count - 50..<count).reversed())
@@ -81,6 +95,10 @@ import Testing
                 let search = try await cost(query, finds: numbers)
                 #expect(search.reads <= 2 * list.reads && search.rows <= 2 * list.rows, "\(query): \(search), \(list)")
             }
+            let common = try await cost("smith+john", finds: [100], continues: true)
+            #expect(common.reads <= 2 * list.reads && common.rows <= 2 * list.rows, "\(common), \(list)")
+            let further = try #require(common.next)
+            _ = try await cost("smith+john&cursor=" + further, finds: [101])
         }
     }
 }

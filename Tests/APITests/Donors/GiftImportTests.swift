@@ -19,6 +19,26 @@ import Testing
 
         """
 
+    @Test func unpaidRowsAreErrorsAndADeductedRefundIsNot() async throws {
+        try await DonorWorld.run { world in
+            let file = """
+                Name,Amount,Date,Status
+                Ada,10,2024-01-02,Paid
+                Bo,20,2024-01-02,Failed
+                Cy,oops,2024-01-02,Paid
+                Di,40,2024-01-02,Refunded
+                Ada,-4,2024-01-03,Refunded
+                """
+            let preview = try await world.upload(file.utf8)
+            for json in [preview.json, try await world.finish(preview)] {
+                #expect(json["errors"].array?.map { $0["line"].int } == [3, 4, 5])
+                #expect(json["errors"].array?.map { $0["column"].string } == ["status", "amount", "status"])
+                #expect(json["errorCount"].int == 3 && json["leftOut"].int == 1)
+            }
+            #expect(try await world.offline() == 600)
+        }
+    }
+
     @Test func aFileIsBookedOnceHoweverOftenItComes() async throws {
         try await DonorWorld.run { world in
             let preview = try await world.upload(Self.file.utf8, key: "k")

@@ -40,11 +40,16 @@ import Testing
             }
             let others = Array(numbers.values) + [gift["receiptNumber"].string, refund.json["id"].string]
             for number in others.compactMap(\.self) {
-                #expect(try await scene.giftAmounts("q=\(number)") == (isAnonymous ? [] : [amount]), "\(number)")
+                #expect(
+                    try await scene.giftAmounts("prefix=true&q=\(number)") == (isAnonymous ? [] : [amount]),
+                    "\(number)"
+                )
             }
-            #expect(try await scene.giftAmounts("q=%23\(id.prefix(2))%20\(id.dropFirst(2))") == [amount])
-            #expect(try await scene.giftAmounts("q=\(id)&donorId=\(payer)") == (isAnonymous ? [] : [amount]))
-            #expect(try await scene.get("/v1/organizations/\(payer)/gifts?q=\(id)")["items"].array == [])
+            #expect(try await scene.giftAmounts("prefix=true&q=%23\(id.prefix(2))%20\(id.dropFirst(2))") == [amount])
+            #expect(
+                try await scene.giftAmounts("prefix=true&q=\(id)&donorId=\(payer)") == (isAnonymous ? [] : [amount])
+            )
+            #expect(try await scene.get("/v1/organizations/\(payer)/gifts?prefix=true&q=\(id)")["items"].array == [])
         }
     }
 
@@ -64,10 +69,27 @@ import Testing
             ]
             for _ in 0..<2 {
                 for (query, amounts) in expected {
-                    #expect(try await scene.giftAmounts("limit=1&q=\(query)") == amounts, "\(query)")
+                    #expect(try await scene.giftAmounts("limit=1&prefix=true&q=\(query)") == amounts, "\(query)")
                 }
                 try await scene.buildIndexes()
             }
+        }
+    }
+
+    @Test func withoutPrefixASearchFindsAnyPartOfAWordInTheOrderOfTheList() async throws {
+        try await DonorWorld.run { world in
+            let id = try await world.give(77, by: world.client.user("amelie"))
+            let rows = (1...55).map { "Donor \($0),d\($0)@example.org,\($0),2024-01-02,Xylophone" }
+            try await world.importLines("Name,Email,Amount,Date,Note", rows.joined(separator: "\n"))
+            for list in ["/donors", "/gifts"] {
+                let all = try await world.items(list + "?limit=5")
+                #expect(all.count == 5)
+                for word in ["example", "xampl"] {
+                    #expect(try await world.items(list + "?limit=5&q=" + word) == all, "\(list) \(word)")
+                }
+            }
+            #expect(try await world.items("/gifts?limit=100&q=phone").count == 55)
+            #expect(try await world.items("/gifts?q=\(id)") == [])
         }
     }
 
@@ -102,7 +124,10 @@ import Testing
                 reads.append([])
                 for query in ["q=amelie@example.org", "q=xylo", "from=\(day)&to=\(day)"] {
                     let before = backend.rowsRead
-                    #expect(try await world.items("/gifts?\(query)").map { $0["amount"].int } == [77], "\(query)")
+                    #expect(
+                        try await world.items("/gifts?prefix=true&\(query)").map { $0["amount"].int } == [77],
+                        "\(query)"
+                    )
                     reads[reads.count - 1].append(backend.rowsRead - before)
                 }
             }

@@ -21,7 +21,7 @@ import Testing
             #expect(derived.map(\.donorSum) == ["Ann Lee 300", "Bob Lee 100"])
             try await scene.backfill()
             #expect(try await scene.donors() == derived)
-            #expect(try await scene.donors("?q=bob") == derived.suffix(1))
+            #expect(try await scene.donors("?prefix=true&q=bob") == derived.suffix(1))
             let mails = try await scene.statements()
             #expect(mails.count == 2)
             for sum in ["3.00", "1.00"] { #expect(mails.count { $0.contains(sum) } == 1) }
@@ -72,7 +72,7 @@ import Testing
             try await scene.runJobs()
             _ = try await scene.make("/v1/donations", scene.gift(200), account.accessToken)
             try await scene.runJobs()
-            #expect(try await scene.donors("?q=new@example.org").map(\.donorSum) == ["Vera 1350"])
+            #expect(try await scene.donors("?prefix=true&q=new@example.org").map(\.donorSum) == ["Vera 1350"])
             #expect(try await scene.statements(to: "new@example.org").map { $0.contains("13.50") } == [true])
         }
     }

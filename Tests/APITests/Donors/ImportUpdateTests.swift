@@ -23,7 +23,7 @@ import Testing
             #expect(try await world.importLines(Self.header, later) == [0, 0, 4])
             #expect(try await world.importLines(Self.header, rows[1], rows[3]) == [0, 0, 2])
             #expect(try await world.offline() == 23_700)
-            #expect(try await world.items("/gifts?q=cedar").map { $0["amount"].int } == [9_000])
+            #expect(try await world.items("/gifts?prefix=true&q=cedar").map { $0["amount"].int } == [9_000])
 
             try await world.finish(first, "undo")
             #expect(try await world.items("/gifts").map { $0["amount"].int } == [700])

@@ -67,6 +67,8 @@ import Testing
         changed(["Name,Email,Amount,Date": "donor_name,E-Mail,Betrag (EUR),DONATION DATE"]),
         changed(["Name": "Vorname,Name", "Zoë ": "Zoë,", "Ada ": "Ada,"]),
         changed(["Ada L": "Name,Email,Amount,Date\nAda L"]),
+        changed(["1250.00": "1.25000E+03", "12.50": "\"1,25e1\""]),
+        changed(["Date": "Date (UTC)", "2025-12-31": "46023.125", "2025-03-04": "45720"]),
     ])
     func ordinaryVariantsGiveTheSameGifts(file: String) async throws {
         #expect(try await Self.read(file.utf8) == Self.gifts)
@@ -93,6 +95,7 @@ import Testing
     @Test(arguments: [
         "A,,1,250.00,2025-01-01", "A,,$5,2025-01-01", "A,,-5,2025-01-01", "A,,0,2025-01-01", "A,,5,2025-02-29",
         "A,,5,2030-01-01", "A,,5,45658", "A,a@@b,5,2025-01-01", "Total,,1262.50,", "\"A,,5,2025-01-01",
+        "A,,1.23E+05,2025-01-01",
     ])
     func aBadRowSpoilsOnlyItself(row: String) async throws {
         let file = Self.changed(["Ada L": row + "\nAda L"])

@@ -63,7 +63,7 @@ class Books:
     def is_indexed(self, user, path, donor):
         """After the backfill, a search finds only stored records."""
         merged = self.send(user, f"{path}/{donor['id']}").expect().json["donor"]["id"]
-        hits = self.items(user, f"{path}?q={urllib.parse.quote(donor['name'])}")
+        hits = self.items(user, f"{path}?prefix=true&q={urllib.parse.quote(donor['name'])}")
         return any(row["donor"]["id"] == merged for row in hits)
 
     def receipts(self):

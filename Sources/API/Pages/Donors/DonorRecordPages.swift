@@ -56,14 +56,17 @@ struct DonorRecordPages: PageGroup {
     ) async throws -> Choice {
         let search = TextSearch(call.query["q"] ?? "")
         if search.isEmpty { return Choice(verb: verb) }
-        let request = PageRequest(limit: Self.pageSize)
-        let page = try await platform.donorLists.donors(
-            of: visit.organization,
-            matching: search,
-            request,
-            for: visit.user
-        )
-        let found = page.items.map(\.whole).filter { $0.id != id }.map { DonorCard($0.id, $0.details, visit) }
+        func read(_ page: PageRequest) async throws -> Page<DonorSummary> {
+            try await platform.donorLists.donors(of: visit.organization, matching: search, page, for: visit.user)
+        }
+        var page = try await read(PageRequest(limit: Self.pageSize))
+        var rows = page.items
+        // The first page may have only the donors with exactly that name.
+        if page.next != nil, rows.count < Self.pageSize {
+            page = try await read(PageRequest(limit: Self.pageSize - rows.count, after: page.next))
+            rows += page.items
+        }
+        let found = rows.map(\.whole).filter { $0.id != id }.map { DonorCard($0.id, $0.details, visit) }
         return Choice(verb: verb, found: found, isEmpty: found.isEmpty, hasMore: page.next != nil)
     }
 

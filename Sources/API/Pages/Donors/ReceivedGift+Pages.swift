@@ -17,7 +17,8 @@ extension Platform {
 extension ReceivedGift {
     /// The donor, for organizers.
     var donorText: String {
-        donor.map { $0.name ?? DonorRow.noName } ?? (isAnonymous ? "Anonymous" : "Deleted contact")
+        guard let donor else { return isAnonymous ? "Anonymous" : "Deleted contact" }
+        return donor.name ?? (donor.isOperator ? "Operator" : DonorRow.noName)
     }
 
     var methodText: String { method == "other" ? "offline" : method }

@@ -75,8 +75,10 @@ package enum GiftImportSchemas {
         .integer("rows", "The rows that are gifts, except those that depend on a question.") { Int64($0.preview.rows) },
         .member("sum", .money) { Money($0.preview.sum, $0.currency) },
         .member("questions", .list(of: question)) { $0.preview.questions },
-        .integer("errorCount") { Int64($0.preview.errorCount) },
-        .member("errors", .list(of: error), "The first \(ImportPreview.maxErrors).") { $0.preview.errors },
+        .integer("errorCount", "Also the rows with a status such as `failed`.") {
+            Int64($0.preview.errorCount + $0.preview.refusalCount)
+        },
+        .member("errors", .list(of: error), "The first \(ImportPreview.maxErrors).") { $0.preview.errorsAndRefusals },
         .member("samples", .list(of: sample), "The first gifts, until the import is confirmed.") { $0.preview.samples },
     ]
 
@@ -95,7 +97,9 @@ package enum GiftImportSchemas {
         .member("excludedLines", .list(of: .integer)) {
             $0.layout?.rules?.excludedLines.sorted().map { Int64($0) } ?? []
         },
-        .integer("leftOut", "The rows that are neither gifts nor errors.") { Int64($0.preview.leftOut) },
+        .integer("leftOut", "The rows that are neither gifts nor errors.") {
+            Int64($0.preview.leftOut - $0.preview.refusalCount)
+        },
         .member("deducted", .money, "The partial refunds that `sum` is after.") {
             Money($0.preview.deducted, $0.currency)
         },

@@ -7,7 +7,7 @@ extension GiftReader {
 
     /// Returns a page of gifts, latest first. With a filter, it may be short or empty and still have a next page.
     package func page(_ filter: ReceivedGiftFilter, _ page: PageRequest) async throws -> Page<ReceivedGift> {
-        let search = try await GiftSearch(filter.search, self)
+        let search = try await GiftSearch(filter.search, filter.searchMode, self)
         let read = try await source(for: filter, search, after: page.after)
         var (items, places): ([ReceivedGift], [[UInt8]]) = ([], [])
         var (after, size) = (page.after, page.limit)
@@ -44,7 +44,7 @@ extension GiftReader {
         if let donor = filter.donor {
             return { try await snapshot.gifts(fromDonor: DonorID(donor), of: organization, $0).map(row) }
         }
-        if let search, cursor.map(GiftCandidates.owns) ?? true,
+        if let search, filter.searchMode == .indexed, cursor.map(GiftCandidates.owns) ?? true,
             let candidates = try await search.candidates(isContinued: cursor != nil)
         {
             return { candidates.page($0) }

@@ -22,12 +22,13 @@ struct GiftSearch {
     private var snapshot: Snapshot { reader.snapshot }
 
     /// Returns nil if nothing was typed.
-    init?(_ typed: String, _ reader: GiftReader) async throws {
+    init?(_ typed: String, _ mode: DonorSearchMode, _ reader: GiftReader) async throws {
         words = TextSearch(typed)
         if words.isEmpty { return nil }
         self.reader = reader
         // Documents group the digits of an id, and exports put a number sign before it.
-        numbered = try await reader.rows(numbered: typed.filter { !$0.isWhitespace && $0 != "#" })
+        let number = typed.filter { !$0.isWhitespace && $0 != "#" }
+        numbered = mode == .indexed ? try await reader.rows(numbered: number) : []
     }
 
     func matches(_ gift: ReceivedGift) -> Bool {
@@ -141,7 +142,8 @@ extension GiftReader {
             own = try await rows(withIDs: [id])
             donations = try await [id, snapshot.donationID(ofPaymentOrRefund: id)].compactMap(\.self)
         } else if number.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) {
-            let list = IndexedDonation.list(ofGatewayID: number, organization)
+            let intent = try await snapshot.intent(ofGatewayID: number) ?? number
+            let list = IndexedDonation.list(ofGatewayID: intent, organization)
             donations = try await snapshot.all(IndexedDonation.byGatewayID, under: list).collect().map(
                 \.record.id.rawValue
             )

@@ -27,6 +27,7 @@ struct ColumnSurvey {
     private var rows = 0
     private var hasNegativeAmounts = false
     private var hasShortID = false
+    private var hasOnlySerialDates = true
 
     init(_ reader: ImportRowReader) {
         self.reader = reader
@@ -50,6 +51,7 @@ struct ColumnSurvey {
             reader.cell(.date, cells).contains(where: \.isNumber)
         else { return }
         rows += 1
+        hasOnlySerialDates = hasOnlySerialDates && SpreadsheetNumber.date(reader.cell(.date, cells)) != nil
         let amount = reader.roughAmount(reader.cell(.amount, cells)) ?? 0
         hasNegativeAmounts = hasNegativeAmounts || amount < 0 || !reader.cell(.debit, cells).isEmpty
         hasShortID = hasShortID || (1..<8).contains(reader.cell(.transactionId, cells).utf8.count)
@@ -94,6 +96,7 @@ struct ColumnSurvey {
             return filter
         }
         rules.hasNegativeAmounts = hasNegativeAmounts
+        rules.hasSerialDates = hasOnlySerialDates && rows > 0
         if !rules.hasChosenExtraColumns, let index = layout.columns[.transactionId],
             layout.headers[index].searchWords == ["id"],
             hasShortID || !rules.filters.contains(where: { $0.kind == .status || $0.kind == .type })

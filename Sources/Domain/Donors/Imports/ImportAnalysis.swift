@@ -62,6 +62,7 @@ struct ImportAnalysis {
         try await pass { row in
             guard let reading = classifier.read(row) else { return }
             preview.add(reading)
+            if let refusal = classifier.refusal(of: row, reading) { preview.add(refusal: refusal) }
             // The survey has not counted the values of rows without a date.
             guard row.cells.map({ reader.cell(.date, $0).contains(where: \.isNumber) }) == true else { return }
             for value in reading.values {

@@ -19,6 +19,9 @@ package struct ImportPreview: Record, Hashable {
     package internal(set) var firstRow: [String] = []
     /// The rows that are no gifts, without being wrong.
     package internal(set) var leftOut = 0
+    /// Those of them that the API reports as errors, such as failed payments, and the first of these.
+    package internal(set) var refusalCount = 0
+    var refusals: [LineError] = []
     /// The refunds that ``sum`` is after.
     package internal(set) var deducted: Int64 = 0
     /// Ordered by column, and then the most frequent first.
@@ -26,6 +29,15 @@ package struct ImportPreview: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     init() {}
+
+    package var errorsAndRefusals: [LineError] {
+        Array((errors + refusals).sorted { $0.line < $1.line }.prefix(Self.maxErrors))
+    }
+
+    mutating func add(refusal: LineError) {
+        refusalCount += 1
+        if refusals.count < Self.maxErrors { refusals.append(refusal) }
+    }
 
     mutating func add(_ reading: RowClassifier.Reading) {
         switch reading.outcome {
@@ -47,12 +59,13 @@ package struct ImportPreview: Record, Hashable {
     /// Removes the copies of donors' data, which deleting a contact would not reach.
     mutating func removePersonalData() {
         (samples, firstRow, values) = ([], [], [])
-        errors = errors.map { error in
+        func redacted(_ error: LineError) -> LineError {
             guard let column = error.column, ![.amount, .date, .currency, .status].contains(column) else {
                 return error
             }
             return LineError(line: error.line, column: column, detail: "The \(column.name) is not valid.")
         }
+        (errors, refusals) = (errors.map(redacted), refusals.map(redacted))
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -66,6 +79,8 @@ package struct ImportPreview: Record, Hashable {
         leftOut = try reader.tally(8)
         deducted = try reader.signed(ifPresent: 9) ?? 0
         values = try reader.records(10)
+        refusalCount = try reader.tally(11)
+        refusals = try reader.records(12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -79,6 +94,8 @@ package struct ImportPreview: Record, Hashable {
         writer.tally(8, leftOut)
         writer.signed(9, deducted == 0 ? nil : deducted)
         writer.records(10, values)
+        writer.tally(11, refusalCount)
+        writer.records(12, refusals)
     }
 }
 

@@ -33,7 +33,7 @@ extension ImportRowReader {
         let (digits, isNegative) = Self.unsigned(cell(.amount, cells))
         let total = isDebit ? debit : try amount(digits)
         let part = try optionalAmount(.giftPart, cells)
-        let written = try date(cell(.date, cells))
+        let written = try date(dateCell(.date, cells))
         let reference = [.reference, .chequeNumber, .transactionId].lazy.map { cell($0, cells) }.first { !$0.isEmpty }
         let entry = OfflineGiftEntry(
             amount: part > 0 ? part : total,
@@ -49,7 +49,7 @@ extension ImportRowReader {
         payment.relatedID = Self.identifier(cell(.relatedTransactionId, cells))
         payment.refunded = try optionalAmount(.refunded, cells)
         payment.disputed = try optionalAmount(.disputed, cells)
-        if layout.columns[.refundDate] != nil { payment.refundDate = try? date(cell(.refundDate, cells)) }
+        if layout.columns[.refundDate] != nil { payment.refundDate = try? date(dateCell(.refundDate, cells)) }
         return payment
     }
 
@@ -58,6 +58,7 @@ extension ImportRowReader {
     /// Splits off the sign of `-5`, `$-5`, `5.00-`, `(5)` and `5 DR`. `5,-` is a whole amount.
     static func unsigned(_ text: String) -> (digits: String, isNegative: Bool) {
         if text.utf8.allSatisfy({ (48...57).contains($0) || $0 == 46 || $0 == 44 }) { return (text, false) }
+        if let plain = SpreadsheetNumber.withoutExponent(text) { return unsigned(plain) }
         if text.first == "(", text.last == ")" { return (String(text.dropFirst().dropLast()), true) }
         if text.hasSuffix(" DR") || text.hasSuffix(" CR") { return (String(text.dropLast(3)), text.hasSuffix("DR")) }
         if text.last == "-", text.dropLast().last?.isNumber == true { return (String(text.dropLast()), true) }
@@ -94,8 +95,13 @@ extension ImportRowReader {
 
     // MARK: Days
 
+    private func dateCell(_ column: ImportColumn, _ cells: [String]) -> String {
+        let text = cell(column, cells)
+        return layout.rules?.hasSerialDates == true ? SpreadsheetNumber.date(text) ?? text : text
+    }
+
     private func localDay(_ written: CalendarDate, _ cells: [String]) -> CalendarDate {
-        guard let zone, let time = ImportTime(in: cell(.date, cells)) ?? ImportTime(in: cell(.time, cells)),
+        guard let zone, let time = ImportTime(in: dateCell(.date, cells)) ?? ImportTime(in: cell(.time, cells)),
             let source = time.zone ?? ImportTime.Zone(in: cell(.timeZone, cells)) ?? headerZone
         else { return written }
         return time.day(on: written, in: source, convertedTo: zone)

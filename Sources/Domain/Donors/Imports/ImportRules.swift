@@ -19,6 +19,8 @@ package struct ImportRules: Record, Hashable {
     /// In such a file, a refund with a positive amount is money that came in.
     var hasNegativeAmounts = false
     var hasChosenExtraColumns = false
+    /// Whether every date is a spreadsheet's serial number. A single number among dates is more likely a slip.
+    var hasSerialDates = false
     package var unknownFields = UnknownFields()
 
     init(timeZone: String?) { self.timeZone = timeZone }
@@ -31,6 +33,7 @@ package struct ImportRules: Record, Hashable {
         timeZone = try reader.text(ifPresent: 5)
         hasNegativeAmounts = try reader.flag(6)
         hasChosenExtraColumns = try reader.flag(7)
+        hasSerialDates = try reader.flag(ifPresent: 8) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -41,6 +44,7 @@ package struct ImportRules: Record, Hashable {
         writer.text(5, timeZone)
         writer.flag(6, hasNegativeAmounts)
         writer.flag(7, hasChosenExtraColumns)
+        writer.flag(8, hasSerialDates ? true : nil)
     }
 }
 

@@ -85,6 +85,19 @@ struct RowClassifier {
         return reading
     }
 
+    /// Returns the error that a row which is left out has without rules. Clients of the API rely on these errors.
+    ///
+    /// A refund and an unticked row have none.
+    func refusal(of row: CSVRows.Row, _ reading: Reading) -> ImportPreview.LineError? {
+        guard case .leftOut = reading.outcome, let cells = row.cells, reading.role != .refund,
+            reading.link.giftLine == 0, reader.layout.rules?.excludedLines.contains(row.line) == false,
+            case .failure(let error as ImportRowReader.Invalid) = Result(catching: { try reader.basicPayment(cells) }),
+            // The rules can read more notations.
+            error.column == .status || reading.payment?.isNegative != false
+        else { return nil }
+        return .init(line: row.line, column: error.column, detail: error.detail)
+    }
+
     // MARK: Values
 
     private mutating func addValues(_ cells: [String], to reading: inout Reading, _ rules: ImportRules) {

@@ -36,10 +36,11 @@ package struct DonorLists: Sendable {
     package func donors(
         of organization: OrganizationID,
         matching search: TextSearch,
+        mode: DonorSearchMode = .indexed,
         _ page: PageRequest,
         for user: UserID
     ) async throws -> Page<DonorSummary> {
-        try await Self.donors(in: scope(organization, user), search, page)
+        try await Self.donors(in: scope(organization, user), search, mode, page)
     }
 
     /// - Parameter id: The id of a user or a contact.
@@ -56,11 +57,12 @@ package struct DonorLists: Sendable {
     package func exportDonors(
         of organization: OrganizationID,
         matching search: TextSearch,
+        mode: DonorSearchMode = .indexed,
         for user: UserID
     ) async throws -> Export<DonorSummary> {
         let scope = try await scope(organization, user)
         try await context.services.recordActivity(.donorsExported, by: user, for: organization)
-        return { try await Self.donors(in: scope, search, PageRequest(limit: 500, after: $0)) }
+        return { try await Self.donors(in: scope, search, mode, PageRequest(limit: 500, after: $0)) }
     }
 
     // MARK: Paging
@@ -72,9 +74,10 @@ package struct DonorLists: Sendable {
     private static func donors(
         in scope: DonorScope,
         _ search: TextSearch,
+        _ mode: DonorSearchMode,
         _ page: PageRequest
     ) async throws -> Page<DonorSummary> {
-        let found = try await fill(page) { try await scope.donors(matching: search, $0) }
+        let found = try await fill(page) { try await scope.donors(matching: search, mode, $0) }
         let unsubscribed = try await scope.unsubscribed(among: found.items.map(\.donor))
         var items = found.items
         for index in items.indices { items[index].donor.withdrawConsent(ifAmong: unsubscribed) }
@@ -95,7 +98,7 @@ package struct DonorLists: Sendable {
                 places.append(place)
             }
             after = part.next
-            if after == nil || items.count == page.limit { break }
+            if after == nil || after == DonorScope.afterNamesakes || items.count == page.limit { break }
             size = min(max(4 * size, 100), PageRequest.limits.upperBound)
         }
         return Page(items: items, places: places, next: after)

@@ -13,6 +13,9 @@ extension DonorScope {
         case sortedHits = 2
         /// Too many results to sort, newest donor first.
         case hits = 3
+        /// For a search of common words: the donors with exactly that name, and then the other results.
+        case namesakes = 4
+        case otherHits = 5
 
         func page(_ found: Page<DonorSummary>, then next: Section? = nil) -> Page<DonorSummary> {
             Page(
@@ -26,23 +29,42 @@ extension DonorScope {
     /// Sorting reads the gifts of every result, so it is limited to this many or one page.
     private static let maxSortedHits = 50
 
+    /// A page ends at this cursor, because the further results cost an intersection of long lists.
+    static let afterNamesakes = [Section.otherHits.rawValue]
+
     /// Examines one page of an index or of the ledger, and returns the donors in it that match.
-    func donors(matching search: TextSearch, _ page: PageRequest) async throws -> Page<DonorSummary> {
+    func donors(
+        matching search: TextSearch,
+        _ mode: DonorSearchMode,
+        _ page: PageRequest
+    ) async throws -> Page<DonorSummary> {
         let reader = DonorReader(of: organization, in: snapshot)
         let section = page.after?.first.map { Section(rawValue: $0) ?? .offline }
         let after = page.after.flatMap { $0.count > 1 ? Array($0.dropFirst()) : nil }
         let request = PageRequest(limit: page.limit, after: after)
         switch section {
         case nil:
+            if mode == .scanning { break }
+            if let named = try await reader.donors(withCommonName: search, limit: Self.maxSortedHits) {
+                return Section.namesakes.page(try await sorted(named, request, reader), then: .otherHits)
+            }
             if let found = try await reader.search(search, PageRequest(limit: max(page.limit, Self.maxSortedHits))) {
-                if found.next == nil { return try await sorted(found, request, reader) }
+                if found.next == nil { return Section.sortedHits.page(try await sorted(found, request, reader)) }
                 return try await hits(found.prefix(page.limit), reader)
             }
         case .sortedHits:
             if let found = try await reader.search(search, PageRequest(limit: PageRequest.limits.upperBound)) {
-                return try await sorted(found, request, reader)
+                return Section.sortedHits.page(try await sorted(found, request, reader))
             }
         case .hits: if let found = try await reader.search(search, request) { return try await hits(found, reader) }
+        case .namesakes:
+            let named = try await reader.donors(named: search, limit: PageRequest.limits.upperBound)
+            return Section.namesakes.page(try await sorted(named, request, reader), then: .otherHits)
+        case .otherHits:
+            if let found = try await reader.search(search, request) {
+                let others = found.keeping { donor in !donor.records.contains { $0.isNamed(search) } }
+                return Section.otherHits.page(try await summaries(of: others, reader))
+            }
         case .offline: return Section.offline.page(try await offlineDonors(search, request, reader))
         case .online: break
         }
@@ -70,7 +92,7 @@ extension DonorScope {
         let rows = try await summaries(of: found, reader).items
             .filter { page.after?.lexicographicallyPrecedes($0.sortKey) ?? true }
             .sorted { $0.sortKey.lexicographicallyPrecedes($1.sortKey) }
-        return Section.sortedHits.page(Page(items: rows, places: rows.map(\.sortKey), next: nil).prefix(page.limit))
+        return Page(items: rows, places: rows.map(\.sortKey), next: nil).prefix(page.limit)
     }
 
     /// A donor is listed at their latest gift, so that the list needs no memory of earlier pages.

@@ -17,6 +17,8 @@ package struct ListedDonor: Hashable, Sendable {
     package let address: String?
     /// Whether they have agreed to messages, and have not unsubscribed since.
     package internal(set) var allowsContact: Bool
+    /// Tells an operator account from an erased user. It is set only for the donor of a gift.
+    package internal(set) var isOperator = false
     /// The names and addresses of all their records.
     let searchTexts: [String?]
 

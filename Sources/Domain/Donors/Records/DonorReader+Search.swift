@@ -2,6 +2,9 @@ internal import DomainCore
 internal import KVStore
 
 extension DonorReader {
+    /// A word with fewer index entries spares a ``WordSearch`` the lists of the other words.
+    private static let commonWordEntries = 33
+
     /// Returns a page of the donors that match, newest record first, or nil if the indexes cannot answer.
     ///
     /// A donor's whole mail address finds only the donors with that address. Its words, such as `com`, are the most
@@ -28,6 +31,25 @@ extension DonorReader {
         return try await donors(among: found.items.map { DonorID(~$0) }, next: found.next) { $0.terms.matches(search) }
     }
 
+    /// Returns the donors whose name consists of the words, or nil if there are none or too many, or a word is rare.
+    func donors(withCommonName search: TextSearch, limit: Int) async throws -> Page<Donor>? {
+        guard search.words.count > 1, try await snapshot.state(of: .donorRecords) == .readable else { return nil }
+        let named = try await donors(named: search, limit: limit)
+        guard !named.items.isEmpty, named.next == nil else { return nil }
+        let scope = DonorKeys.rows(.donorWords, of: organization)
+        let lists = search.words.map { word in word.utf8.reduce(scope) { $0.appending(byte: $1) } }
+        let heads = try await snapshot.firstKeys(under: lists, limit: Self.commonWordEntries)
+        return heads.allSatisfy { $0.count == Self.commonWordEntries } ? named : nil
+    }
+
+    func donors(named search: TextSearch, limit: Int) async throws -> Page<Donor> {
+        let list = DonorKeys.records(with: .name, search.sortedWords, of: organization)
+        let found = try await snapshot.entries(under: list, PageRequest(limit: limit))
+        return try await donors(among: found.items.map { DonorID(endOf: $0.key) }, next: found.next) {
+            $0.isNamed(search)
+        }
+    }
+
     /// A donor is listed at their newest record that matches.
     private func donors(
         among candidates: [DonorID],
@@ -38,6 +60,14 @@ extension DonorReader {
         let hits = candidates.filter { donor($0)?.records.filter(isMatch).map(\.id).max() == $0 }
         return Page(items: hits.compactMap(donor), places: hits.map { [UInt8].newestFirst($0.rawValue) }, next: next)
     }
+}
+
+extension TextSearch {
+    fileprivate var sortedWords: String { words.sorted().joined(separator: " ") }
+}
+
+extension DonorRecord {
+    func isNamed(_ search: TextSearch) -> Bool { DonorTrait.name.value(in: details) == search.sortedWords }
 }
 
 extension Snapshot {

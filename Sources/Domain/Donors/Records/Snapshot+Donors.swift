@@ -31,8 +31,13 @@ extension Snapshot {
 
     /// An online gift shows a consent only if it came with one.
     package func listedDonors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [ListedDonor?] {
-        zip(gifts, try await donors(of: gifts, in: organization)).map { gift, donor in
+        let found = try await donors(of: gifts, in: organization)
+        let nameless = Set(found.compactMap { $0?.name == nil && $0?.kind == .user ? $0?.id : nil })
+        var operators: Set<DonorID> = []
+        for id in nameless.sorted() where try await !isErased(id.user) { operators.insert(id) }
+        return zip(gifts, found).map { gift, donor in
             var listed = donor.map { ListedDonor($0) }
+            if let donor, operators.contains(donor.id) { listed?.isOperator = true }
             if gift.share?.donation.options.allowsContact == false { listed?.allowsContact = false }
             return listed
         }
