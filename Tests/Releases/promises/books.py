@@ -24,7 +24,9 @@ class Books:
 
     def __init__(self, player):
         self.player = player
-        self.users = sorted({name.split(".")[0] for name in player.variables if name.endswith(".token")} - {"root"})
+        # The recorded `saved.NAME.token` are not sessions of users.
+        logins = (re.fullmatch(r"(\w+)\.token", name) for name in player.variables)
+        self.users = sorted({login[1] for login in logins if login} - {"root"})
 
     def send(self, user, path, method="GET"):
         headers = {"Authorization": "Bearer " + self.player.variables[user + ".token"]}
