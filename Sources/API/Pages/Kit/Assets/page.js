@@ -1,8 +1,9 @@
 // Progressive enhancements. Every page works without them.
 
 // Prevents double submission. The server deduplicates submissions regardless.
+// A GET form may be a download, after which the page stays and its other buttons must work.
 document.addEventListener("submit", event => {
-  if (event.defaultPrevented) return;
+  if (event.defaultPrevented || event.target.getAttribute("method") !== "post") return;
   if (event.target.dataset.sent) return event.preventDefault();
   event.target.dataset.sent = "yes";
   setTimeout(() => { delete event.target.dataset.sent; }, 10000);
