@@ -54,6 +54,17 @@ import Testing
         }
     }
 
+    @Test func aPageBreakDoesNotSeparateTheSignatureFromTheLastNote() throws {
+        var receipt = Self.receipt()
+        receipt.terms.signatory = "Amelie Roy"
+        receipt.terms.notes = ["Our own words."]
+        while try receipt.document(in: .english).print().pages == 1 { receipt.terms.notes.insert("A note.", at: 0) }
+        try Reader.read(receipt.document(in: .english).print().bytes) { reader in
+            let pages = try reader.text().split(separator: "\u{C}")
+            #expect(pages.contains { $0.contains("Our own words.") && $0.contains("Amelie Roy") })
+        }
+    }
+
     @Test func aReceiptShowsLaterRefunds() throws {
         try Reader.read(Self.receipt(returned: 2_500).document(in: .english).print().bytes) { reader in
             let text = try reader.text()

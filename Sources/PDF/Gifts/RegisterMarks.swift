@@ -52,6 +52,9 @@ package struct ReceiptTerms: Sendable {
             [Block.space(6), .paragraph(DocumentText(written: $0, lines: true), TextStyle(9.5), .left)]
         }
         guard let signatory else { return blocks }
-        return blocks + [.space(30), .rule(), .space(4), .paragraph(DocumentText(written: signatory), .body, .left)]
+        // The last note, the line and the name share a page.
+        let signed: [Block] = blocks.suffix(1) + [.space(30), .rule(), .space(4)]
+        let name = Block.paragraph(DocumentText(written: signatory), .body, .left)
+        return Array(blocks.dropLast()) + signed.map(\.keptWithNext) + [name]
     }
 }

@@ -49,6 +49,15 @@ public struct Block: Sendable {
 
     // MARK: Layout
 
+    /// This block, with its end on the same page as the next block.
+    var keptWithNext: Block {
+        Block { setter, frame in
+            var kept = strips(setter, frame)
+            if let last = kept.indices.last { kept[last].keepsWithNext = true }
+            return kept
+        }
+    }
+
     /// Two columns of blocks, kept on one page.
     ///
     /// - Parameters:
