@@ -35,6 +35,21 @@ import Testing
         }
     }
 
+    @Test func underAProfileTheReceiptPageOffersOnlyThePDF() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let browser = try await world.browser(berta)
+            let plain = try await world.give(500, as: berta)
+            try await browser.open("/me/gifts/\(plain)/receipt").html.expect(has: "receipt.pdf", "data-print")
+            try await world.choose(country: "US")
+            let certified = try await world.give(600, as: berta)
+            try await browser.open("/me/gifts/\(certified)/receipt").html.expect(
+                has: "receipt.pdf",
+                lacks: "data-print"
+            )
+        }
+    }
+
     @Test func withoutAnAddressAGiftIsCertifiedOnlyByAReplacement() async throws {
         try await CharityWorld.runWithRegister { world in
             try await world.choose(country: "FR")

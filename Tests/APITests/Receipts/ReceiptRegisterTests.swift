@@ -45,6 +45,16 @@ import Testing
         }
     }
 
+    @Test func theReceiptPageOfAnAnonymousGiftHasTheNumberThatStaffSee() async throws {
+        try await CharityWorld.runWithRegister { world in
+            let berta = try await world.client.user("berta")
+            let donation = try await world.give(500, as: berta, anonymous: true)
+            try await world.runJobs()
+            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            try await world.browser(berta).open("/me/gifts/\(donation)/receipt").text.expect(has: "Transaction", gift)
+        }
+    }
+
     @Test func aRefundReplacesTheReceiptAndEachNumberFindsTheGift() async throws {
         try await CharityWorld.runWithRegister { world in
             let berta = try await world.client.user("berta")

@@ -177,6 +177,8 @@ struct DonorPages: PageGroup {
 
         let id: String
         let number: String
+        /// Staff find an anonymous gift only by these ids.
+        let transactions: String
         let date: String
         let donor: String
         let paidWith: String
@@ -187,6 +189,8 @@ struct DonorPages: PageGroup {
         let tribute: String?
         /// The URL of the PDF version.
         let document: String
+        /// False under a country profile: only the PDF has the required fields, or says that it is no tax receipt.
+        let isPrintable: Bool
     }
 
     @Sendable private func showReceipt(_ call: PageCall) async throws -> PageReply {
@@ -197,6 +201,7 @@ struct DonorPages: PageGroup {
         let view = ReceiptView(
             id: "\(donation.id)",
             number: issued.map(\.printedNumber).joined(separator: ", "),
+            transactions: issued.flatMap(\.lines).map { "\($0.gift)" }.joined(separator: ", "),
             date: TimeText.Parts(date: issued[0].lines[0].date, hour: 0, minute: 0).fullDate,
             donor: issued[0].recipient.name ?? "",
             paidWith: donation.payment == nil ? tr("Wallet") : tr("Card"),
@@ -209,7 +214,8 @@ struct DonorPages: PageGroup {
             refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
             chargedBack: chargedBack.map { MoneyText.exact(Money($0, donation.currency)) },
             tribute: donation.options.tribute,
-            document: "/me/gifts/\(donation.id)/receipt.pdf"
+            document: "/me/gifts/\(donation.id)/receipt.pdf",
+            isPrintable: issued.allSatisfy { $0.issuer.settings?.country == nil }
         )
         return .page("receipt", view, title: tr("Receipt for your gift"))
     }
