@@ -20,14 +20,15 @@ import Testing
         let world = try await QueryWorld()
         try await Self.fillAYear(of: world)
         #expect(try await world.lines("select count(distinct month(at)) from gifts") == ["14"])
-        var tables: [String] = []
-        for table in QueryTable.allCases {
-            let json = try await world.queries.run(table.selectAll, world.scope, by: world.owner).encoded(as: .json)
-            tables.append("\"\(table.rawValue)\":" + String(decoding: json, as: UTF8.self))
-        }
         var withRows: [String] = []
         for zone in ["Europe/Berlin", "Pacific/Honolulu", "Australia/Lord_Howe"] {
             let scope = QueryScope(organization: .personal(world.owner), timeZone: zone)
+            // An offline gift's time is the start of its day in the query's zone.
+            var tables: [String] = []
+            for table in QueryTable.allCases {
+                let json = try await world.queries.run(table.selectAll, scope, by: world.owner).encoded(as: .json)
+                tables.append("\"\(table.rawValue)\":" + String(decoding: json, as: UTF8.self))
+            }
             let cases = try Self.askOracle("{\(tables.joined(separator: ","))}", zone: zone)
             #expect(cases.count == Self.seeds)
             for (query, rows) in cases {
