@@ -109,6 +109,8 @@ MIXED_SUITES = AnalyticsRoute|BackupRoute|DispatchJourney|KeyValue|MatchingRoute
 MIXED_TESTS = ^APITests\.($(MIXED_SUITES))[A-Za-z]*Tests(/|$$)
 # All others of the API are CPU-bound.
 ROUTER_TESTS = ^APITests\.(?!($(SERVER_SUITES)|$(MIXED_SUITES))[A-Za-z]*Tests(/|$$))
+# All at once, they take 14 GB and starve each other until pages' reads time out.
+ROUTER_WIDTH = SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 
 test: MORE_PACKAGES = $(TEST_PACKAGES)
 test: packages lint mutations-apply local-cluster ## lint, build, and run everything that CI runs
@@ -117,7 +119,7 @@ test: packages lint mutations-apply local-cluster ## lint, build, and run everyt
 		failed=0; \
 		$(SWIFT_TESTING) test --skip-build --skip '$(COMPUTING_TESTS)|$(ROUTER_TESTS)|$(MIXED_TESTS)' || failed=1; \
 		$(SWIFT_TESTING) test --skip-build --filter '$(MIXED_TESTS)' || failed=1; \
-		$(SWIFT_TESTING) test --skip-build --filter '$(ROUTER_TESTS)' || failed=1; \
+		$(ROUTER_WIDTH) $(SWIFT_TESTING) test --skip-build --filter '$(ROUTER_TESTS)' || failed=1; \
 		$(SWIFT_TESTING) test --skip-build --filter '$(COMPUTING_TESTS)' || failed=1; \
 		exit $$failed; }; } 2>&1 | tee .build/test.log || { \
 		echo "Failures:"; grep -aE '✘|recorded an issue|error: ' .build/test.log | cut -c1-500 | tail -n 60; exit 1; }
