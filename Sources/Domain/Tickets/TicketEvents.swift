@@ -54,6 +54,8 @@ struct TicketsRefunded: Job {
             // The event may have been cancelled only after this refund.
             let isCancelled = event.status == .cancelled && !tickets.contains { $0.record.status == .refunded }
             let variant = try await Notice.variant(for: refund, of: reservation, in: run.snapshot)
+            let hasPaidOffline = reservation.paidOffline != nil && !reservation.isKeptByStaff
+            let buyerVariant: [NoticeArgument] = hasPaidOffline ? [.variant(Notice.paidOffline)] : variant
             let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
             if !refund.isByBank {
@@ -63,7 +65,7 @@ struct TicketsRefunded: Job {
                             user: reservation.holder,
                             notice: isCancelled ? Notices.ticketsCancelled : Notices.ticketsRefunded,
                             subject: subject,
-                            facts: facts + variant,
+                            facts: facts + buyerVariant,
                             cause: reservation.isComplimentary
                                 ? cancellation : reservation.receiptCause(of: refund.amount),
                             tracking: reservation.mailTracking

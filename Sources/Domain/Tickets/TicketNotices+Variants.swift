@@ -6,8 +6,10 @@ internal import KVStore
 extension Notice {
     private static let toWallet = "wallet"
     private static let noMoney = "no-money"
+    /// The variant for a buyer whose money the organizer has, and must return.
+    static let paidOffline = "paid-offline"
 
-    /// Adds the texts for a ticket refund that goes to the wallet, and for one without money.
+    /// Adds the texts for a ticket refund that goes to the wallet, one without money, and one of an offline payment.
     var withRefundVariants: Notice {
         adding(
             variant: Self.toWallet,
@@ -53,9 +55,34 @@ extension Notice {
                 ),
             ]
         )
+        .adding(
+            variant: Self.paidOffline,
+            [
+                .english: .init(
+                    "Tickets for {event} are no longer valid",
+                    "Tickets for {event} that are no longer valid: {tickets}. "
+                        + "You paid the organizer directly, so any refund comes from them."
+                ),
+                .german: .init(
+                    "Tickets für {event} gelten nicht mehr",
+                    "Tickets für {event}, die nicht mehr gelten: {tickets}. "
+                        + "Sie haben direkt an den Organisator gezahlt. Eine Erstattung erhalten Sie daher von ihm."
+                ),
+                .spanish: .init(
+                    "Entradas para {event} que ya no son válidas",
+                    "Entradas para {event} que ya no son válidas: {tickets}. "
+                        + "Pagó directamente al organizador, por lo que cualquier reembolso lo hará él."
+                ),
+                .french: .init(
+                    "Des billets pour {event} ne sont plus valables",
+                    "Billets pour {event} qui ne sont plus valables : {tickets}. "
+                        + "Vous avez payé l'organisateur directement : tout remboursement viendra donc de lui."
+                ),
+            ]
+        )
     }
 
-    /// Adds the same two cases for a cancelled event.
+    /// Adds the same cases for a cancelled event.
     var withCancellationVariants: Notice {
         adding(
             variant: Self.toWallet,
@@ -99,6 +126,31 @@ extension Notice {
                 .french: .init(
                     "{event} est annulé",
                     "{event} n'aura pas lieu. Vos billets ne sont plus valables."
+                ),
+            ]
+        )
+        .adding(
+            variant: Self.paidOffline,
+            [
+                .english: .init(
+                    "{event} was cancelled",
+                    "{event} will not take place. Your tickets are no longer valid. "
+                        + "You paid the organizer directly, so any refund comes from them."
+                ),
+                .german: .init(
+                    "{event} wurde abgesagt",
+                    "{event} findet nicht statt. Ihre Tickets gelten nicht mehr. "
+                        + "Sie haben direkt an den Organisator gezahlt. Eine Erstattung erhalten Sie daher von ihm."
+                ),
+                .spanish: .init(
+                    "{event} se ha cancelado",
+                    "{event} no se celebra. Sus entradas ya no son válidas. "
+                        + "Pagó directamente al organizador, por lo que cualquier reembolso lo hará él."
+                ),
+                .french: .init(
+                    "{event} est annulé",
+                    "{event} n'aura pas lieu. Vos billets ne sont plus valables. "
+                        + "Vous avez payé l'organisateur directement : tout remboursement viendra donc de lui."
                 ),
             ]
         )

@@ -64,6 +64,17 @@ import Testing
         }
     }
 
+    @Test func aGuestWhoPaidByChequeLearnsWhoReturnsTheMoney() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.add("Vera Verity", scene.seat, Self.byLink)
+            try await scene.must(.post, party.path + "/offline-payment", #"{"method": "cheque", "date": "2020-01-01"}"#)
+            try await scene.base.runJobs()
+            try await scene.must(.post, party.path + "/refunds", "{}")
+            let mails = try await scene.base.mails()
+            #expect(mails.joined().contains("You paid the organizer directly"), "\(mails)")
+        }
+    }
+
     @Test func theGuestPaysThroughTheMailedLink() async throws {
         try await DinnerScene.run { scene in
             let party = try await scene.add("Vera Verity", scene.table, Self.byLink)
