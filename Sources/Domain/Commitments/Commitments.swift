@@ -137,12 +137,12 @@ package struct Commitments: Sendable {
     func party(raising number: Int64, at event: EventID, in view: some RecordView) async throws -> (Paddle, Reservation)
     {
         guard let paddle = try await view.paddle(number, at: event) else {
-            throw DomainError.invalid("/paddle", "unknown-paddle", "must be a party’s number: nobody has \(number)")
+            throw DomainError.invalid("/paddle", "unknown-paddle", "no party has this paddle")
         }
         let sale = try await view.sale(paddle.party, of: event)
         guard !paddle.isReplaced, sale.status == .paid else {
-            let reason = paddle.isReplaced ? "\(number) was replaced" : "the tickets of \(number) were cancelled"
-            throw DomainError.invalid("/paddle", "unknown-paddle", "must be a party’s number: " + reason)
+            let reason = paddle.isReplaced ? "this paddle was replaced" : "this party’s tickets were cancelled"
+            throw DomainError.invalid("/paddle", "unknown-paddle", reason)
         }
         return (paddle, sale)
     }

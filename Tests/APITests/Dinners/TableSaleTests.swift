@@ -28,6 +28,11 @@ import Testing
                 #"{"ticketTypeId": "\#(scene.table)", "quantity": 1}"#,
                 as: cleo
             )
+            let browser = try await scene.browser(scene.clerk)
+            let waiting = try await browser.open("/events/\(scene.id)/waitlist?type=\(scene.table)")
+            #expect(waiting.text.contains("For one table: Table"), "\(waiting.text)")
+            let event = try await browser.open("/events/\(scene.id)")
+            #expect(event.text.contains("You are on the waitlist for one table"), "\(event.text)")
             let part = try await scene.send(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[3])"]}"#)
             #expect(part.status == 422 && part.text.contains("incomplete"))
             try await scene.must(.post, party.path + "/refunds", "{}")

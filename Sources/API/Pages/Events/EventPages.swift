@@ -76,11 +76,18 @@ struct EventPages: PageGroup {
         let waiting = try await ListCursor { try await platform.tickets.waitlist.list(of: user, $0) }.collect()
         for shown in waiting where shown.entry.event == event.id && shown.status == .waiting {
             let count = CountText.number(shown.entry.quantity)
-            let text = tr(
+            let tickets = tr(
                 shown.entry.quantity,
                 "You are on the waitlist for \(count) ticket",
                 "You are on the waitlist for \(count) tickets"
             )
+            let tables = tr(
+                shown.entry.quantity,
+                "You are on the waitlist for \(count) table",
+                "You are on the waitlist for \(count) tables"
+            )
+            let type = try await platform.tickets.types.type(shown.entry.type, of: event.id).record
+            let text = type.details.admits > 1 ? tables : tickets
             let address = "/events/\(event.id)/waitlist?type=\(shown.entry.type)"
             found.append(.init(text: text, address: address, action: tr("View")))
         }

@@ -25,6 +25,7 @@ struct WaitlistPages: PageGroup {
         let name: String
         let type: String
         let price: String
+        let question: String
         let options: [PlaceView.Option]
     }
 
@@ -43,10 +44,12 @@ struct WaitlistPages: PageGroup {
         if let shown = own.first(where: { $0.entry.type == type.id && [.waiting, .offered].contains($0.status) }) {
             if let reservation = shown.entry.reservation { return .redirect("/reservations/\(reservation)") }
             let count = CountText.number(shown.entry.quantity)
+            let tickets = tr(shown.entry.quantity, "\(count) ticket", "\(count) tickets")
+            let tables = tr(shown.entry.quantity, "\(count) table", "\(count) tables")
             let waiting = Waiting(
                 event: id.description,
                 entry: shown.entry.id.description,
-                places: tr(shown.entry.quantity, "\(count) ticket", "\(count) tickets"),
+                places: type.details.admits > 1 ? tables : tickets,
                 name: type.details.name
             )
             return .page("waiting", waiting, title: tr("You are on the waitlist"))
@@ -57,9 +60,14 @@ struct WaitlistPages: PageGroup {
             name: event.details.name,
             type: type.details.name,
             price: MoneyText.price(type.price),
+            question: Self.question(for: type),
             options: (1...type.details.placesPerUser).map { .init(count: $0, isChosen: $0 == chosen) }
         )
         return .page("waitlist", view, title: tr("Join the waitlist"))
+    }
+
+    private static func question(for type: TicketType) -> String {
+        type.details.admits > 1 ? tr("How many tables?") : tr("How many tickets?")
     }
 
     private func type(of event: EventID, _ call: PageCall) async throws -> TicketType {
@@ -71,7 +79,7 @@ struct WaitlistPages: PageGroup {
         let event: EventID = try call.id("event")
         let type = try await type(of: event, call)
         let maxPlaces = type.details.placesPerUser
-        let count = try call.read { $0.requiredNumber("places", tr("How many tickets?"), 1...maxPlaces) }
+        let count = try call.read { $0.requiredNumber("places", Self.question(for: type), 1...maxPlaces) }
         let body = JSONInput.object([
             .init(name: "ticketTypeId", value: .string(type.id.description)),
             .init(name: "quantity", value: .integer(count)),
