@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from promises import books, libraries, openapi, site, symbols
+from promises import books, homes, libraries, openapi, site, symbols
 from promises.comparison import Comparison
 from promises.folder import Folder, label
 
@@ -82,10 +82,15 @@ def check_books(folder, programs):
             player.play(step)
         breaks, compared = books.breaks(player)
         changed = sum(differs(folder, player, comparison, "books", step) for step in steps)
+        compared += f" and {len(steps)} steps"
+        if folder.path.name == homes.RELEASE:
+            unexpected, costs = homes.breaks(player)
+            breaks += unexpected
+            compared += f"; {costs}"
         verified = player.play(next(step for step in stored if step.get("run", [])[1:2] == ["verify"]))
     if verified["status"]:
         breaks.append(("galactl verify", "/status", verified["error"]))
-    return changed + report(folder, "books", breaks), f"{compared} and {len(steps)} steps"
+    return changed + report(folder, "books", breaks), compared
 
 
 def check_site(folder, programs):
