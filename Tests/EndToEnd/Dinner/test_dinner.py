@@ -1,4 +1,4 @@
-"""A dinner on phones, by links only.
+"""A dinner on phones, by links only: everybody begins at the start page, or with a link in an email.
 
 A sponsor buys a table and names guests. Staff add the speaker and seat everybody, and the door shows the table. Two
 clerks enter paddles by keyboard while the screen rises. One guest pays through the link, and another by cheque. The
@@ -13,18 +13,20 @@ import urllib.parse
 
 from harness import check, eventually
 from Pages.sample import Person, moment
-from Pages.steps import GOOD, PHONE, enter_card, mailed_link, payer, reach_card_page, wait_for_heading
+from Pages.steps import GOOD, PHONE, enter_card, find, mailed_link, payer, reach_card_page, wait_for_heading
 
+CHARITY = "River Homes"
+EVENT = "Winter gala"
 SPONSOR = "sponsor@example.org"
 
 
 class Dinner:
     def __init__(self, cluster):
         self.owner, *self.clerks = (Person(cluster, name.lower(), name) for name in ("Olga", "Cleo", "Carl"))
-        self.organization = self.owner.post("/v1/organizations", {"name": "River Homes"})["id"]
+        self.organization = self.owner.post("/v1/organizations", {"name": CHARITY})["id"]
         for clerk in self.clerks:
             self.owner.must("PUT", f"/v1/organizations/{self.organization}/members/{clerk.id}", {"role": "member"})
-        details = {"name": "Winter gala", "currency": "USD", "capacity": 40, "goal": 1_000_000}
+        details = {"name": EVENT, "currency": "USD", "capacity": 40, "goal": 1_000_000}
         details |= {"startsAt": moment(1, 18), "organizationId": self.organization}
         self.id = self.owner.post("/v1/events", details)["id"]
         self.api = f"/v1/events/{self.id}"
@@ -37,6 +39,14 @@ def open_mailed(visitor, address, subject):
     visitor.go(f"{link.path}?{link.query}")
 
 
+def open_event(visitor, *links):
+    """Goes from the start page through the workspace and `links` to the event's menu, or for a clerk to its door."""
+    visitor.go("/")
+    visitor.open_workspace()
+    for link in (*links, EVENT):
+        visitor.follow(link)
+
+
 def offer_tables(olga):
     olga.navigate("Tickets")
     olga.activate(olga.page.locator('main a[href$="/tickets/new"]').first)
@@ -47,9 +57,9 @@ def offer_tables(olga):
     olga.sees("Table of ten")
 
 
-def buy_table(scene, dinner):
+def buy_table(scene):
     with payer(scene, None, [100_000]) as sponsor:
-        sponsor.go(f"/events/{dinner.id}")
+        find(sponsor, EVENT)
         sponsor.fill("Your name", "Sonia Sponsor")
         sponsor.fill("Email", SPONSOR)
         sponsor.select(re.compile("^Seat"), "0")
@@ -174,16 +184,18 @@ def check_books(cluster, dinner, olga):
 
 def test_a_dinner_from_the_first_table_to_the_last_cheque(scene, cluster):
     dinner = Dinner(cluster)
-    with scene.visitor(dinner.owner, width=PHONE) as olga, scene.visitor() as screen:
-        olga.go(f"/organize/{dinner.id}")
+    with scene.visitor(dinner.owner, width=PHONE) as olga, scene.visitor(dinner.owner) as screen:
+        open_event(olga)
         offer_tables(olga)
-        buy_table(scene, dinner)
+        buy_table(scene)
         seat_everybody(scene, olga)
-        screen.go(f"/causes/{dinner.id}/screen")
+        open_event(screen)
+        screen.navigate("Paddle raise")
+        screen.follow("Show the screen")
         cleo, carl = (scene.visitor(clerk, width=PHONE, keyboard=True) for clerk in dinner.clerks)
         with cleo, carl:
             for clerk in (cleo, carl):
-                clerk.go(f"/events/{dinner.id}/door")
+                open_event(clerk, CHARITY)
             let_in(scene, cleo)
             raise_paddles(scene, screen, cleo, carl)
         collect(scene, screen, olga)

@@ -1,9 +1,9 @@
-"""Steps that many journeys share: paying on the sandbox's card page, and reading mail."""
+"""Steps that many journeys share: finding an event, paying on the sandbox's card page, and reading mail."""
 
 import contextlib
 import re
 
-from harness import wait_for
+from harness import request, wait_for
 
 PHONE = 390
 GOOD = "4242 4242 4242 4242"
@@ -18,6 +18,13 @@ def payer(scene, person, charges, **more):
         yield visitor
     made = [amount for intent, amount in scene.cluster.sandbox.charges().items() if intent not in before]
     assert made == charges, f"the sandbox charged {made} instead of {charges}"
+
+
+def find(visitor, title):
+    """Follows a link of the start page, which a node caches for a second."""
+    wait_for(lambda: title in request("GET", visitor.cluster.url).expect().text, f"the start page lists {title}")
+    visitor.go("/")
+    visitor.follow(title)
 
 
 def reach_card_page(visitor, button):

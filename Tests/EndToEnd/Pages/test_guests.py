@@ -4,20 +4,13 @@ import re
 import secrets
 import urllib.parse
 
-from harness import request, wait_for
+from harness import wait_for
 
 from .sample import Person, moment
-from .steps import GOOD, enter_card, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
+from .steps import GOOD, enter_card, find, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
 
 WAYS = {"script": {}, "plain": {"script": False}, "keys": {"keyboard": True}}
 TYPED = ["Your name", "Email", "Card number"]
-
-
-def find(visitor, title):
-    """Follows a link of the start page, which a node caches for a second."""
-    wait_for(lambda: title in request("GET", visitor.cluster.url).expect().text, f"the start page lists {title}")
-    visitor.go("/")
-    visitor.follow(title)
 
 
 def introduce(visitor, address):
