@@ -50,6 +50,9 @@ struct MembersView: Sendable {
 
     private func line(about change: PartitionChange) -> String {
         let (left, right) = (change.left.id, change.right.id)
+        guard !topology.isAbandoningChange else {
+            return "partition \(left) abandoning: its \(change.kind) with partition \(right)"
+        }
         switch change.kind {
         case .split:
             let step = topology.group(right) == nil ? "copying the rows of" : "starting"

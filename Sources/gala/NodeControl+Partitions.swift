@@ -16,6 +16,10 @@ extension NodeControl {
         try await begin(.merge(PartitionID(partition)))
     }
 
+    func abandonChange(of partition: UInt64) async throws(ClusterOperationError) -> PartitionPair {
+        try await begin(.abandon(PartitionID(partition)))
+    }
+
     private func begin(_ order: PartitionOrder) async throws(ClusterOperationError) -> PartitionPair {
         let result: Result<PartitionChange, OrderFailure>? = try? await node.asking { loop, reply in
             loop.order(order, patienceTicks: Self.partitionOrderTicks, reply: reply)

@@ -45,6 +45,10 @@ import Testing
             return try BackupPage(bytes)
         }
 
+        func changes(in range: BackupRange, after cursor: UInt64, through: UInt64) throws -> BackupChangesPage {
+            throw SnapshotExpired()
+        }
+
         func complete(_ timestamp: String, disk: String?) { completed.append(timestamp) }
     }
 

@@ -16,6 +16,8 @@ final class FollowedModel: FollowedCluster {
         var restorable: UInt64?
         /// Cursors below it have expired.
         var safePoint: UInt64 = 0
+        var latestBackup: String?
+        var pagesRead = 0
         var isHeld = false
         /// The next record is stored, but its response is lost.
         var losesResponse = false
@@ -59,7 +61,7 @@ final class FollowedModel: FollowedCluster {
 
     func status() -> BackupStatus {
         advance(seconds: 1)
-        let (now, record) = state.withLock { ($0.now, $0.record) }
+        let (now, record, base) = state.withLock { ($0.now, $0.record, $0.latestBackup) }
         let time = BackupTime.text(of: now)
         return BackupStatus(
             cluster: "old",
@@ -67,18 +69,20 @@ final class FollowedModel: FollowedCluster {
             timestamp: "\(now)",
             time: time,
             cuts: ["1020", "1040"],
-            follower: record
+            follower: record,
+            base: base
         )
     }
 
     func page(at timestamp: String, from key: [UInt8], upTo end: [UInt8]) throws -> BackupPage {
+        if end != key + [0] { state.withLock { $0.pagesRead += 1 } }
         let rest = rows(at: UInt64(timestamp) ?? 0).drop { $0.key.lexicographicallyPrecedes(key) }
         var bytes = BackupPage.header(next: rest.dropFirst(7).first.map { Array($0.key) })
         for row in rest.prefix(7) { row.encode(into: &bytes) }
         return try BackupPage(bytes)
     }
 
-    func complete(_ timestamp: String, disk: String?) {}
+    func complete(_ timestamp: String, disk: String?) { state.withLock { $0.latestBackup = timestamp } }
 
     func changes(in range: BackupRange, after cursor: UInt64, through: UInt64) throws -> BackupChangesPage {
         let known = state.withLock { $0 }

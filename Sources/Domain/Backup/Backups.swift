@@ -5,7 +5,7 @@ package import KVStore
 ///
 /// It keeps no state between pages, so each page can come from another node.
 package struct Backups: Sendable {
-    /// A scan blocks its leader's loop, but each one also waits for a quorum and for that loop's other work.
+    /// So many that the leader reads them from an engine snapshot, off its loop.
     private static let scanEntries = 2_500
     private static let pageBytes = 2 << 20
     private static let pageScans = 16

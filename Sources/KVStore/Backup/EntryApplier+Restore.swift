@@ -18,9 +18,9 @@ extension EntryApplier {
             return .refused(.checkFailed, key: Array(footprint.uses[other.index].key))
         }
         // These versions are in the past of every feed.
-        let feed = recorder
-        recorder = nil
-        defer { recorder = feed }
+        let feed = (recorder, journal)
+        (recorder, journal) = (nil, nil)
+        defer { (recorder, journal) = feed }
         for index in footprint.uses.indices where found[index] == nil {
             guard let change = footprint.uses[index].change else { continue }
             try write(change, of: footprint.uses[index].key, over: nil, at: origin.versions[index])

@@ -77,9 +77,8 @@ extension Transactions {
         }
     }
 
-    /// Scans an engine snapshot on the reader thread.
+    /// Runs a ``ChangeScan`` on the reader thread.
     private func scan(_ range: KeyRange, after: Timestamp, _ own: ServedPartition, _ machine: StateMachine) {
-        counts.changeScans += 1
         var result: Result<ChangeList, StateMachineError>
         var scan: ChangeScan?
         do throws(StateMachineError) {
@@ -88,6 +87,7 @@ extension Transactions {
         } catch {
             return scanFailed(range, error, own)
         }
+        if scan?.readsEngine == true { counts.changeScans += 1 }
         let epoch = own.feedEpoch
         loop.environment.executor.perform(on: .reader) {
             result = Result { () throws(StateMachineError) in

@@ -137,4 +137,8 @@ extension CommandOutcome {
 extension Store {
     /// Returns a replica's state machine, or nil if there is none.
     func machine(of partition: PartitionID) -> StateMachine? { replicas[partition]?.machine }
+
+    func openMachine(_ partition: PartitionID, initial: Configuration) throws(StateMachineError) -> StateMachine {
+        try StateMachine(partition, in: engine, initial: initial, versions: versions, journal: journal)
+    }
 }

@@ -25,12 +25,14 @@ final class VersionWalk {
         _ keys: PartitionKeys,
         _ reader: any EngineReader,
         at timestamp: Timestamp,
-        within range: KeyRange
+        within range: KeyRange,
+        caching: CacheUse = .fill
     ) throws(EngineError) {
         self.keys = keys
         self.reader = reader
         self.timestamp = timestamp
-        iterator = try reader.iterator(over: KeyRange(keys.current(range.lower), keys.current(range.upper)))
+        let rows = KeyRange(keys.current(range.lower), keys.current(range.upper))
+        iterator = try reader.iterator(over: rows, caching: caching)
     }
 
     /// - Throws: If the timestamp is below this state's safe point.

@@ -36,7 +36,7 @@ extension Store {
                 try log.sync()
             }
             let machine = try callMachine(partition) { () throws(StateMachineError) in
-                try StateMachine(partition, in: engine, initial: configuration, versions: versions)
+                try openMachine(partition, initial: configuration)
             }
             generations[partition] = generation
             tombstones.remove(partition)

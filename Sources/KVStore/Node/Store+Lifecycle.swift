@@ -23,7 +23,7 @@ extension Store {
                 for record in start.records { try callLog { () throws(LogError) in try log.append(record) } }
                 try callLog { () throws(LogError) in try log.sync() }
                 let machine = try callMachine(partition) { () throws(StateMachineError) in
-                    try StateMachine(partition, in: engine, initial: configuration, versions: versions)
+                    try openMachine(partition, initial: configuration)
                 }
                 generations[partition] = 0
                 run(start, machine)

@@ -44,7 +44,7 @@ extension Store {
         let machine: StateMachine
         do {
             let initial = ReplicaStart.initialConfiguration(of: group)
-            machine = try StateMachine(group.group, in: engine, initial: initial, versions: versions)
+            machine = try openMachine(group.group, initial: initial)
         } catch {
             throw .stateMachine(error)
         }

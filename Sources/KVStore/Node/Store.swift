@@ -45,6 +45,7 @@ public final class Store {
     let engine: any Engine
     /// Shared by all replicas.
     let versions = VersionCache()
+    let journal: ChangeJournal
     var random: SeededGenerator
     var phase = Phase.idle
     var failure: StoreError?
@@ -152,6 +153,7 @@ public final class Store {
         self.log = log
         self.engine = engine
         self.options = options
+        journal = ChangeJournal(limitBytes: options.journalBytes)
         random = SeededGenerator(seed: seed)
         if let found { try recover(found) }
         syncedBatch = log.syncedBatch

@@ -56,12 +56,13 @@ public final class StateMachine {
         try self.init(partition, in: engine, initial: initial, versions: VersionCache())
     }
 
-    /// - Parameter versions: The cache shared by all partitions of the engine.
+    /// All partitions of the engine share `versions` and `journal`.
     init(
         _ partition: PartitionID,
         in engine: any Engine,
         initial: Configuration,
-        versions: VersionCache
+        versions: VersionCache,
+        journal: ChangeJournal? = nil
     ) throws(StateMachineError) {
         keys = PartitionKeys(partition)
         self.engine = engine
@@ -69,6 +70,7 @@ public final class StateMachine {
         let reader = PartitionReader(keys, of: engine)
         let state = try reader.state() ?? AppliedState(initial: initial)
         applier = EntryApplier(keys, state, in: engine, versions: versions)
+        applier.journal = journal
         applier.load(try reader.facts(), try IntentTable(keys, from: engine))
     }
 
@@ -157,7 +159,10 @@ public final class StateMachine {
         after: Timestamp,
         maxWrites: Int
     ) throws(StateMachineError) -> ChangeScan {
-        try callEngine { () throws(EngineError) in
+        if !isOutdated, let excerpt = applier.journal?.excerpt(of: keys.partition, after: after) {
+            return ChangeScan(keys, excerpt, in: range, maxWrites: maxWrites)
+        }
+        return try callEngine { () throws(EngineError) in
             try ChangeScan(keys, try engine.snapshot(), in: range, after: after, maxWrites: maxWrites)
         }
     }

@@ -17,6 +17,10 @@ struct NodeSurvey: Hashable, Sendable {
     let replicas: [ReplicaSurvey]
     /// Whether its topology has a split or merge, of which its replicas have no step. Later field 1, empty.
     var isChangeOnlyOrdered = false
+    /// See ``Store/hasDependentStep(of:)``. Later field 2, empty.
+    var hasDependentStep = false
+    /// The ranges that the unapplied entries of its meta replica record. Later field 3.
+    var loggedRanges: [PartitionDescriptor] = []
 
     var encoded: [UInt8] {
         var bytes: [UInt8] = []
@@ -29,6 +33,14 @@ struct NodeSurvey: Hashable, Sendable {
         bytes.appendNumber(replicas.count)
         for replica in replicas { replica.encode(into: &bytes) }
         if isChangeOnlyOrdered { bytes += [1, 0] }
+        if hasDependentStep { bytes += [2, 0] }
+        if !loggedRanges.isEmpty {
+            var field: [UInt8] = []
+            // They were decoded from records, so their bounds are valid.
+            for range in loggedRanges { try? range.encode(into: &field) }
+            bytes.appendNumber(3)
+            bytes.appendString(field[...])
+        }
         return bytes
     }
 }
@@ -49,7 +61,11 @@ extension NodeSurvey {
             replicas.append(try ReplicaSurvey(from: &reader))
         }
         self.replicas = replicas
+        var (fields, ranges) = (reader, reader)
         isChangeOnlyOrdered = try reader.laterField(1) != nil
+        hasDependentStep = try fields.laterField(2) != nil
+        var field = FieldReader(try ranges.laterField(3) ?? [])
+        while field.remaining > 0 { loggedRanges.append(try PartitionDescriptor(from: &field)) }
     }
 }
 
@@ -66,7 +82,7 @@ struct ReplicaSurvey: Hashable, Sendable {
     let configurations: [Configuration]
     /// The newest timestamp near the end of the log; zero if there is none.
     let lastWrite: Timestamp
-    /// The epoch of the key range that the replica has applied; zero if it has none.
+    /// The epoch of the key range once the replica has applied its log; zero if it has none.
     var epoch: UInt64 = 0
 
     var last: LogPosition { termEnds.last ?? committed }

@@ -42,13 +42,23 @@ struct RecoveryPlan {
         let groups = Dictionary(grouping: replicas, by: \.partition)
         var orphans: [PartitionID] = []
         for partition in Set(topology.groups.map(\.partition) + groups.keys).sorted() {
-            if try !add(partition, groups[partition] ?? []) { orphans.append(partition) }
+            if try add(partition, groups[partition] ?? []) { continue }
+            if isBeingCopied(partition, topology) { unsettled.append(partition) } else { orphans.append(partition) }
         }
         guard orphans.isEmpty else {
             throw RecoveryObstacle(
                 "No survivor has the data of partition \(orphans.map(\.description).joined(separator: ", ")). Start a "
                     + "node that has it, or restore a backup into a new cluster with `galactl backup restore`."
             )
+        }
+    }
+
+    /// Whether a survivor is about to start a split's child from the rows of its parent.
+    private func isBeingCopied(_ partition: PartitionID, _ topology: Topology) -> Bool {
+        guard let change = topology.change, change.kind == .split, change.right.id == partition else { return false }
+        return surveys.filter { !$0.hasDependentStep }.flatMap(\.replicas).contains { replica in
+            replica.partition == change.left.id && replica.epoch == change.left.epoch
+                && topology.group(partition)?.member(on: replica.id.node) != nil
         }
     }
 
@@ -64,34 +74,68 @@ struct RecoveryPlan {
         }
     }
 
-    /// Refuses a recovery that meets a split or merge. The partitions and their records lose different amounts, so
-    /// they could disagree on the owner of a key. One that has left no trace but its order is harmless: the survivors
-    /// carry it out afterwards.
+    /// Refuses a recovery if the survivors have a step of a split or merge without the steps before it. The partitions
+    /// and their records lose different amounts, so they could then disagree on the owner of a key.
     ///
     /// - Parameter ranges: The conductor's records of the partitions' ranges.
     static func checkRanges(
         _ ranges: [PartitionDescriptor],
         _ topology: Topology,
-        _ surveys: [NodeSurvey]
+        _ surveys: [NodeSurvey],
+        takeovers: [Takeover] = []
     ) throws(RecoveryObstacle) {
         var applied: [PartitionID: UInt64] = [:]
         for replica in surveys.flatMap(\.replicas) {
             applied[replica.partition] = max(applied[replica.partition] ?? 1, replica.epoch)
         }
+        for takeover in takeovers { applied[takeover.partition] = max(1, takeover.successor.epoch) }
         let recorded = topology.groups.map(\.partition).filter { $0 != StoreLoop.metaPartition }
-        let isUnchanged = topology.change.map { change in
-            surveys.allSatisfy(\.isChangeOnlyOrdered)
-                && ranges.contains(change.kind == .split ? change.whole : change.left)
-        }
+        let expected = expectedEpochs(ranges, topology, surveys, applied)
         let isConsistent =
-            isUnchanged != false && ranges.map(\.id) == recorded && applied.keys.allSatisfy(topology.hasHad)
-            && ranges.allSatisfy { applied[$0.id] == $0.epoch }
+            ranges.map(\.id) == recorded && applied.keys.allSatisfy(topology.hasHad)
+            && ranges.allSatisfy { expected?[$0.id]?.contains(applied[$0.id] ?? 0) == true }
+            && surveys.flatMap(\.loggedRanges).allSatisfy { applied[$0.id] ?? .max >= $0.epoch }
         guard isConsistent else {
             throw RecoveryObstacle(
-                "A split or merge was under way, or the survivors have missed a part of one. Start a lost node, or "
+                "A split or merge was under way, and the survivors have missed a part of it. Start a lost node, or "
                     + "restore a backup into a new cluster with `galactl backup restore`."
             )
         }
+    }
+
+    /// Returns the epochs that fit each partition's record; nil if the change under way can neither be abandoned nor be
+    /// finished.
+    private static func expectedEpochs(
+        _ ranges: [PartitionDescriptor],
+        _ topology: Topology,
+        _ surveys: [NodeSurvey],
+        _ applied: [PartitionID: UInt64]
+    ) -> [PartitionID: [UInt64]]? {
+        var epochs = Dictionary(ranges.map { ($0.id, [$0.epoch]) }) { $1 }
+        guard let change = topology.change else { return epochs }
+        let (left, right, whole) = (change.left, change.right, change.whole)
+        let hasDependentStep = surveys.contains { $0.hasDependentStep }
+        guard topology.cluster.level >= .abandonment else {
+            let isUnchanged = ranges.contains(change.kind == .split ? whole : left)
+            return isUnchanged && surveys.allSatisfy(\.isChangeOnlyOrdered) ? epochs : nil
+        }
+        switch change.kind {
+        case .split where topology.group(right.id) != nil: break
+        case .split:
+            guard ranges.contains(whole), !hasDependentStep else { return nil }
+            epochs[whole.id] = [whole.epoch, left.epoch, whole.reopened.epoch]
+        case .merge:
+            guard ranges.contains(right) else { return nil }
+            epochs[right.id] = [right.epoch, right.epoch + 1, right.reopened.epoch]
+            // The topology spreads from node to node, so it can be ahead of the recorded ranges.
+            if topology.partitionChanges.abandonment == .leftIsReopened {
+                return ranges.contains(left.reopened) && !hasDependentStep ? epochs : nil
+            }
+            guard ranges.contains(left) else { return nil }
+            guard !hasDependentStep || applied[right.id] == right.epoch + 1 else { return nil }
+            epochs[left.id] = [left.epoch, whole.epoch, left.reopened.epoch]
+        }
+        return epochs
     }
 
     /// Judges a group. Returns false if nothing is left of it.

@@ -20,7 +20,7 @@ extension Store {
                     termEnds: core.termHistory.termEnds.filter { $0.index > core.committedIndex },
                     configurations: core.latestConfigurations,
                     lastWrite: try lastWrite(of: partition, core.termHistory),
-                    epoch: machine(of: partition)?.facts.epoch ?? 0
+                    epoch: loggedEpoch(of: partition)
                 )
             )
         }
@@ -46,22 +46,6 @@ extension Store {
             }
         }
         return newest
-    }
-
-    /// Whether no replica has applied a step of a split or merge, or has one in its log. False if a log is unreadable.
-    func hasNoStep(of change: PartitionChange) -> Bool {
-        [change.left.id, change.right.id].allSatisfy { partition in
-            guard let replica = replicas[partition] else { return true }
-            guard !replica.machine.facts.isRepartitioning else { return false }
-            var last = replica.machine.state.position.index
-            while last < replica.core.termHistory.lastIndex {
-                guard let entries = try? log.read(partition, from: last.next, maxBytes: options.raft.maxApplyBytes),
-                    let end = entries.last, !entries.contains(where: \.isRepartitionStep)
-                else { return false }
-                last = end.index
-            }
-            return true
-        }
     }
 
     /// Has the local replica vote for the takeover's successor. Returns false if it has changed since its survey.
@@ -93,11 +77,6 @@ extension TermHistory {
 }
 
 extension Entry {
-    fileprivate var isRepartitionStep: Bool {
-        guard case .command(let bytes) = payload else { return false }
-        return bytes.first == RepartitionStep.version
-    }
-
     /// A timestamp that was issued shortly before the entry was proposed; zero if it has none.
     fileprivate var timestamp: Timestamp {
         guard case .command(let bytes) = payload, case .transaction(let step)? = try? Command(encoded: bytes).content

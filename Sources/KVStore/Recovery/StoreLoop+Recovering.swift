@@ -72,7 +72,8 @@ extension StoreLoop {
         }
         let plan = try RecoveryPlan(topology, lost: order.lost, surveys)
         if order.declaration == nil, plan.pending.isEmpty, !plan.takeovers.isEmpty {
-            try RecoveryPlan.checkRanges(placement.records.map(\.descriptor), topology, surveys)
+            let ranges = placement.records.map(\.descriptor)
+            try RecoveryPlan.checkRanges(ranges, topology, surveys, takeovers: plan.takeovers)
         }
         guard let declaration = order.declaration ?? confirm(order, plan) else { return }
         let nodes = surveys.map(\.node)

@@ -44,7 +44,9 @@ extension StoreLoop {
             time: max(clusterTime, transactions.clock.greatest, store.newestStoredTime),
             clock: environment.calendar.milliseconds,
             replicas: replicas,
-            isChangeOnlyOrdered: topology?.change.map { store.hasNoStep(of: $0) } ?? false
+            isChangeOnlyOrdered: topology?.change.map { store.hasNoStep(of: $0) } ?? false,
+            hasDependentStep: topology?.change.map { store.hasDependentStep(of: $0) } ?? false,
+            loggedRanges: store.loggedRanges
         )
     }
 

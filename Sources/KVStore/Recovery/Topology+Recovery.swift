@@ -17,6 +17,7 @@ extension Topology {
         }
         let gone = next.nodes.filter { $0.state == .gone }.map(\.id)
         for index in groups.indices { next.groups[index].keepVoters(without: gone) }
+        next.abandonChangeIfPossible()
         return next
     }
 

@@ -2,7 +2,7 @@ internal import Raft
 
 /// Applies the steps of a merge.
 ///
-///     right   fence ──▶ owns no keys, and never changes again
+///     right   fence ──▶ owns no keys, and changes again only if the merge is abandoned
 ///     left    absorb a page ──▶ … ──▶ absorb the last page: owns the keys of both
 extension EntryApplier {
     /// A partition that is fenced has no locks, so no transaction needs it in order to end.
@@ -25,6 +25,7 @@ extension EntryApplier {
         for row in page.rows { batch.put(keys.prefix, row.key[...], row.value[...]) }
         facts.intake = page.next
         guard page.next == nil else { return true }
+        journal?.reset(keys.partition)
         facts.descriptor = whole
         facts.safePoint = max(facts.safePoint, page.safePoint)
         facts.records = max(facts.records, page.records)

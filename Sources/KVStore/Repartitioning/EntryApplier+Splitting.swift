@@ -9,6 +9,7 @@ extension EntryApplier {
             case .release(let child): release(to: child)
             case .fence(let own): fence(own)
             case .absorb(let page, let own, let whole): try absorb(page, into: own, making: whole)
+            case .reopen(let target): try reopen(as: target)
             }
         let outcome: CommandOutcome = isApplied ? .applied : .conditionFailed(operation: 0)
         return .command(CommandID(0), outcome, firstIndex: state.position.index.next)

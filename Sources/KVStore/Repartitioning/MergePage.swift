@@ -2,7 +2,7 @@ internal import Raft
 
 /// Consecutive rows of a fenced partition, on their way into the log of its left neighbour.
 ///
-/// A fenced partition never changes, so any of its replicas can supply any page.
+/// A partition does not change while it is fenced, so any replica with the same fence can supply any page.
 struct MergePage: Hashable, Sendable {
     struct Row: Hashable, Sendable {
         /// The engine key without the partition's prefix.

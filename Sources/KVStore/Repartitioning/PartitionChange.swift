@@ -1,10 +1,16 @@
 internal import Raft
 
-/// A split or merge that has been ordered. It cannot be cancelled, because a leader may have proposed it already.
+/// A split or merge that has been ordered.
 package struct PartitionChange: Hashable, Sendable {
     package enum Kind: UInt8, Sendable {
         case split = 1
         case merge = 2
+    }
+
+    /// The progress of undoing a change; see `StoreLoop+Abandoning`.
+    enum Abandonment: UInt8, Sendable {
+        case ordered = 1
+        case leftIsReopened = 2
     }
 
     package let kind: Kind
@@ -33,10 +39,12 @@ package struct PartitionChange: Hashable, Sendable {
 ///     version: 1 byte │ last id │ 0, or kind │ left │ right │ later fields
 ///
 ///     later field 1, empty: ``isAutomatic``
+///     later field 2, one byte: ``abandonment``
 struct PartitionChangeRecord: Hashable, Sendable {
     /// The highest id that a partition has or had; zero before the first order. No id is given twice.
     var lastID = PartitionID(0)
-    var current: PartitionChange? { didSet { if current == nil { isAutomatic = false } } }
+    var current: PartitionChange? { didSet { if current == nil { (isAutomatic, abandonment) = (false, nil) } } }
+    var abandonment: PartitionChange.Abandonment?
     /// Whether the current change is a split that no operator has asked for.
     var isAutomatic = false
 
@@ -55,6 +63,7 @@ struct PartitionChangeRecord: Hashable, Sendable {
             preconditionFailure("an order must have valid bounds: \(error)")
         }
         if isAutomatic { bytes += [1, 0] }
+        if let abandonment { bytes += [2, 1, abandonment.rawValue] }
         return bytes
     }
 }
@@ -74,6 +83,10 @@ extension PartitionChangeRecord {
             }
             current = PartitionChange(kind: kind, left: left, right: right)
         }
+        var fields = reader
         isAutomatic = try reader.laterField(1) != nil && current != nil
+        guard current != nil, let field = try fields.laterField(2) else { return }
+        abandonment = field.first.flatMap { PartitionChange.Abandonment(rawValue: $0) }
+        guard abandonment != nil else { throw FieldError("abandonment", "is unknown in this version") }
     }
 }

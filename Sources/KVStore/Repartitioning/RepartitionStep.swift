@@ -8,6 +8,7 @@ internal import Raft
 ///     release    2  child
 ///     fence      3  descriptor
 ///     absorb     4  descriptor │ merged descriptor │ page
+///     reopen     5  descriptor; from feature level 4 on
 ///
 /// A step names the state that it expects and is void in any other, so it needs no id and may be proposed repeatedly.
 enum RepartitionStep: Hashable, Sendable {
@@ -19,6 +20,8 @@ enum RepartitionStep: Hashable, Sendable {
     case fence(PartitionDescriptor)
     /// Stores the next rows of the right neighbour, and with the last ones takes over its keys.
     case absorb(MergePage, into: PartitionDescriptor, making: PartitionDescriptor)
+    /// Returns to the keys that the partition had before an abandoned split or merge, at a new epoch.
+    case reopen(PartitionDescriptor)
 
     /// Continues the versions of ``Command``.
     static let version: UInt8 = 3
@@ -28,7 +31,7 @@ enum RepartitionStep: Hashable, Sendable {
         switch self {
         case .split, .fence: true
         // Readers wait for the rest of a merge.
-        case .release, .absorb: false
+        case .release, .absorb, .reopen: false
         }
     }
 
@@ -50,6 +53,9 @@ enum RepartitionStep: Hashable, Sendable {
             try own.encode(into: &bytes)
             try whole.encode(into: &bytes)
             page.encode(into: &bytes)
+        case .reopen(let target):
+            bytes.append(5)
+            try target.encode(into: &bytes)
         }
         return bytes
     }
@@ -66,6 +72,7 @@ enum RepartitionStep: Hashable, Sendable {
         case 4:
             let (own, whole) = (try PartitionDescriptor(from: &reader), try PartitionDescriptor(from: &reader))
             self = .absorb(try MergePage(from: &reader), into: own, making: whole)
+        case 5: self = .reopen(try PartitionDescriptor(from: &reader))
         case let kind: throw FieldError("step", "\(kind) is unknown in this version")
         }
         try reader.skipLaterFields()

@@ -10,7 +10,7 @@ extension Store {
         guard generations[partition] == nil, !shedsWrites else { return }
         try guarded { () throws(StoreError) in
             let machine = try callMachine(partition) { () throws(StateMachineError) in
-                try StateMachine(partition, in: engine, initial: Configuration(voters: []), versions: versions)
+                try openMachine(partition, initial: Configuration(voters: []))
             }
             precondition(machine.state.position == Handover.start, "a child must begin with its first state")
             let start = ReplicaStart(child: partition, machine.state.metadata)

@@ -37,7 +37,7 @@ extension StoreLoop {
         _ topology: Topology,
         _ options: PlacementOptions
     ) -> [(PartitionDescriptor, PartitionDescriptor)] {
-        // A merge cannot be cancelled, and a further failure during it would leave keys unavailable.
+        // A further failure during a merge would leave keys unavailable.
         guard topology.change == nil, topology.isSteady, store.silentNodes.isEmpty, !store.isAnyDiskShort else {
             return []
         }

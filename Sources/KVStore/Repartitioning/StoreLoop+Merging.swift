@@ -21,20 +21,26 @@ extension StoreLoop {
             ticks >= leadership.repartition.nextFetch
         else { return }
         leadership.repartition.nextFetch = .max
-        fetchPage(of: change.right.id, from: facts.intake ?? []) { [unowned self] page in
+        fetchPage(of: change.right, from: facts.intake ?? []) { [unowned self] page in
             leadership.repartition.nextFetch = page == nil ? ticks + 2 : ticks
             guard let page, !leadership.isOver else { return }
             propose(.absorb(page, into: change.left, making: change.whole), leadership)
         }
     }
 
-    private func fetchPage(of partition: PartitionID, from: [UInt8], reply: @escaping (MergePage?) -> Void) {
-        if let page = mergePage(of: partition, from: from) { return reply(page) }
+    /// A replica that lags may still be fenced for an abandoned merge, so its epoch must be that of this merge's fence.
+    private func fetchPage(of right: PartitionDescriptor, from: [UInt8], reply: @escaping (MergePage?) -> Void) {
+        let (partition, epoch) = (right.id, right.epoch + 1)
+        if store.machine(of: partition)?.facts.epoch == epoch, let page = mergePage(of: partition, from: from) {
+            return reply(page)
+        }
         guard let holder = holder(of: partition), holder != node else { return reply(nil) }
         let request = NodeRequest.mergePage(partition, from: from).encoded
         ask(holder, about: Self.nodeItself, request, patienceTicks: 50) { response in
             var reader = FieldReader(response ?? [])
-            reply(try? MergePage(from: &reader))
+            let page = try? MergePage(from: &reader)
+            // Earlier releases send no epoch, and abandon no merge.
+            reply(reader.remaining == 0 || (try? reader.number("epoch")) == epoch ? page : nil)
         }
     }
 

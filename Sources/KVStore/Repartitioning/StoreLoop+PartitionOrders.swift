@@ -8,10 +8,12 @@ package enum PartitionOrder: Hashable, Sendable {
     case split(PartitionID, at: [UInt8]?)
     /// Gives a partition the keys of its right neighbour.
     case merge(PartitionID)
+    /// Undoes the split or merge in which a partition takes part.
+    case abandon(PartitionID)
 
     var partition: PartitionID {
         switch self {
-        case .split(let partition, _), .merge(let partition): partition
+        case .split(let partition, _), .merge(let partition), .abandon(let partition): partition
         }
     }
 
@@ -20,6 +22,7 @@ package enum PartitionOrder: Hashable, Sendable {
         case .split(let partition, let cut):
             change.kind == .split && change.left.id == partition && (cut == nil || cut == change.right.range.lower)
         case .merge(let partition): change.kind == .merge && change.left.id == partition
+        case .abandon: false
         }
     }
 }
@@ -105,20 +108,28 @@ extension StoreLoop {
         func survey(of subject: PartitionDescriptor) -> PartitionSurvey? {
             measured.flatMap { $0.0 == subject.id && $0.1.epoch == subject.epoch ? $0.1 : nil }
         }
-        if let change = topology.change, order.isCarriedOut(by: change) { return .ordered(change) }
-        guard let own = routing.descriptor(ofPartition: order.partition) else {
-            throw OrderFailure(outcome: .notFound("there is no partition \(order.partition)"))
+        if let change = topology.change, !topology.isAbandoningChange, order.isCarriedOut(by: change) {
+            return .ordered(change)
         }
         let maxPartitions = options.placement?.maxPartitions ?? 0
-        // Its ranges may not be those that a survey would find.
-        try topology.checkNoChange()
+        func subject() throws(OrderFailure) -> PartitionDescriptor {
+            guard let own = routing.descriptor(ofPartition: order.partition) else {
+                throw OrderFailure(outcome: .notFound("there is no partition \(order.partition)"))
+            }
+            // Its ranges may not be those that a survey would find.
+            try topology.checkNoChange()
+            return own
+        }
         switch order {
+        case .abandon(let partition): return .ordered(try topology.order(abandoning: partition))
         case .split(_, let cut?):
+            let own = try subject()
             if cut == own.range.upper, let right = routing.descriptor(of: cut) {
                 return .ordered(PartitionChange(kind: .split, left: own, right: right))
             }
             return .ordered(try topology.order(splitting: own, at: cut, maxPartitions: maxPartitions))
         case .merge:
+            let own = try subject()
             guard let right = routing.descriptor(of: own.range.upper) else {
                 throw .refused("Partition \(own.id) has the last keys, so it has no right neighbour.")
             }
@@ -130,6 +141,7 @@ extension StoreLoop {
             }
             return .ordered(try topology.order(merging: own, right))
         case .split(_, nil):
+            let own = try subject()
             guard let survey = survey(of: own) else { return .needsSurvey(own) }
             guard
                 let cut = survey.homeCut ?? PartitionCut.middle(of: own.range, between: .home) ?? survey.bucketCut

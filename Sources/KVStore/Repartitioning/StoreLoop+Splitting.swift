@@ -36,6 +36,7 @@ extension StoreLoop {
         }
         continueCopying(options)
         guard let change = topology.change, state != .over, !isRecovering else { return }
+        if let stage = topology.partitionChanges.abandonment { return continueAbandoning(change, stage, topology) }
         switch change.kind {
         case .split: continueSplit(change, topology, options)
         case .merge: continueMerge(change, topology)
@@ -124,7 +125,7 @@ extension RepartitionStep {
     fileprivate var awaitsTransactions: Bool {
         switch self {
         case .split, .fence: true
-        case .release, .absorb: false
+        case .release, .absorb, .reopen: false
         }
     }
 }

@@ -24,6 +24,8 @@ struct TransactionMix {
     var hasFollowers: Bool
     /// Limits of the change feed.
     var recentChangesBytes: Int
+    var journalBytes: Int
+    var loopScanEntries: Int
     var scannedWrites: Int
     /// The randomness of the transaction workloads.
     var chance: Chance
@@ -74,6 +76,8 @@ struct TransactionMix {
         hasFollowers = later.percent(60)
         recentChangesBytes = later.pick([1000, 20_000, 32 << 20])
         scannedWrites = later.pick([1, 3, 10, 50_000])
+        journalBytes = later.pick([0, 4000, 32 << 20])
+        loopScanEntries = later.pick([1, 2000])
         self.chance = chance
     }
 

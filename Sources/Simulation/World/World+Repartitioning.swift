@@ -40,10 +40,16 @@ extension World {
         let machine = anyMachine()
         let cut = [KeySpace.domain, UInt8(chance.below(256)), UInt8(chance.below(256))]
         guard let partition = machine.process?.loop?.routing.partition(of: cut) else { return }
+        if chance.percent(25) { scheduler.after(chance.milliseconds(1...300)) { [unowned self] in abandonChange() } }
         if chance.percent(mix.mergePercent), let known = machine.process?.loop?.routing.descriptors {
             return order(.merge(chance.pick(known).id), at: machine)
         }
         order(.split(partition, at: chance.percent(50) ? cut : nil), at: machine)
+    }
+
+    private func abandonChange() {
+        guard isFaultPhase, let change = nodes.topology?.change else { return }
+        order(.abandon(change.left.id), at: anyMachine())
     }
 
     func order(
@@ -63,6 +69,10 @@ extension World {
 
     func countChanges(from old: Topology?, to new: Topology) {
         guard let change = old?.change, new.change != change else { return }
+        guard (new.group(change.right.id) != nil) == (change.kind == .split) else {
+            repartitions.figures["partitions: abandoned \(change.kind)", default: 0] += 1
+            return
+        }
         repartitions.figures["partitions: \(change.kind)", default: 0] += 1
         if isFaultPhase { repartitions.figures["partitions: \(change.kind) under faults", default: 0] += 1 }
     }

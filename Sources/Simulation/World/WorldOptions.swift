@@ -103,6 +103,8 @@ struct WorldOptions {
         loop.transactions.collection = mix.garbageCollection
         loop.transactions.recentChangesBytes = mix.recentChangesBytes
         loop.transactions.scannedWrites = mix.scannedWrites
+        loop.transactions.loopScanEntries = mix.loopScanEntries
+        loop.store.journalBytes = mix.journalBytes
         // Tiny garbage collection batches keep the log busy, so followers would otherwise always lag by an entry.
         if mix.hasTinyBatches { loop.store.raft.announcesCommits = true }
         // Lists grow continuously.

@@ -6,6 +6,8 @@ protocol BackupSource: Sendable {
     /// - Parameter end: Saves work, but the page may go beyond it.
     /// - Throws: ``SnapshotExpired``, or a failure.
     func page(at timestamp: String, from key: [UInt8], upTo end: [UInt8]) async throws -> BackupPage
+    /// - Throws: ``SnapshotExpired``, or a failure.
+    func changes(in range: BackupRange, after cursor: UInt64, through: UInt64) async throws -> BackupChangesPage
     /// - Parameter disk: See ``BackupStorage/disk``.
     func complete(_ timestamp: String, disk: String?) async throws
 }
@@ -32,6 +34,8 @@ struct BackupStatus: Decodable {
     var brokenAt: String?
     /// The time of a recovery after which no verification has passed.
     var unverifiedSince: String?
+    /// The timestamp of a backup whose writes the cluster is known to have, so that its changes since are complete.
+    var base: String?
 
     /// Divides the keys from `start` on into at most `limit` ranges of whole partitions.
     func ranges(from start: [UInt8] = BackupManifest.firstKey, limit: Int = .max) -> [BackupRange] {

@@ -3,13 +3,15 @@ import Crypto
 
 /// Makes a backup, or continues an interrupted one.
 ///
-/// Several partitions are read at once, each into files of its own. An incremental backup reads all keys too, and
-/// compares them with those of its base. That finds deletions however long ago they were, and proves that the base is
-/// still intact.
+/// Several partitions are read at once, each into files of its own. An incremental backup reads only the changes since
+/// its base if the cluster still has them. Otherwise it compares all keys with the base, which finds deletions of any age.
+/// Either way it reads the whole base, to count the keys and to check that it is intact.
 struct BackupWriter {
     static let defaultConcurrency = 4
     /// Progress is stored for each of the first files, and then at this interval, because it grows with their number.
     private static let progressInterval = Duration.seconds(10)
+    /// The changes of a range are sorted in memory. A range with more is compared instead.
+    private static let maxChangeBytes = 32 << 20
 
     let source: any BackupSource
     let storage: any BackupStorage
@@ -111,7 +113,7 @@ struct BackupWriter {
         var folder = begun
         if !begun.isComplete {
             try await blocking { try begun.removeUnlisted() }
-            folder = try await copy(status.ranges(from: begun.end), into: begun)
+            folder = try await copy(status.ranges(from: begun.end), into: begun, after: cursor(begun, status))
         }
         // Otherwise a storage that loses data would keep the age of the latest backup low.
         let damage = try await blocking { [folder] in folder.damage() }
@@ -127,8 +129,47 @@ struct BackupWriter {
         return folder.manifest
     }
 
-    /// Each task copies one page. Files join the manifest in key order, whatever the order in which they are written.
-    private func copy(_ ranges: [BackupRange], into begun: BackupFolder) async throws -> BackupFolder {
+    /// Returns the base's timestamp if the cluster's changes after it lead to the backup. They do not if the cluster has
+    /// lost writes that the base has.
+    private func cursor(_ begun: BackupFolder, _ status: BackupStatus) -> UInt64? {
+        guard status.level >= BackupStatus.continuousLevel, let text = base?.manifest.timestamp, text == status.base,
+            let cursor = UInt64(text), cursor < UInt64(begun.manifest.timestamp) ?? 0
+        else { return nil }
+        return cursor
+    }
+
+    /// Returns nil if the changes have expired or are too many.
+    private static func changes(
+        of source: any BackupSource,
+        in range: BackupRange,
+        after cursor: UInt64?,
+        through timestamp: String
+    ) async throws -> [BackupRow]? {
+        guard var next = cursor, let through = UInt64(timestamp) else { return nil }
+        // Changes pin nothing, but a page does, and the comparison may still need the timestamp.
+        _ = try await source.page(at: timestamp, from: range.lower, upTo: range.lower + [0])
+        var buffer = ChangeBuffer()
+        do {
+            while buffer.bytes < maxChangeBytes {
+                let page = try await source.changes(in: range, after: next, through: through)
+                var rows = page.rows
+                while let row = try rows.next() { buffer.add(row) }
+                guard let later = page.next else { return buffer.take() }
+                next = later
+            }
+        } catch is SnapshotExpired {
+            return nil
+        }
+        return nil
+    }
+
+    /// Each task copies one page, or all changes of a range. Files join the manifest in key order, whatever the order in
+    /// which they are written.
+    private func copy(
+        _ ranges: [BackupRange],
+        into begun: BackupFolder,
+        after cursor: UInt64?
+    ) async throws -> BackupFolder {
         // Each range holds one file of every base in memory.
         let concurrency = max(1, concurrency / (base?.folders.count ?? 1))
         var pending = Array(ranges.enumerated().reversed())
@@ -152,11 +193,14 @@ struct BackupWriter {
             while true {
                 while let cutter = ready.popLast(), let from = cutter.next {
                     group.addTask { [source] in
-                        let page = try await source.page(
-                            at: begun.manifest.timestamp,
-                            from: from,
-                            upTo: cutter.range.upper
-                        )
+                        let (range, timestamp) = (cutter.range, begun.manifest.timestamp)
+                        if from == range.lower,
+                            let rows = try await Self.changes(of: source, in: range, after: cursor, through: timestamp)
+                        {
+                            let added = try await blocking { try cutter.add(changes: rows) }
+                            return (cutter, added.files, added.keys)
+                        }
+                        let page = try await source.page(at: timestamp, from: from, upTo: range.upper)
                         let added = try await blocking { try cutter.add(page) }
                         return (cutter, added.files, added.keys)
                     }

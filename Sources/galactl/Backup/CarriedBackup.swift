@@ -52,5 +52,9 @@ struct CarriedBackup: BackupSource {
         return try BackupPage(bytes)
     }
 
+    func changes(in range: BackupRange, after cursor: UInt64, through: UInt64) throws -> BackupChangesPage {
+        throw SnapshotExpired()
+    }
+
     func complete(_ timestamp: String, disk: String?) {}
 }

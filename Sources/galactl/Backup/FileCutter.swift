@@ -56,6 +56,38 @@ final class FileCutter: @unchecked Sendable {
         return (stored, keys)
     }
 
+    /// Completes the range from the last row of each key that was written since the base, in key order.
+    func add(changes: [BackupRow]) throws -> (files: [BackupFolder.StoredFile], keys: Int) {
+        old = try base.next()
+        var keys = 0
+        for row in changes {
+            keys += try keepOld(below: row.key)
+            try cutIfFull(before: row.key)
+            let (existed, exists) = (old?.key == row.key, row.content != .deleted)
+            if exists ? old != row : existed { file.append(row) }
+            if existed { old = try base.next() }
+            keys += exists ? 1 : 0
+            file.keys += exists ? 1 : 0
+        }
+        keys += try keepOld(below: range.upper[...])
+        try cut(before: range.upper)
+        next = nil
+        defer { stored = [] }
+        return (stored, keys)
+    }
+
+    /// Counts the base's keys below a key as unchanged, and returns their number.
+    private func keepOld(below key: ArraySlice<UInt8>) throws -> Int {
+        var keys = 0
+        while let kept = old, kept.key.lexicographicallyPrecedes(key) {
+            try cutIfFull(before: kept.key)
+            keys += 1
+            file.keys += 1
+            old = try base.next()
+        }
+        return keys
+    }
+
     private func deleteOld(below key: ArraySlice<UInt8>) throws {
         while let gone = old, gone.key.lexicographicallyPrecedes(key) {
             try cutIfFull(before: gone.key)

@@ -9,6 +9,8 @@ struct PartitionChange: Codable, Equatable {
     let at: String
 
     private static let pause = Duration.milliseconds(250)
+    /// A node may learn of an order and of its result late, so a change counts as abandoned only after so many polls.
+    private static let maxPollsWithoutChange = 40
 
     /// Gives an order that starts a change, or finds it under way.
     static func ordering(
@@ -38,13 +40,18 @@ struct PartitionChange: Codable, Equatable {
         until hasResult: (ClusterView) -> Bool
     ) async throws {
         var shown: String?
+        var pollsWithoutChange = 0
         while true {
             let view = try ClusterView(await cluster.request(.GET, "/v1/cluster"))
             let line = view.underWay?.first { line in
-                ["splitting", "merging"].contains { line.hasPrefix("partition \(left) \($0)") }
+                ["splitting", "merging", "abandoning"].contains { line.hasPrefix("partition \(left) \($0)") }
                     && line.hasSuffix("partition \(right)")
             }
             if line == nil, hasResult(view) { return }
+            pollsWithoutChange = line == nil ? pollsWithoutChange + 1 : 0
+            guard pollsWithoutChange < Self.maxPollsWithoutChange else {
+                throw Failure.failed("the change of partition \(left) was abandoned; see `galactl partition list`")
+            }
             if showsProgress, let line, line != shown { printError(line) }
             shown = line
             try await Task.sleep(for: Self.pause)

@@ -5,7 +5,9 @@ struct PartitionCommands: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
         abstract: "List, inspect, move, split, merge and recover partitions.",
-        subcommands: [List.self, Show.self, Compare.self, Move.self, Split.self, Merge.self, Recover.self]
+        subcommands: [
+            List.self, Show.self, Compare.self, Move.self, Split.self, Merge.self, Abandon.self, Recover.self,
+        ]
     )
 
     struct List: AsyncParsableCommand {

@@ -184,6 +184,7 @@ enum RouteAccess: Sendable {
         "POST /v1/cluster/nodes/:id/replace": .admins, "POST /v1/cluster/nodes/:id/decommission": .admins,
         "POST /v1/cluster/nodes/:id/recommission": .admins, "POST /v1/cluster/partitions/:id/move": .admins,
         "POST /v1/cluster/partitions/:id/split": .admins, "POST /v1/cluster/partitions/:id/merge": .admins,
+        "POST /v1/cluster/partitions/:id/abandon": .admins,
     ]
 
     private static let commonBodies: [String: String] = [

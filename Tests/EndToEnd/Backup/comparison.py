@@ -114,9 +114,8 @@ def measure_following(donors, destination, seconds):
     destination.mkdir()
     alone, seen = cost_of_a_gift(donors, nodes)
     yield f"without a follower: {alone:.3f} ms of processor time for a donation; {seen}"
-    began, follower = time.monotonic(), Follower(cluster, f"galactl backup follow {destination}")
+    follower = Follower(cluster, f"galactl backup follow {destination}")
     follower.await_line("is complete", seconds=86_400)
-    seconds["full backup without load"] = time.monotonic() - began
     follower.await_checkpoint()
     followed, seen = cost_of_a_gift(donors, [*nodes, follower.process])
     yield f"with a follower, including its own: {followed:.3f} ms, {followed / alone - 1:+.0%}; {seen}"
@@ -133,11 +132,25 @@ def measure_following(donors, destination, seconds):
     follower.process.wait()
 
 
+def measure_incremental(donors, folder, seconds):
+    """Yields the lines of the report."""
+    cluster, base = donors.cluster, folder.with_name("base")
+    full = Measured(cluster.spawn(f"exec galactl backup create {base}"))
+    yield f"galactl backup create without load: {full.finish()}"
+    count = donors.count()
+    donors.fill(count + count // 100)
+    backup = Measured(cluster.spawn(f"exec galactl backup create {folder} --base {base}"))
+    yield f"galactl backup create --base, {donors.count() - count} donations later: {backup.finish()}, {size(folder)}"
+    cluster.run(f"galactl backup verify {folder}", timeout=None)
+    seconds |= {"full backup without load": full.seconds, "incremental backup of 1 %": backup.seconds}
+
+
 def ratios(seconds):
     """Yields the lines of the report."""
     for name, other in (
         ("full backup", "pg_dump"),
         ("restore into one-node", "pg_restore"),
+        ("incremental backup of 1 %", "full backup without load"),
         ("checkpoint of 1 %", "full backup without load"),
     ):
         yield f"{name}: {seconds[name]:.1f} s, {seconds[name] / seconds[other]:.2f} times the {other}"

@@ -301,6 +301,7 @@ def compare(old, donors, folder, count):
     seconds = {}
     report(comparison.measure_backup(donors, folder, seconds))
     expected = books(old, donors, donors.users, manifest(folder)["timestamp"])
+    report(comparison.measure_incremental(donors, folder.with_name("incremental"), seconds))
     report(comparison.measure_following(donors, folder.with_name("followed"), seconds))
     old.kill()
     for name, size in (("one-node", 1), ("five-nodes", 5)):

@@ -82,8 +82,9 @@ class Treasurer:
         file = {"name": "IMG_0042.JPG", "mimeType": "image/jpeg", "buffer": content}
         if not self.v.keyboard:
             return field.set_input_files(file)
-        self.v.tab_to(field)
+        # Playwright starts to intercept the dialog asynchronously, so a key press must not follow at once.
         with self.v.page.expect_file_chooser() as chooser:
+            self.v.tab_to(field)
             self.v.page.keyboard.press("Space")
         return chooser.value.set_files(file)
 

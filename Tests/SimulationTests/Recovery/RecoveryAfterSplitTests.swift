@@ -18,7 +18,7 @@ import Testing
         try cluster.put(2, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
     }
 
-    @Test("The survivor carries out a split that was only ordered")
+    @Test("The survivor abandons a split that was only ordered")
     func orderedSplit() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.put(1, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
@@ -31,7 +31,7 @@ import Testing
         loop.isDraining = false
         #expect(try cluster.recoverFully([2, 3]).partitions.map(\.id) == [1, 2, 3])
         cluster.run { loop.topology?.change == nil }
-        #expect(loop.routing.descriptor(of: ScriptedCluster.rightKey)?.id == PartitionID(4))
+        #expect(loop.routing.descriptor(of: ScriptedCluster.rightKey)?.id == ScriptedCluster.parent)
         #expect(try cluster.get(ScriptedCluster.rightKey) == .bytes([1]))
         try cluster.put(2, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
     }
@@ -54,13 +54,65 @@ import Testing
         #expect(try cluster.loop(voters[2]).topology?.change == nil)
     }
 
-    @Test("A recovery is refused once a survivor's log has a step of the split")
-    func splitUnderWay() throws {
+    @Test("A recovery succeeds at every moment of a split or merge", arguments: [false, true], [1, 2] as [UInt64])
+    func lossDuringChange(isMerge: Bool, leader: UInt64) throws {
+        let keys = [ScriptedCluster.leftKey, ScriptedCluster.rightKey]
+        var outcomes: Set<Int> = []
+        for stage in 0... {
+            let cluster = ScriptedCluster.withoutClients(nodes: 3)
+            try cluster.put(1, at: keys)
+            if isMerge { try cluster.split() }
+            cluster.settle()
+            cluster.concentrateLeaders(at: leader)
+            let loop = try cluster.loop(1)
+            let parent = ScriptedCluster.parent
+            let change = try cluster.order(isMerge ? .merge(parent) : .split(parent, at: ScriptedCluster.cut)).get()
+            cluster.run { loop.topology?.change == change }
+            for _ in 0..<stage where loop.topology?.change != nil {
+                let before = progress(of: change, at: loop)
+                cluster.run { progress(of: change, at: loop) != before }
+            }
+            guard loop.topology?.change != nil else { break }
+            cluster.loseForGood([2, 3])
+            loop.isDraining = false
+            cluster.run(seconds: 1)
+            try cluster.recoverFully([2, 3])
+            cluster.run { loop.topology?.change == nil && loop.store.ownerships.allSatisfy { !$0.keepsRows } }
+            for key in keys { #expect(try cluster.get(key) == .bytes([1]), "stage \(stage)") }
+            try cluster.put(2, at: keys)
+            for own in loop.routing.descriptors { #expect(!loop.store.hasRows(outside: own), "stage \(stage)") }
+            outcomes.insert(loop.routing.descriptors.count)
+        }
+        #expect(outcomes == [2, 3], "an early change is abandoned, and a late one is finished")
+    }
+
+    /// Changes with each step that a node logs, applies or learns of.
+    private func progress(of change: PartitionChange, at loop: StoreLoop) -> [UInt64] {
+        [change.left.id, change.right.id].flatMap { partition in
+            [loop.store.loggedEpoch(of: partition), loop.store.machine(of: partition)?.facts.epoch ?? 0]
+        } + [loop.revision]
+    }
+
+    enum MissedStep: CaseIterable {
+        case fence, pages, reopening
+    }
+
+    @Test("A recovery is refused if the survivors have missed a step of a merge", arguments: MissedStep.allCases)
+    func missedStep(_ step: MissedStep) throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
-        let change = try cluster.order(.split(ScriptedCluster.parent, at: ScriptedCluster.cut)).get()
-        let store = try cluster.loop(1).store
-        cluster.run { !store.hasNoStep(of: change) }
-        cluster.loseForGood([2, 3])
-        #expect(try cluster.recover([2, 3]).reason.contains("split or merge was under way"))
+        try cluster.split()
+        cluster.settle()
+        let ranges = try cluster.loop(1).routing.descriptors.sorted { $0.id < $1.id }
+        var topology = try cluster.topology
+        let change = try topology.order(merging: ranges[1], ranges[2])
+        var survey = try NodeSurvey(encoded: cluster.result(at: 1) { $0.serve(.survey(lost: []), reply: $1) })
+        try RecoveryPlan.checkRanges(ranges, topology, [survey])
+        switch step {
+        case .fence: survey.hasDependentStep = true
+        case .pages: survey.loggedRanges = [change.whole]
+        case .reopening: topology.partitionChanges.abandonment = .leftIsReopened
+        }
+        let sent = try NodeSurvey(encoded: survey.encoded)
+        #expect(throws: RecoveryObstacle.self) { try RecoveryPlan.checkRanges(ranges, topology, [sent]) }
     }
 }

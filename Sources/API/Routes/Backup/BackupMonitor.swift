@@ -15,6 +15,10 @@ package final class BackupMonitor: Service {
         let failure: FailedVerification?
         /// The time of a recovery after which payouts are still held.
         let unverifiedSince: Instant?
+        let recoveredAt: Timestamp
+
+        /// The timestamp of the latest backup, if the cluster still has all of its writes.
+        var base: Timestamp? { latest.flatMap { $0.timestamp >= recoveredAt ? $0.timestamp : nil } }
 
         /// How far the continuous backup is behind; nil if there is none.
         var lag: Duration? { follower.map { max(.zero, now.instant.duration(since: $0.safeUntil.instant)) } }
@@ -57,7 +61,8 @@ package final class BackupMonitor: Service {
             latest: try await backups.latest(in: snapshot),
             follower: try await followers.current(in: snapshot),
             failure: try await FailedVerification.read(in: snapshot),
-            unverifiedSince: try await RecoveryHold.since(in: snapshot, of: services.database)
+            unverifiedSince: try await RecoveryHold.since(in: snapshot, of: services.database),
+            recoveredAt: try await RecoveryHold.latestRecovery(in: snapshot, of: services.database)
         )
         last.withLockedValue { if $0?.now ?? .zero < reading.now { $0 = reading } }
         return reading

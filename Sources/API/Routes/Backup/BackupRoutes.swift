@@ -121,6 +121,9 @@ struct BackupRoutes: RouteGroup {
             .time("latest", .orAbsent, "The time of the latest complete backup.") {
                 $0.reading.latest?.timestamp.instant
             },
+            .member("base", .timestamp, .orAbsent, "Its timestamp, unless a recovery may have lost its writes.") {
+                $0.reading.base
+            },
             .member("cuts", ResponseSchema<[String]>.list(of: .text), "The keys between partitions, in hexadecimal.") {
                 $0.cuts.map(\.hexadecimal)
             },

@@ -26,6 +26,15 @@ extension ClusterRoutes {
         return Self.response(pair)
     }
 
+    /// Returns the two partitions of the change, once the order is recorded.
+    func abandon(_ request: Request, _ context: APIContext) async throws -> Response {
+        let partition = try id(context)
+        let pair = try await perform(request) { () throws(ClusterOperationError) in
+            try await cluster.abandonChange(of: partition)
+        }
+        return Self.response(pair)
+    }
+
     @inline(never) private func splitOrder(
         _ request: Request,
         _ context: APIContext,

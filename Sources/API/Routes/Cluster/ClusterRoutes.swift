@@ -36,6 +36,7 @@ package struct ClusterRoutes: Sendable {
         router.resource("/v1/cluster/partitions/{id}/move", [.post: move])
         router.resource("/v1/cluster/partitions/{id}/split", [.post: split])
         router.resource("/v1/cluster/partitions/{id}/merge", [.post: merge])
+        router.resource("/v1/cluster/partitions/{id}/abandon", [.post: abandon])
         router.resource("/v1/cluster/nodes/{id}/drain", [.post: { try await drain($0, $1, true) }])
         router.resource("/v1/cluster/nodes/{id}/undrain", [.post: { try await drain($0, $1, false) }])
         router.resource("/v1/cluster/nodes", [.post: join])

@@ -172,6 +172,7 @@ struct OperatorOperations: RouteGroup {
         return [
             join, replace, move, split,
             partitionChange("/v1/cluster/partitions/{id}/merge", "Starts to merge a partition with the next one."),
+            partitionChange("/v1/cluster/partitions/{id}/abandon", "Starts to undo an unfinished split or merge."),
             command("/v1/cluster/nodes/{id}/decommission", "Starts to move a node's replicas away. It is then gone."),
             command("/v1/cluster/nodes/{id}/recommission", "Cancels the decommissioning of a node that is not gone."),
         ]

@@ -59,6 +59,16 @@ public protocol ClusterOperator: Sendable {
 
     /// Starts to give a partition the keys of its right neighbour.
     func merge(_ partition: UInt64) async throws(ClusterOperationError) -> PartitionPair
+
+    /// Starts to undo the split or merge in which a partition takes part.
+    func abandonChange(of partition: UInt64) async throws(ClusterOperationError) -> PartitionPair
+}
+
+extension ClusterOperator {
+    /// The default implementation refuses.
+    public func abandonChange(of partition: UInt64) async throws(ClusterOperationError) -> PartitionPair {
+        throw .refused("This node cannot abandon a split or merge.")
+    }
 }
 
 /// The two neighbouring partitions of a split or merge.

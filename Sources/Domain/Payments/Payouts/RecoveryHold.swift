@@ -35,6 +35,14 @@ package struct RecoveryHold: Record, Hashable {
         return recovery.instant
     }
 
+    /// Returns the time of the latest recovery, even on a node that has joined since; zero if there was none.
+    package static func latestRecovery(
+        in snapshot: Snapshot,
+        of database: Database
+    ) async throws(TransactionError) -> Timestamp {
+        max(try await snapshot.record(Self.self, at: key)?.record.recoveredAt ?? .zero, database.recoveredAt)
+    }
+
     /// Begins the hold. A repetition changes nothing, even after the hold has ended.
     package static func begin(at recovery: Timestamp, in database: Database) async throws {
         guard database.level >= .dataGaps else { return }

@@ -72,6 +72,7 @@ extension StoreLoop {
         case .mergePage(let partition, let from):
             var bytes: [UInt8] = []
             mergePage(of: partition, from: from)?.encode(into: &bytes)
+            if !bytes.isEmpty { bytes.appendNumber(store.machine(of: partition)?.facts.epoch ?? 0) }
             reply(bytes)
         case .confirmClocks(let expected):
             confirmClocks(within: expected, patienceTicks: patience) { reply(NodeResponse.outcome($0).encoded) }

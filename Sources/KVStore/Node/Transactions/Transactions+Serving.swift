@@ -28,8 +28,13 @@ extension Transactions {
         }
         if holdsBack(request, leadership, contents) { return respond(requester, .moved(to: nil, mayHappen: false)) }
         if queuesSettlement(request, leadership, contents) { return respond(requester, .outcome(.done)) }
-        let number = leadership.participant.receive(request, now: currentTime, contents: contents)
-        if case .changes(let request) = request {
+        let probe = probe(for: request)
+        let number = leadership.participant.receive(probe ?? request, now: currentTime, contents: contents)
+        if probe != nil {
+            leadership.requesters[number] = .caller { [unowned self] response in
+                continueScan(request, after: response, of: partition, for: requester)
+            }
+        } else if case .changes(let request) = request {
             leadership.requesters[number] = .caller { [unowned self, unowned leadership] response in
                 guard case .outcome(.done) = response else { return respond(requester, response) }
                 respond(request, leadership) { [unowned self] in respond(requester, $0) }

@@ -56,11 +56,13 @@ extension Transactions {
             term: loop.store.term(of: StoreLoop.metaPartition) ?? .zero
         )
         let lastTick = loop.ticks + options.participant.patienceTicks
+        let resets = loop.store.journal.resets
         send(request, to: StoreLoop.metaPartition, until: lastTick) { [unowned self] response, _ in
             guard case .timestamps(let first) = response else {
                 batcher.failed(batchRequest.batch)
                 return sendNextBatch()
             }
+            loop.store.journal.setFloors(first, requestedAfter: resets)
             let given = batcher.given(first, to: batchRequest.batch)
             if let last = given.last {
                 clock.observe(last.timestamp, at: loop.environment.clock.now)

@@ -56,6 +56,8 @@ final class Transactions {
     /// Pending change feed calls, by number. Iterate in key order only, for determinism.
     var followers: [UInt64: ChangesFollower] = [:]
     var lastFollower: UInt64 = 0
+    /// The scans that wait for or run on the reader thread.
+    var longScans = 0
     /// The ranges that leaders watch for those calls. Iterate in sorted order only, for determinism.
     var watches: [ChangesWatch: ChangesWatchers] = [:]
 
@@ -264,7 +266,7 @@ public struct TransactionCounts: Hashable, Sendable {
     public internal(set) var timestampBatches = 0
     /// Timestamps requested.
     public internal(set) var timestamps = 0
-    /// Ranges that were scanned for the change feed.
+    /// Ranges that were scanned in the engine for the change feed.
     public internal(set) var changeScans = 0
     /// Garbage-collection batches applied.
     public internal(set) var collections = 0
@@ -295,6 +297,8 @@ public struct TransactionsOptions: Hashable, Sendable {
     public var recentChangesBytes = 32 << 20
     /// Maximum number of writes that one scan for the change feed returns.
     public var scannedWrites = 50_000
+    /// A scan with a higher limit runs on the reader thread.
+    package var loopScanEntries = 2_000
     /// The greatest difference between the nodes' clocks and cluster time that is made up without an operator's
     /// confirmation. It is half the time for which an idempotency key is kept.
     package var maxClockStep = Duration.seconds(24 * 3600)

@@ -195,6 +195,7 @@ extension EntryApplier {
         }
         noteChange(of: key)
         recorder?.note(key, timestamp)
+        journal?.note(key, timestamp, in: keys.partition)
     }
 
     /// Writes a validated addition, and returns the counter's new version.
@@ -210,6 +211,7 @@ extension EntryApplier {
         put(HistoryEntry(.addition(addition), timestamp), of: key)
         noteChange(of: key)
         recorder?.note(key, timestamp)
+        journal?.note(key, timestamp, in: keys.partition)
         return latest
     }
 

@@ -13,6 +13,7 @@ struct EntryApplier {
     let versions: VersionCache
     /// Collects writes for the change feed; nil while the partition has no followers.
     var recorder: ChangeRecorder?
+    var journal: ChangeJournal?
     /// Set while rows are copied for a split. It is dropped if the data changes in any other way than by a batch.
     var changedRows: ChangedRows?
     /// The state after the last applied entry.
@@ -70,6 +71,7 @@ struct EntryApplier {
         self.intents = intents
         if let handover = facts.handover { self.intents.removeTransactions(in: handover.child.range) }
         areFactsDue = false
+        journal?.reset(keys.partition)
     }
 
     /// Frees memory that an idle partition does not need. Intents are kept.

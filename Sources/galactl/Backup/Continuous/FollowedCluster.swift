@@ -2,8 +2,6 @@ import BackupFormat
 
 /// A cluster, as far as a continuous backup needs it.
 protocol FollowedCluster: BackupSource {
-    /// - Throws: ``SnapshotExpired``, or a failure.
-    func changes(in range: BackupRange, after cursor: UInt64, through: UInt64) async throws -> BackupChangesPage
     /// Fails unless the cluster's record is still at `previous`.
     func record(_ progress: FollowerProgress) async throws
 }

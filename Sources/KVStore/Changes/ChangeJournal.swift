@@ -1,0 +1,108 @@
+internal import Raft
+
+/// The keys and timestamps of the latest writes that a node's replicas have applied, in the order of application.
+///
+/// With it, a change feed finds the writes after a cursor in a time that depends on their number, and not on the size of
+/// the partition. Followers record too, so this also holds after a change of leader.
+///
+///     record   timestamp: 8 bytes │ partition: 8 bytes │ key length: 4 bytes │ key
+///
+/// A replica also has data that it did not apply in this process. Every timestamp that is requested later is above that
+/// data's, so the first one becomes the partition's *floor*.
+final class ChangeJournal {
+    fileprivate struct Chunk {
+        var bytes: [UInt8] = []
+        var newest = Timestamp.zero
+    }
+
+    /// The records of one partition after a timestamp. It can be read on another thread.
+    struct Excerpt {
+        fileprivate let chunks: [Chunk]
+        fileprivate let partition: PartitionID
+        let after: Timestamp
+    }
+
+    private let limitBytes: Int
+    private let chunkBytes: Int
+    /// Oldest first.
+    private var sealed: [Chunk] = []
+    private var sealedBytes = 0
+    private var current = Chunk()
+    /// The newest timestamp of the evicted records.
+    private var evicted = Timestamp.zero
+    /// Never iterated.
+    private var floors: [PartitionID: Timestamp] = [:]
+    /// The partitions without a floor, with the value of ``resets`` at their last reset.
+    private var pending: [(partition: PartitionID, reset: UInt64)] = []
+    /// The number of resets so far.
+    private(set) var resets: UInt64 = 0
+
+    fileprivate static let headerBytes = 20
+
+    init(limitBytes: Int) {
+        self.limitBytes = limitBytes
+        chunkBytes = min(64 << 10, limitBytes / 4)
+    }
+
+    func note(_ key: ArraySlice<UInt8>, _ timestamp: Timestamp, in partition: PartitionID) {
+        if current.bytes.count + Self.headerBytes + key.count > chunkBytes { seal() }
+        let header = (timestamp.rawValue, partition.rawValue, UInt32(key.count))
+        withUnsafeBytes(of: header) { current.bytes.append(contentsOf: $0) }
+        current.bytes.append(contentsOf: key)
+        current.newest = max(current.newest, timestamp)
+    }
+
+    private func seal() {
+        sealed.append(current)
+        sealedBytes += current.bytes.count
+        current = Chunk()
+        current.bytes.reserveCapacity(chunkBytes)
+        while sealedBytes > limitBytes - chunkBytes {
+            let oldest = sealed.removeFirst()
+            sealedBytes -= oldest.bytes.count
+            evicted = max(evicted, oldest.newest)
+        }
+    }
+
+    /// Records that a partition has got data in another way than by applied writes.
+    func reset(_ partition: PartitionID) {
+        resets += 1
+        floors[partition] = nil
+        pending.removeAll { $0.partition == partition }
+        pending.append((partition, resets))
+    }
+
+    /// Sets the missing floors.
+    ///
+    /// - Parameter resets: The value of ``resets`` before the timestamp was requested.
+    func setFloors(_ timestamp: Timestamp, requestedAfter resets: UInt64) {
+        guard !pending.isEmpty else { return }
+        for (partition, reset) in pending where reset <= resets { floors[partition] = timestamp }
+        pending.removeAll { $0.reset <= resets }
+    }
+
+    /// Returns nil unless the journal has all of a partition's writes after a timestamp.
+    func excerpt(of partition: PartitionID, after: Timestamp) -> Excerpt? {
+        guard let floor = floors[partition], after >= max(floor, evicted) else { return nil }
+        return Excerpt(chunks: (sealed + [current]).filter { $0.newest > after }, partition: partition, after: after)
+    }
+}
+
+extension ChangeJournal.Excerpt {
+    func forEachWrite(in range: KeyRange, _ body: ([UInt8], Timestamp) -> Void) {
+        for chunk in chunks {
+            chunk.bytes.withUnsafeBytes { bytes in
+                var end = 0
+                while end < bytes.count {
+                    let timestamp = Timestamp(bytes.loadUnaligned(fromByteOffset: end, as: UInt64.self))
+                    let owner = bytes.loadUnaligned(fromByteOffset: end + 8, as: UInt64.self)
+                    let start = end + ChangeJournal.headerBytes
+                    end = start + Int(bytes.loadUnaligned(fromByteOffset: end + 16, as: UInt32.self))
+                    guard owner == partition.rawValue, timestamp > after else { continue }
+                    let key = UnsafeRawBufferPointer(rebasing: bytes[start..<end])
+                    if range.contains(key) { body(Array(key), timestamp) }
+                }
+            }
+        }
+    }
+}
