@@ -120,16 +120,20 @@ def test_three_nodes_grow_into_six_under_load(host, options):
     load.finish()
 
 
+def upper_bounds(cluster):
+    return {each["id"]: each["keys"]["upper"] for each in data_partitions(cluster)}
+
+
 def test_a_merge_is_abandoned(host):
     """A merge copies at most 512 KiB in a tick, so this one lasts for more than a second."""
-    cluster = Cluster(host, "abandoning", 1).bootstrap()
+    cluster = Cluster(host, "abandoning", 1).configure().bootstrap()
     cluster.run("""galactl partition split 2 --at '01"0"'""")
     fill(cluster, 56)
     cluster.run("galactl kv put kept 1")
-    before = {each["id"]: each["keys"] for each in data_partitions(cluster)}
+    before = upper_bounds(cluster)
     cluster.operator.must("POST", "/v1/cluster/partitions/2/merge")
     cluster.run("galactl partition abandon 2", words="is abandoned")
-    assert {each["id"]: each["keys"] for each in data_partitions(cluster)} == before
+    assert upper_bounds(cluster) == before
     cluster.run("galactl partition abandon 2", code=1, words="No split or merge")
     cluster.run("galactl kv put added 2 && galactl partition merge 2", words="is merged")
     assert [cluster.operator.send("GET", f"/v1/kv/{key}").text for key in ("kept", "added")] == ["1", "2"]

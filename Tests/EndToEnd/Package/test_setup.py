@@ -129,6 +129,8 @@ def set_up(machine):
     trust_caddy(machine)
     answer_stripe(user, machine)
     answer_admin(user)
+    # Stands for a second disk.
+    do(machine, "mount -t tmpfs none /srv")
     user.answer("Folder or s3", "/home/backups")
     user.answer("Folder or s3", "/proc/backups", after="an absolute path outside")
     user.answer("Folder or s3", "/srv/backups", after="/proc/backups failed")
