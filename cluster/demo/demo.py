@@ -281,6 +281,9 @@ def administrator():
 def add_samples(scene, crowd):
     """Runs the modules `sample_*.py`, and returns a line for each page that they name."""
     demo = Demo(scene.organizer, administrator(), crowd.donors, scene.organization, scene.causes, scene.events)
+    if demo.admin:
+        # Without approval, the samples' invitations would use up the organizer's mail quota.
+        demo.admin.post(f"/v1/organizations/{demo.organization}/approve", {})
     lines = []
     for file in sorted(PLACE.glob("sample_*.py")):
         for label, path in importlib.import_module(file.stem).create(demo).items():
