@@ -21,6 +21,10 @@ struct NodeSurvey: Hashable, Sendable {
     var hasDependentStep = false
     /// The ranges that the unapplied entries of its meta replica record. Later field 3.
     var loggedRanges: [PartitionDescriptor] = []
+    /// See ``LoggedState/mayBeVoid``. Later field 4.
+    var partitionsWithUncertainStep: [PartitionID] = []
+    /// See ``LoggedState/hasPages``. Later field 5.
+    var partitionsWithPages: [PartitionID] = []
 
     var encoded: [UInt8] {
         var bytes: [UInt8] = []
@@ -39,6 +43,13 @@ struct NodeSurvey: Hashable, Sendable {
             // They were decoded from records, so their bounds are valid.
             for range in loggedRanges { try? range.encode(into: &field) }
             bytes.appendNumber(3)
+            bytes.appendString(field[...])
+        }
+        for (number, partitions) in [(4, partitionsWithUncertainStep), (5, partitionsWithPages)] {
+            guard !partitions.isEmpty else { continue }
+            var field: [UInt8] = []
+            for partition in partitions { field.appendNumber(partition.rawValue) }
+            bytes.appendNumber(number)
             bytes.appendString(field[...])
         }
         return bytes
@@ -61,11 +72,24 @@ extension NodeSurvey {
             replicas.append(try ReplicaSurvey(from: &reader))
         }
         self.replicas = replicas
-        var (fields, ranges) = (reader, reader)
-        isChangeOnlyOrdered = try reader.laterField(1) != nil
-        hasDependentStep = try fields.laterField(2) != nil
-        var field = FieldReader(try ranges.laterField(3) ?? [])
+        isChangeOnlyOrdered = try Self.field(1, of: reader) != nil
+        hasDependentStep = try Self.field(2, of: reader) != nil
+        var field = FieldReader(try Self.field(3, of: reader) ?? [])
         while field.remaining > 0 { loggedRanges.append(try PartitionDescriptor(from: &field)) }
+        partitionsWithUncertainStep = try Self.partitions(inField: 4, of: reader)
+        partitionsWithPages = try Self.partitions(inField: 5, of: reader)
+    }
+
+    private static func field(_ number: UInt64, of reader: FieldReader) throws(FieldError) -> ArraySlice<UInt8>? {
+        var reader = reader
+        return try reader.laterField(number)
+    }
+
+    private static func partitions(inField number: UInt64, of reader: FieldReader) throws(FieldError) -> [PartitionID] {
+        var list = FieldReader(try field(number, of: reader) ?? [])
+        var partitions: [PartitionID] = []
+        while list.remaining > 0 { partitions.append(PartitionID(try list.number("partition"))) }
+        return partitions
     }
 }
 

@@ -84,23 +84,40 @@ struct RecoveryPlan {
         _ surveys: [NodeSurvey],
         takeovers: [Takeover] = []
     ) throws(RecoveryObstacle) {
-        var applied: [PartitionID: UInt64] = [:]
-        for replica in surveys.flatMap(\.replicas) {
-            applied[replica.partition] = max(applied[replica.partition] ?? 1, replica.epoch)
-        }
-        for takeover in takeovers { applied[takeover.partition] = max(1, takeover.successor.epoch) }
         let recorded = topology.groups.map(\.partition).filter { $0 != StoreLoop.metaPartition }
-        let expected = expectedEpochs(ranges, topology, surveys, applied)
-        let isConsistent =
-            ranges.map(\.id) == recorded && applied.keys.allSatisfy(topology.hasHad)
-            && ranges.allSatisfy { expected?[$0.id]?.contains(applied[$0.id] ?? 0) == true }
-            && surveys.flatMap(\.loggedRanges).allSatisfy { applied[$0.id] ?? .max >= $0.epoch }
+        let isConsistent = [false, true].allSatisfy { areStepsVoid in
+            let applied = finalEpochs(surveys, takeovers, areStepsVoid: areStepsVoid)
+            let expected = expectedEpochs(ranges, topology, surveys, applied)
+            return ranges.map(\.id) == recorded && applied.keys.allSatisfy(topology.hasHad)
+                && ranges.allSatisfy { expected?[$0.id]?.contains(applied[$0.id] ?? 0) == true }
+                && surveys.flatMap(\.loggedRanges).allSatisfy { applied[$0.id] ?? .max >= $0.epoch }
+                && !surveys.contains { $0.hasPages(outside: topology.change, at: applied) }
+        }
         guard isConsistent else {
             throw RecoveryObstacle(
                 "A split or merge was under way, and the survivors have missed a part of it. Start a lost node, or "
                     + "restore a backup into a new cluster with `galactl backup restore`."
             )
         }
+    }
+
+    /// Returns the epoch of each partition after the takeovers.
+    ///
+    /// - Parameter areStepsVoid: What to assume of the unapplied steps that may be void.
+    private static func finalEpochs(
+        _ surveys: [NodeSurvey],
+        _ takeovers: [Takeover],
+        areStepsVoid: Bool
+    ) -> [PartitionID: UInt64] {
+        func epoch(of replica: ReplicaSurvey) -> UInt64 {
+            let uncertain = surveys.first { $0.node == replica.id.node }?.partitionsWithUncertainStep ?? []
+            let isVoid = areStepsVoid && uncertain.contains(replica.partition)
+            return isVoid ? max(2, replica.epoch) - 1 : max(1, replica.epoch)
+        }
+        let replicas = surveys.flatMap(\.replicas)
+        var epochs = Dictionary(replicas.map { ($0.partition, epoch(of: $0)) }, uniquingKeysWith: max)
+        for takeover in takeovers { epochs[takeover.partition] = epoch(of: takeover.successor) }
+        return epochs
     }
 
     /// Returns the epochs that fit each partition's record; nil if the change under way can neither be abandoned nor be
@@ -192,6 +209,16 @@ struct RecoveryPlan {
             survivors: surveys.map(\.node.rawValue),
             partitions: takeovers.map(\.report)
         )
+    }
+}
+
+extension NodeSurvey {
+    /// Whether a replica keeps rows of a merge that the records do not have. A later merge would resume after them.
+    fileprivate func hasPages(outside change: PartitionChange?, at epochs: [PartitionID: UInt64]) -> Bool {
+        replicas.contains { replica in
+            partitionsWithPages.contains(replica.partition) && replica.epoch == epochs[replica.partition]
+                && !(change?.kind == .merge && change?.left.id == replica.partition)
+        }
     }
 }
 

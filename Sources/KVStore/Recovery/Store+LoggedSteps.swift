@@ -1,5 +1,15 @@
 internal import Raft
 
+/// A replica's progress in splits and merges at the end of its log.
+struct LoggedState: Hashable {
+    /// Assumes that no step is void.
+    var epoch: UInt64 = 0
+    /// Whether `epoch` counts an unapplied split or fence that a lock or a change of members may make void.
+    var mayBeVoid = false
+    /// Whether it has rows of a merge that is neither finished nor abandoned.
+    var hasPages = false
+}
+
 /// The steps of splits and merges that a survivor has. A takeover commits the whole log, so unapplied ones count too.
 extension Store {
     /// Whether no replica has applied a step of a split or merge, or has one in its log. False if a log is unreadable.
@@ -40,21 +50,37 @@ extension Store {
         }
     }
 
-    /// Returns the epoch that a replica has once it has applied its log, unless locks make a step void.
-    func loggedEpoch(of partition: PartitionID) -> UInt64 {
-        var own = machine(of: partition)?.facts.epoch ?? 0
-        var isMerged = false
-        for step in unappliedSteps(of: partition) ?? [] {
+    /// Returns what a replica is once it has applied its log.
+    func loggedState(of partition: PartitionID) -> LoggedState {
+        guard let machine = machine(of: partition) else { return LoggedState() }
+        var state = LoggedState(epoch: machine.facts.epoch, hasPages: machine.facts.intake != nil)
+        var (isMerged, hasOtherEntries) = (false, false)
+        for entry in unappliedEntries(of: partition) ?? [] {
+            guard case .command(let bytes) = entry.payload, bytes.first == RepartitionStep.version,
+                let step = try? RepartitionStep(encoded: bytes)
+            else {
+                // It may take a lock or change the members.
+                hasOtherEntries = true
+                continue
+            }
             switch step {
-            case .split(let handover, _) where handover.child.epoch == own + 1: own += 1
-            case .fence(let expected) where expected.epoch == own: own += 1
-            case .absorb(let page, let expected, let whole) where expected.epoch == own && page.next == nil:
-                (own, isMerged) = (whole.epoch, true)
-            case .reopen(let target) where !isMerged: own = max(own, target.epoch)
+            case .split(let handover, let configurationIndex) where handover.child.epoch == state.epoch + 1:
+                let cut = handover.child.range.lower
+                let straddles = machine.facts.descriptor.map { machine.intents.straddles(cut, in: $0.range) } ?? true
+                state.epoch += 1
+                state.mayBeVoid = hasOtherEntries || straddles || configurationIndex != machine.state.configurationIndex
+            case .fence(let expected) where expected.epoch == state.epoch:
+                state.epoch += 1
+                state.mayBeVoid = hasOtherEntries || !machine.intents.isEmpty
+            case .absorb(let page, let expected, let whole) where expected.epoch == state.epoch:
+                state.hasPages = page.next != nil
+                if page.next == nil { (state.epoch, isMerged) = (whole.epoch, true) }
+            case .reopen(let target) where !isMerged && target.epoch > state.epoch:
+                state = LoggedState(epoch: target.epoch)
             default: break
             }
         }
-        return own
+        return state
     }
 
     /// Returns nil if the log is unreadable.
@@ -64,16 +90,20 @@ extension Store {
     }
 
     private func unappliedCommands(of partition: PartitionID) -> [[UInt8]]? {
+        unappliedEntries(of: partition)?.compactMap { if case .command(let bytes) = $0.payload { bytes } else { nil } }
+    }
+
+    private func unappliedEntries(of partition: PartitionID) -> [Entry]? {
         guard let replica = replicas[partition] else { return [] }
-        var commands: [[UInt8]] = []
+        var unapplied: [Entry] = []
         var last = replica.machine.state.position.index
         while last < replica.core.termHistory.lastIndex {
             guard let entries = try? log.read(partition, from: last.next, maxBytes: options.raft.maxApplyBytes),
                 let end = entries.last
             else { return nil }
-            for entry in entries { if case .command(let bytes) = entry.payload { commands.append(bytes) } }
+            unapplied += entries
             last = end.index
         }
-        return commands
+        return unapplied
     }
 }

@@ -20,7 +20,7 @@ extension Store {
                     termEnds: core.termHistory.termEnds.filter { $0.index > core.committedIndex },
                     configurations: core.latestConfigurations,
                     lastWrite: try lastWrite(of: partition, core.termHistory),
-                    epoch: loggedEpoch(of: partition)
+                    epoch: loggedState(of: partition).epoch
                 )
             )
         }

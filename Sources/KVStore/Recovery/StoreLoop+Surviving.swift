@@ -36,7 +36,8 @@ extension StoreLoop {
     }
 
     private func survey(_ replicas: [ReplicaSurvey], lost: [NodeID], _ membership: Membership) -> NodeSurvey {
-        NodeSurvey(
+        let states = replicas.map { ($0.partition, store.loggedState(of: $0.partition)) }
+        return NodeSurvey(
             node: node,
             revision: revision,
             declaration: membership.stored?.recovery,
@@ -46,7 +47,9 @@ extension StoreLoop {
             replicas: replicas,
             isChangeOnlyOrdered: topology?.change.map { store.hasNoStep(of: $0) } ?? false,
             hasDependentStep: topology?.change.map { store.hasDependentStep(of: $0) } ?? false,
-            loggedRanges: store.loggedRanges
+            loggedRanges: store.loggedRanges,
+            partitionsWithUncertainStep: states.filter(\.1.mayBeVoid).map(\.0),
+            partitionsWithPages: states.filter(\.1.hasPages).map(\.0)
         )
     }
 

@@ -17,7 +17,7 @@ import Testing
             let earlier = try await database.snapshot().timestamp
             try await world.give(500, as: client.user("berta"))
             let recovery = try await database.snapshot().timestamp
-            try await RecoveryHold.begin(at: recovery, in: database)
+            _ = try await database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
             #expect(try await client.send(.post, "/v1/verify?at=\(earlier)").status == 200)
             #expect(try await client.send(.get, "/v1/backup").json["unverifiedSince"].string != nil)
             #expect(try await client.send(.get, uri).json["warnings"].array?.count == 1)
@@ -25,7 +25,7 @@ import Testing
             #expect(refusal.code == "payout-uncovered")
 
             #expect(try await client.send(.post, "/v1/verify").status == 200)
-            try await RecoveryHold.begin(at: recovery, in: database)
+            _ = try await database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
             #expect(try await client.send(.post, uri + "/approve").status == 200)
         }
     }

@@ -89,7 +89,7 @@ import Testing
     /// Changes with each step that a node logs, applies or learns of.
     private func progress(of change: PartitionChange, at loop: StoreLoop) -> [UInt64] {
         [change.left.id, change.right.id].flatMap { partition in
-            [loop.store.loggedEpoch(of: partition), loop.store.machine(of: partition)?.facts.epoch ?? 0]
+            [loop.store.loggedState(of: partition).epoch, loop.store.machine(of: partition)?.facts.epoch ?? 0]
         } + [loop.revision]
     }
 

@@ -48,7 +48,6 @@ struct RecoveryRoutes: RouteGroup {
                 let report = try Self.check(result)
                 guard report.state == .done else { return report }
                 try await effects.holdAfterRecovery()
-                try await RecoveryHold.begin(at: database.recoveredAt, in: database)
                 try await followers.forget(before: database.recoveredAt)
                 return report
             }

@@ -161,9 +161,11 @@ public struct Effects: Sendable {
     }
 
     /// Holds calls, unless the switch has been set since this node's last recovery from the loss of a majority. The data
-    /// then counts as a copy, because the lost nodes may have run jobs that look due again.
+    /// then counts as a copy, because the lost nodes may have run jobs that look due again. Also begins the
+    /// ``RecoveryHold``.
     package func holdAfterRecovery() async throws {
         _ = try await services.database.transact { txn in
+            try await RecoveryHold.begin(at: services.database.recoveredAt, in: txn)
             guard try await setting(in: txn).version < services.database.recoveredAt else { return }
             var setting = try await write(
                 .hold,

@@ -46,6 +46,13 @@ package struct PayoutWarning: Hashable, Sendable {
 }
 
 extension DomainError {
+    fileprivate static let booksUnverified = DomainError(
+        .conflict,
+        payoutUncovered.code,
+        "The cluster has recovered from the loss of a majority, so its balances may be wrong. Payouts are held until "
+            + "`galactl verify` passes."
+    )
+
     static let payoutUncovered = DomainError(
         .conflict,
         "payout-uncovered",

@@ -1,4 +1,3 @@
-package import DomainCore
 package import KVStore
 
 /// Holds payouts after a recovery from the loss of a majority, which may have torn transactions and created money.
@@ -44,14 +43,12 @@ package struct RecoveryHold: Record, Hashable {
     }
 
     /// Begins the hold. A repetition changes nothing, even after the hold has ended.
-    package static func begin(at recovery: Timestamp, in database: Database) async throws {
-        guard database.level >= .dataGaps else { return }
-        _ = try await database.transact { txn in
-            var hold = try await txn.record(Self.self, at: key)?.record ?? Self()
-            guard hold.recoveredAt < recovery else { return }
-            hold.recoveredAt = recovery
-            txn.put(hold, at: key)
-        }
+    package static func begin(at recovery: Timestamp, in txn: Transaction) async throws {
+        guard txn.level >= .dataGaps else { return }
+        var hold = try await txn.record(Self.self, at: key)?.record ?? Self()
+        guard hold.recoveredAt < recovery else { return }
+        hold.recoveredAt = recovery
+        txn.put(hold, at: key)
     }
 
     /// Ends the hold, unless the timestamp that has passed is from before the recovery.
@@ -65,13 +62,4 @@ package struct RecoveryHold: Record, Hashable {
             txn.put(hold, at: key)
         }
     }
-}
-
-extension DomainError {
-    static let booksUnverified = DomainError(
-        .conflict,
-        payoutUncovered.code,
-        "The cluster has recovered from the loss of a majority, so its balances may be wrong. Payouts are held until "
-            + "`galactl verify` passes."
-    )
 }
