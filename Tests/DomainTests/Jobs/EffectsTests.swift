@@ -49,6 +49,19 @@ import Testing
         #expect(await restarted.outside.mails.count == 1)
     }
 
+    @Test func survivorStoresARecoveryForNodesThatJoinLater() async throws {
+        let model = ModelBackend()
+        let jobs = TestJobs(model, cluster: "one")
+        let database = jobs.services.database
+        let recovery = try await database.snapshot().timestamp
+        model.recoveredAt = recovery
+        #expect(try await !Effects(jobs.services, cluster: "one").areRunning())
+        model.recoveredAt = .zero
+        let snapshot = try await database.snapshot()
+        #expect(try await RecoveryHold.latestRecovery(in: snapshot, of: database) == recovery)
+        #expect(try await RecoveryHold.since(in: snapshot, of: database) == recovery.instant)
+    }
+
     @Test func staleValueAllowsNoCallWhileTheSwitchIsUnreadable() async throws {
         let model = ModelBackend()
         let node = CrashableNode(model)

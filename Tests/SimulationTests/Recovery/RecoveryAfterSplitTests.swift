@@ -93,6 +93,29 @@ import Testing
         } + [loop.revision]
     }
 
+    @Test("A recovery relies on an unapplied fence only if no lock can make it void", arguments: [false, true])
+    func unappliedFence(isLocked: Bool) throws {
+        let (child, key) = (ScriptedCluster.child, ScriptedCluster.rightKey)
+        let cluster = ScriptedCluster.withoutClients(nodes: 3)
+        try cluster.split()
+        cluster.settle()
+        cluster.concentrateLeaders(at: 2)
+        cluster.run(seconds: 1)
+        let (ranges, survivor, leader) = (try cluster.ranges, try cluster.loop(1), try cluster.loop(2))
+        var topology = try cluster.topology
+        let change = try topology.order(merging: ranges[1], ranges[2])
+        try #require(change.right.id == child)
+        try #require(survivor.store.replicas[child]).nextApplication = .max
+        if isLocked { try cluster.prepare([key], of: survivor.transactionAttempt(age: nil), primary: key) }
+        leader.propose(.fence(change.right), try #require(leader.transactions.served[child]))
+        cluster.run { survivor.store.loggedState(of: child).epoch > change.right.epoch }
+        var survey = try cluster.survey(1)
+        try RecoveryPlan.checkRanges(ranges, topology, [survey])
+        survey.hasDependentStep = true
+        let isAccepted = (try? RecoveryPlan.checkRanges(ranges, topology, [survey])) != nil
+        #expect(isAccepted == !isLocked)
+    }
+
     enum MissedStep: CaseIterable {
         case fence, pages, reopening
     }
@@ -102,10 +125,10 @@ import Testing
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.split()
         cluster.settle()
-        let ranges = try cluster.loop(1).routing.descriptors.sorted { $0.id < $1.id }
+        let ranges = try cluster.ranges
         var topology = try cluster.topology
         let change = try topology.order(merging: ranges[1], ranges[2])
-        var survey = try NodeSurvey(encoded: cluster.result(at: 1) { $0.serve(.survey(lost: []), reply: $1) })
+        var survey = try cluster.survey(1)
         try RecoveryPlan.checkRanges(ranges, topology, [survey])
         switch step {
         case .fence: survey.hasDependentStep = true

@@ -57,6 +57,15 @@ extension ScriptedCluster {
         run { world.systemPartitions.allSatisfy { world.leader(of: $0)?.0.node == NodeID(node) } }
     }
 
+    /// The ranges that node 1 routes by, ascending by partition.
+    var ranges: [PartitionDescriptor] {
+        get throws { try loop(1).routing.descriptors.sorted { $0.id < $1.id } }
+    }
+
+    func survey(_ node: UInt64) throws -> NodeSurvey {
+        try NodeSurvey(encoded: result(at: node) { $0.serve(.survey(lost: []), reply: $1) })
+    }
+
     func beginCommit(_ value: UInt8, at node: UInt64, reply: @escaping (Timestamp?) -> Void) {
         guard let loop = self[node].process?.loop else { return }
         let draft = TransactionDraft(changes: Self.pair.map { TransactionDraft.Change(key: $0, .put([value])) })

@@ -92,6 +92,30 @@ extension ScriptedCluster {
         cluster.finish()
     }
 
+    @Test func aRecoveryIsRefusedIfOnlyTheRowsOfAMergeSurvive() throws {
+        let cluster = try splitCluster()
+        cluster.concentrateLeaders(at: 1)
+        let (ranges, topology, unfenced) = (try cluster.ranges, try cluster.topology, try cluster.survey(1))
+        try cluster.beginMerge()
+        let merging = try cluster.survey(1)
+        try RecoveryPlan.checkRanges(ranges, cluster.topology, [merging])
+        // The survivors have neither the order nor the fence.
+        var survey = NodeSurvey(
+            node: merging.node,
+            revision: merging.revision,
+            declaration: nil,
+            heard: [],
+            time: merging.time,
+            clock: merging.clock,
+            replicas: unfenced.replicas.filter { $0.partition == child }
+                + merging.replicas.filter { $0.partition != child },
+            partitionsWithPages: merging.partitionsWithPages
+        )
+        #expect(throws: RecoveryObstacle.self) { try RecoveryPlan.checkRanges(ranges, topology, [survey]) }
+        survey.partitionsWithPages = []
+        try RecoveryPlan.checkRanges(ranges, topology, [survey])
+    }
+
     @Test(arguments: [3, 1] as [UInt64])
     func aReplicaThatIsStillFencedSuppliesNoLaterMerge(leader: UInt64) throws {
         let cluster = try splitCluster()

@@ -6,7 +6,7 @@ internal import NIOConcurrencyHelpers
 ///
 /// It keeps every version for historical reads. It returns `conflict`, `refused` and `unknown` as the contract
 /// requires, and injects seeded ``failures``. Its clock advances slightly with each call, and by ``advance(by:)``.
-public final class ModelBackend: TransactionBackend {
+public final class ModelBackend: TransactionBackend, RecoveryWitness {
     private let state: NIOLockedValueBox<ModelState>
 
     /// Creates an empty store.
@@ -39,6 +39,12 @@ public final class ModelBackend: TransactionBackend {
     public var level: FeatureLevel {
         get { state.withLockedValue { $0.level } }
         set { state.withLockedValue { $0.level = newValue } }
+    }
+
+    /// The time of the last recovery that the node took part in.
+    package var recoveredAt: Timestamp {
+        get { state.withLockedValue { $0.recoveredAt } }
+        set { state.withLockedValue { $0.recoveredAt = newValue } }
     }
 
     public func advance(by duration: Duration) {

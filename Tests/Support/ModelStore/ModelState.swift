@@ -17,6 +17,7 @@ struct ModelState {
 
     var failures: FailureOdds
     var level = FeatureLevel.newest
+    var recoveredAt = Timestamp.zero
     var directCommits = 0
     var commits = 0
     /// The number of partitions of each commit, while they are being counted.
