@@ -216,8 +216,9 @@ extension NodeSurvey {
     /// Whether a replica keeps rows of a merge that the records do not have. A later merge would resume after them.
     fileprivate func hasPages(outside change: PartitionChange?, at epochs: [PartitionID: UInt64]) -> Bool {
         replicas.contains { replica in
-            partitionsWithPages.contains(replica.partition) && replica.epoch == epochs[replica.partition]
-                && !(change?.kind == .merge && change?.left.id == replica.partition)
+            let left = change?.kind == .merge ? change?.left : nil
+            return partitionsWithPages.contains(replica.partition) && replica.epoch == epochs[replica.partition]
+                && (left?.id != replica.partition || left?.epoch != replica.epoch)
         }
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import ModelStore
 import Testing
 
 @testable import API
@@ -27,6 +28,17 @@ import Testing
             #expect(try await client.send(.post, "/v1/verify").status == 200)
             _ = try await database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
             #expect(try await client.send(.post, uri + "/approve").status == 200)
+        }
+    }
+
+    @Test func theHoldIsStoredEvenIfNoRequestSeesTheRecoveryEnd() async throws {
+        try await CharityWorld.run { world in
+            let (backend, platform) = (world.server.backend, world.server.platform)
+            backend.recoveredAt = try await platform.services.database.snapshot().timestamp
+            try await platform.backupMonitor.refresh()
+            // A node that joins later has taken no part in the recovery.
+            backend.recoveredAt = .zero
+            #expect(try await world.client.send(.get, "/v1/backup").json["unverifiedSince"].string != nil)
         }
     }
 

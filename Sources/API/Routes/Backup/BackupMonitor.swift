@@ -46,10 +46,19 @@ package final class BackupMonitor: Service {
     package func run() async throws {
         try? await cancelWhenGracefulShutdown {
             while true {
-                let isRead = (try? await self.read()) != nil
+                let isRead = (try? await self.refresh()) != nil
                 try await Task.sleep(for: isRead ? Self.interval : .seconds(1))
             }
         }
+    }
+
+    /// Also stores a recovery that this node took part in: the request that began it may not have seen it end.
+    func refresh() async throws {
+        let recovery = services.database.recoveredAt
+        if recovery > .zero {
+            _ = try await services.database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
+        }
+        _ = try await read()
     }
 
     func now() async throws(TransactionError) -> Timestamp { try await services.database.snapshot().timestamp }
