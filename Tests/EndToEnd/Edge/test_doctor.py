@@ -67,6 +67,8 @@ def test_an_expiring_certificate_warns_and_an_expired_one_fails(cluster):
 def test_a_missing_backup_warns(cluster):
     assert marks(cluster, "backup") == ["warn"]
     cluster.galactl("backup", "create", cluster.directory / "backup")
+    assert marks(cluster, "backup") == ["warn"], "it is on the data's disk"
+    cluster.galactl("backup", "create", cluster.host.second_disk() / "backup")
     assert marks(cluster, "backup") == ["ok"]
 
 

@@ -87,7 +87,7 @@ def test_the_checklist_leads_to_the_first_gift(host: Host) -> None:
     sandbox.call_back(cluster)
     follow_manual(cluster, sandbox.start())
     cluster.start()
-    cluster.galactl("backup", "create", cluster.directory / "backup")
+    cluster.galactl("backup", "create", host.second_disk() / "backup")
     event = open_site(cluster)
     cluster.galactl("doctor", "--strict")
     cluster.galactl("mail", "test", "you@example.test")

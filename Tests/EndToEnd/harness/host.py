@@ -7,6 +7,7 @@ import os
 import pathlib
 import signal
 import subprocess
+import tempfile
 import threading
 import typing
 
@@ -79,6 +80,10 @@ class Host(contextlib.AbstractContextManager):
         for process in self._processes:
             process.kill()
         self.cleanup.close()
+
+    def second_disk(self):
+        """Returns an empty directory on another file system than the nodes' data, for small backups."""
+        return pathlib.Path(self.cleanup.enter_context(tempfile.TemporaryDirectory(prefix="gala-", dir="/dev/shm")))
 
     def spawn(self, command, directory=None, environment=None, log=None, **options):
         """Starts a list of arguments, or a line for bash. Output is appended to `log`, or else goes to text pipes."""
