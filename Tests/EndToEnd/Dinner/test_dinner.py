@@ -39,6 +39,15 @@ def open_mailed(visitor, address, subject):
     visitor.go(f"{link.path}?{link.query}")
 
 
+def sign_in(scene, person):
+    """The person's later windows share this session."""
+    with scene.visitor(width=PHONE) as visitor:
+        visitor.go("/")
+        visitor.activate(visitor.page.locator("header").get_by_role("link", name="Sign in"))
+        visitor.submit_credentials(person.username)
+        person.cookies = visitor.context.storage_state()
+
+
 def open_event(visitor, *links):
     """Goes from the start page through the workspace and `links` to the event's menu, or for a clerk to its door."""
     visitor.go("/")
@@ -184,6 +193,8 @@ def check_books(cluster, dinner, olga):
 
 def test_a_dinner_from_the_first_table_to_the_last_cheque(scene, cluster):
     dinner = Dinner(cluster)
+    for person in (dinner.owner, *dinner.clerks):
+        sign_in(scene, person)
     with scene.visitor(dinner.owner, width=PHONE) as olga, scene.visitor(dinner.owner) as screen:
         open_event(olga)
         offer_tables(olga)

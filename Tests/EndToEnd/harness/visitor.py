@@ -103,6 +103,9 @@ class Visitor:
 
     def sign_in(self, username):
         self.go("/sign-in")
+        self.submit_credentials(username)
+
+    def submit_credentials(self, username):
         self.field("Username").fill(username)
         self.field("Password").fill(PASSWORD)
         self.press("Sign in")
