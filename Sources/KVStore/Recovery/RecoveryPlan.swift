@@ -103,7 +103,7 @@ struct RecoveryPlan {
 
     /// Returns the epoch of each partition after the takeovers.
     ///
-    /// - Parameter areStepsVoid: What to assume of the unapplied steps that may be void.
+    /// - Parameter areStepsVoid: Whether to assume that uncertain splits and fences fail their preconditions.
     private static func finalEpochs(
         _ surveys: [NodeSurvey],
         _ takeovers: [Takeover],

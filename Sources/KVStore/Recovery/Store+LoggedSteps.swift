@@ -50,7 +50,7 @@ extension Store {
         }
     }
 
-    /// Returns what a replica is once it has applied its log.
+    /// Predicts a replica's split and merge state after it has applied its whole log.
     func loggedState(of partition: PartitionID) -> LoggedState {
         guard let machine = machine(of: partition) else { return LoggedState() }
         var state = LoggedState(epoch: machine.facts.epoch, hasPages: machine.facts.intake != nil)
