@@ -3,7 +3,7 @@ import Foundation
 import GalaCertificates
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite final class CertificateChecksTests {
     private static let start = Date(timeIntervalSince1970: 1_800_000_000)

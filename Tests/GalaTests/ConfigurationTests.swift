@@ -4,7 +4,7 @@ import Domain
 import Logging
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite struct ConfigurationTests {
     private static let file = """

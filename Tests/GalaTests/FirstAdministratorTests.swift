@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite struct FirstAdministratorTests {
     private func withDirectory(_ script: (String) throws -> Void) throws {

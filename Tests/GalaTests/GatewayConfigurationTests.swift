@@ -3,7 +3,7 @@ import FoundationEssentials
 import Outbound
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite struct GatewayConfigurationTests {
     private func gateway(_ settings: [String: String]) throws(InvalidConfiguration) -> Configuration.Gateway? {

@@ -4,7 +4,7 @@ import KVStore
 import Logging
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 /// Starts a program on data written by a newer version.
 @Suite struct OutdatedProgramTests {
@@ -37,7 +37,7 @@ import Testing
             do {
                 _ = try await server.openNode(Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
                 Issue.record("the node has opened data of level \(newer)")
-            } catch let failure as gala.StartFailure {
+            } catch let failure as GalaServer.StartFailure {
                 #expect(failure.code == 2)
                 #expect(
                     failure.description == """

@@ -3,7 +3,7 @@ import FoundationEssentials
 import Outbound
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 /// Settings for outbound messages.
 @Suite struct OutgoingConfigurationTests {

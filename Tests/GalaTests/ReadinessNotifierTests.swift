@@ -4,7 +4,7 @@ import Glibc
 import Synchronization
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite(.timeLimit(.minutes(1))) struct ReadyNoticeTests {
     /// A service manager that records its notifications.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite(.timeLimit(.minutes(1))) struct ShutdownTests {
     /// A failing service cancels all others. The node must still flush its state and send its goodbye.

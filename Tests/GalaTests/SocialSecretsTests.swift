@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite struct SocialSecretsTests {
     @Test func onlyStandardWebhooksSecretsAreRead() throws {

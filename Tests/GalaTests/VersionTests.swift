@@ -2,7 +2,7 @@ import ArgumentParser
 import KVStore
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 @Suite struct VersionTests {
     @Test func versionNamesTheCommitAndTheNewestFeatureLevel() throws {

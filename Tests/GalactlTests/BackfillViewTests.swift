@@ -1,6 +1,6 @@
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite struct BackfillViewTests {
     private let done = BackfillView(name: "a", level: 3, state: "readable", percent: 100, rows: nil, lastError: nil)

@@ -5,7 +5,8 @@ import Foundation
 import Synchronization
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct BackupFollowerTests {
     @Test(arguments: [false, true])
@@ -150,13 +151,8 @@ import Testing
             let timestamp = fixture.cluster.state.withLock { $0.now }
             fixture.cluster.write(30)
             let storage = fixture.destination.folder(name)
-            var writer = BackupWriter(
-                source: fixture.cluster,
-                storage: storage,
-                base: base,
-                key: nil,
-                timestamp: timestamp
-            )
+            var writer = BackupWriter(source: fixture.cluster, storage: storage, base: base, key: nil)
+            writer.timestamp = timestamp
             writer.limits = FileCutter.Limits(bytes: 100, keys: 9)
             _ = try await writer.run()
             base = try BackupChain(storage, key: nil) { FolderStorage($0) }.verified()

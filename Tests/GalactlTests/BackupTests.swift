@@ -3,7 +3,8 @@ import Crypto
 import Foundation
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct BackupTests {
     /// A cluster that keeps the rows of every timestamp that it has given out.

@@ -6,7 +6,8 @@ import ModelStore
 import Testing
 
 @testable import DomainTickets
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 /// The backup of release `a32339c`, which has used every capability, serves as the rehearsal.
 @Suite struct CarryOverTests {
@@ -17,7 +18,7 @@ import Testing
         let backup = try ReleasedBackup()
         defer { backup.remove() }
         let storage = FolderStorage(backup.folder + "/live")
-        try await CarriedBackup(of: backup.chain).write(to: storage)
+        try await CarriedBackup(of: backup.chain, capabilities: Capabilities.all).write(to: storage)
         rehearsal = try .restored(from: backup.chain)
         live = try .restored(from: BackupChain(storage, key: nil) { FolderStorage($0) })
     }

@@ -2,7 +2,7 @@ import ArgumentParser
 import NIOHTTP1
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite(.timeLimit(.minutes(1))) struct ConfigTests {
     private static let held = #"{"name": "effects", "value": "hold", "default": "run", "comment": "A\u001bcopy"}"#

@@ -1,7 +1,8 @@
 import ArgumentParser
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite(.timeLimit(.minutes(1))) struct CreateAdminTests {
     private static func user(_ roles: String) -> String {

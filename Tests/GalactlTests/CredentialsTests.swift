@@ -4,7 +4,7 @@ import NIOHTTP1
 import Synchronization
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite(.timeLimit(.minutes(1))) struct CredentialsTests {
     private final class Flag: Sendable {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite struct DoctorTests {
     private static let cluster = """

@@ -5,7 +5,8 @@ import Foundation
 import KVStore
 import Synchronization
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 /// A cluster that remembers every write, with small pages and three partitions.
 final class FollowedModel: FollowedCluster {
@@ -118,7 +119,11 @@ final class FollowerFixture {
     let root = FileManager.default.temporaryDirectory.path + "/gala-follow-\(UUID().uuidString)"
     let cluster = FollowedModel()
     let key: SymmetricKey?
-    var options = BackupFollower.Options(interval: .milliseconds(1), fileBytes: 200)
+    var options = {
+        var options = BackupFollower.Options()
+        (options.interval, options.fileBytes) = (.milliseconds(1), 200)
+        return options
+    }()
 
     var destination: FolderStorage { FolderStorage(root + "/destination").requiringFolder() }
 

@@ -2,7 +2,8 @@ import ArgumentParser
 import NIOHTTP1
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct GalactlTests {
     @Test func keysArePercentEncodedInURLs() {

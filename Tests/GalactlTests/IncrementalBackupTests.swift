@@ -2,7 +2,8 @@ import BackupFormat
 import Synchronization
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct IncrementalBackupTests {
     /// Makes a backup, checks it against the cluster, and returns the number of pages of all keys that it has read.

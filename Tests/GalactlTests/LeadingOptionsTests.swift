@@ -1,7 +1,7 @@
 import ArgumentParser
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite struct LeadingOptionsTests {
     /// Reorders a space-separated command line as the tool does.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite struct LedgerPeriodTests {
     private static func entry(

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 @Suite(.timeLimit(.minutes(1))) struct ListPagingTests {
     /// Serves pages of JSON items at any path. A cursor is the number of its page.

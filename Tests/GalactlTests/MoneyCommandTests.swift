@@ -1,7 +1,8 @@
 import ArgumentParser
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct MoneyCommandTests {
     private func run(_ arguments: [String], _ nodes: ScriptedNode...) async throws {

@@ -3,7 +3,7 @@ import FoundationEssentials
 import GalaCertificates
 import Testing
 
-@testable import galactl
+@testable import GalactlKit
 
 /// The directory that `node join` and `node replace` write.
 @Suite struct NodeFilesTests {

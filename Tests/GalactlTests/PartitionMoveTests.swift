@@ -1,7 +1,8 @@
 import ArgumentParser
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct PartitionMoveTests {
     /// Moves partition 2 from node 1 to node 4, against a node that always reports the given voters and no moves.

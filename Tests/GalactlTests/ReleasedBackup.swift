@@ -4,7 +4,8 @@ import Foundation
 import KVStore
 import ModelStore
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 /// The backup of release `a32339c`, in a temporary folder.
 struct ReleasedBackup {

@@ -11,7 +11,7 @@ import Testing
 @testable import DomainMeetings
 @testable import DomainSupport
 @testable import DomainTickets
-@testable import galactl
+@testable import GalactlKit
 
 /// The table declarations against the rows in the backup of release `a32339c`, which hand-written code has stored.
 @Suite struct ReleasedRowsTests {

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct S3StorageTests {
     private static let listing = Array(

@@ -2,7 +2,8 @@ import ArgumentParser
 import Outbound
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct SetupAnswerTests {
     private func dialogue(typing lines: [String], say: @escaping (String) -> Void = { _ in }) -> Dialogue {

@@ -1,7 +1,8 @@
 import ArgumentParser
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite("galactl upgrade")
 struct UpgradeTests {

@@ -3,7 +3,8 @@ import AsyncHTTPClient
 import NIOCore
 import Testing
 
-@testable import galactl
+@testable import GalactlBackup
+@testable import GalactlKit
 
 @Suite struct VerifyProgressTests {
     private static let progress = #"{"pass":1,"keys":5,"percent":50,"breachCount":0}"#

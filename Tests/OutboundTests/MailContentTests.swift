@@ -2,7 +2,7 @@ import Domain
 import FoundationEssentials
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 /// How the sandbox displays a mail.
 @Suite struct MailContentTests {

@@ -1,7 +1,7 @@
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 /// SMTP encoding and decoding agree under any fragmentation.
 @Suite struct MailWireTests {

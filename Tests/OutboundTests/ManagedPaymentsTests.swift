@@ -7,8 +7,8 @@ import NIOCore
 import PaymentSandbox
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 @Suite struct ManagedPaymentsTests {
     private static let payment = CheckoutRequest(

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import gala
+@testable import GalaServer
 
 /// The sandbox's side of SMTP.
 @Suite struct SMTPSessionTests {

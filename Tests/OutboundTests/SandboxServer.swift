@@ -6,8 +6,8 @@ import HummingbirdTesting
 import NIOCore
 import PaymentSandbox
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 /// The sandbox's gateway on a loopback port, with a Stripe client for it.
 struct SandboxServer: Sendable {

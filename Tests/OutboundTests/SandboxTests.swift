@@ -5,8 +5,8 @@ import HummingbirdTesting
 import NIOPosix
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 /// Sends outbound calls to the sandbox and reads them back from its outbox.
 @Suite(.timeLimit(.minutes(2))) final class SandboxTests {

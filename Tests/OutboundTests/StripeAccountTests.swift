@@ -7,8 +7,8 @@ import NIOCore
 import PaymentSandbox
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 /// The client against the sandbox's account: its permissions, standing, funds, methods and webhook endpoints.
 @Suite(.timeLimit(.minutes(2))) struct StripeAccountTests {

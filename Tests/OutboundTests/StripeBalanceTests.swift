@@ -2,8 +2,8 @@ import Domain
 import PaymentSandbox
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 @Suite(.timeLimit(.minutes(2))) struct StripeBalanceTests {
     private static let timeout = SandboxServer.timeout

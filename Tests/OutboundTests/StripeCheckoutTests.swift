@@ -6,8 +6,8 @@ import NIOCore
 import PaymentSandbox
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 /// The Stripe client's Checkout Sessions, paid on the sandbox's page.
 @Suite(.timeLimit(.minutes(2))) struct StripeCheckoutTests {

@@ -5,8 +5,8 @@ import NIOConcurrencyHelpers
 import PaymentSandbox
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 @Suite(.timeLimit(.minutes(2))) struct StripeErrorTests {
     private static let timeout = SandboxServer.timeout

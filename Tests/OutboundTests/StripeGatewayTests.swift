@@ -6,8 +6,8 @@ import NIOCore
 import PaymentSandbox
 import Testing
 
+@testable import GalaServer
 @testable import Outbound
-@testable import gala
 
 /// From a payment to the sandbox's HTTP API, and back.
 @Suite(.timeLimit(.minutes(2))) final class StripeGatewayTests {

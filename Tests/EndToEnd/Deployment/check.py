@@ -45,7 +45,7 @@ def words(name, separator):
 
 
 def known_settings():
-    text = (ROOT / "Sources/gala/Configuration/SettingName.swift").read_text()
+    text = (ROOT / "Sources/Server/Configuration/SettingName.swift").read_text()
     names = set(re.findall(r'case \w+ = "([a-zA-Z.]+)"', text))
     for file in (ROOT / "Sources/Domain").rglob("*.swift"):
         names |= set(re.findall(r'\bSetting\(\s*"([a-zA-Z.]+)"', file.read_text()))

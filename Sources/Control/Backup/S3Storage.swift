@@ -1,0 +1,216 @@
+import BackupFormat
+import CCurl
+import Crypto
+import FoundationEssentials
+import Glibc
+import Synchronization
+
+/// A prefix in an S3-compatible bucket, addressed in path style. libcurl signs the requests.
+///
+/// The endpoint and the credentials come only from the environment: there is no default endpoint, and no lookup in
+/// files or in an instance's metadata.
+package struct S3Storage: BackupStorage {
+    package static let scheme = "s3://"
+    private static let attempts = 5
+    private static let errorBytes = 4 << 10
+    private static let isReady = curl_global_init(Int(CURL_GLOBAL_ALL)) == CURLE_OK
+
+    /// The connections that are not in use. A handle keeps its connection open between requests.
+    private final class Pool: Sendable {
+        /// The addresses of libcurl's handles.
+        let idle = Mutex<[UInt]>([])
+
+        deinit {
+            for handle in idle.withLock({ $0 }) { curl_easy_cleanup(UnsafeMutableRawPointer(bitPattern: handle)) }
+        }
+    }
+
+    private let bucket: String
+    /// Empty, or with a trailing slash.
+    private var prefix: String
+    /// Of the bucket.
+    private let url: String
+    private let region: String
+    private let keyID: String
+    private let secret: String
+    private let token: String?
+    private let pool = Pool()
+
+    package var location: String { Self.scheme + (bucket + "/" + prefix).dropLast() }
+
+    package init(_ address: String, environment: [String: String]) throws(Failure) {
+        let parts = address.dropFirst(Self.scheme.count).split(separator: "/")
+        guard !parts.isEmpty, parts.allSatisfy(Self.isPlain) else {
+            throw .usage("\(address) must be s3://BUCKET/PREFIX, with only letters, digits, '.', '_', '-' and '/'")
+        }
+        func value(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }
+        guard let endpoint = value("AWS_ENDPOINT_URL"), let keyID = value("AWS_ACCESS_KEY_ID"),
+            let secret = value("AWS_SECRET_ACCESS_KEY")
+        else { throw .usage("\(address) needs AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY") }
+        guard endpoint.hasPrefix("https://") || endpoint.hasPrefix("http://") else {
+            throw .usage("AWS_ENDPOINT_URL must begin with https:// or http://, but is \(endpoint)")
+        }
+        guard Self.isReady else { throw .failed("libcurl cannot be initialized") }
+        bucket = String(parts[0])
+        prefix = parts.dropFirst().map { $0 + "/" }.joined()
+        url = endpoint + (endpoint.hasSuffix("/") ? "" : "/") + bucket
+        region = value("AWS_REGION") ?? "us-east-1"
+        token = value("AWS_SESSION_TOKEN")
+        self.keyID = keyID
+        self.secret = secret
+    }
+
+    package func folder(_ name: String) -> any BackupStorage {
+        var storage = self
+        storage.prefix += name + "/"
+        return storage
+    }
+
+    /// Whether a part of a path needs no escaping, on which signers and servers often disagree.
+    package static func isPlain(_ part: Substring) -> Bool {
+        !part.isEmpty && part != "." && part != ".."
+            && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }
+    }
+
+    package func read(_ name: String, limit: Int) throws(Failure) -> [UInt8]? {
+        let response = try request("GET", "/" + prefix + name, limit: limit)
+        if response.status == 404, response.errorCode != "NoSuchBucket" { return nil }
+        guard response.status == 200 else { throw failure("read", name, response) }
+        return response.body
+    }
+
+    package func write(_ bytes: [UInt8], to name: String) throws(Failure) {
+        let response = try request("PUT", "/" + prefix + name, body: bytes)
+        guard response.status == 200 else { throw failure("written", name, response) }
+    }
+
+    package func remove(_ name: String) throws(Failure) {
+        let response = try request("DELETE", "/" + prefix + name)
+        guard [200, 204, 404].contains(response.status) else { throw failure("removed", name, response) }
+    }
+
+    package func names() throws(Failure) -> [String] {
+        var names: Set<String> = []
+        var continuation = ""
+        while true {
+            // Older versions of libcurl sign the query as it is, so it must be sorted and escaped already.
+            let query = "?\(continuation)delimiter=%2F&list-type=2&prefix=\(Self.escape(prefix))"
+            let response = try request("GET", query, limit: S3Listing.bytesLimit)
+            guard response.status == 200 else { throw failure("listed", "", response) }
+            guard let page = S3Listing(response.body, prefix: prefix) else {
+                throw .failed("\(location) cannot be listed: the response is not a complete listing")
+            }
+            names.formUnion(page.names)
+            guard let next = page.next else { return names.sorted() }
+            continuation = "continuation-token=\(Self.escape(next))&"
+        }
+    }
+
+    /// A signature requires that exactly the unreserved characters stay as they are.
+    static func escape(_ text: String) -> String {
+        PercentEncoding.encode(text.utf8).replacing("%2E", with: ".").replacing("%7E", with: "~")
+    }
+
+    private func failure(_ action: String, _ name: String, _ response: Response) -> Failure {
+        .failed("\(path(of: name)) cannot be \(action): \(response.summary)")
+    }
+
+    // MARK: Requests
+
+    final class Response {
+        let limit: Int
+        var status = 0
+        var body: [UInt8] = []
+
+        init(limit: Int) { self.limit = limit }
+
+        /// The `Code` element of an error document.
+        var errorCode: String? { element("Code")?.filter(\.isLetter) }
+
+        var summary: String {
+            "status \(status)" + (errorCode.map { " (\($0))" } ?? "") + (element("Message").map { ": \($0)" } ?? "")
+        }
+
+        /// Returns an element's text, without characters that could control a terminal.
+        private func element(_ name: String) -> String? {
+            let printable = body.prefix(S3Storage.errorBytes).map { (32...126).contains($0) ? $0 : 32 }
+            let elements = String(decoding: printable, as: UTF8.self).split(separator: "<")
+            return elements.first { $0.hasPrefix(name + ">") }.map { String($0.dropFirst(name.count + 1).prefix(300)) }
+        }
+    }
+
+    /// Retries after transport errors and server errors. All of these requests are idempotent.
+    private func request(
+        _ method: String,
+        _ target: String,
+        body: [UInt8]? = nil,
+        limit: Int = 0
+    ) throws(Failure) -> Response {
+        var reason = ""
+        for attempt in 0..<Self.attempts {
+            if attempt > 0 { usleep(250_000 << UInt32(attempt)) }
+            let response = Response(limit: max(limit, Self.errorBytes))
+            let code = perform(method, target, body, into: response)
+            if code != CURLE_OK, response.body.count <= response.limit {
+                reason = String(cString: curl_easy_strerror(code))
+            } else if response.status >= 500 || response.status == 429 {
+                reason = response.summary
+            } else {
+                return response
+            }
+        }
+        throw .failed("\(method) \(url)\(target) failed \(Self.attempts) times: \(reason)")
+    }
+
+    static func contentFields(of body: [UInt8]?) -> [String] {
+        let hash = "x-amz-content-sha256: \(SHA256.hash(data: body ?? []).hexadecimal)"
+        guard let body else { return [hash] }
+        // A bucket with Object Lock refuses an upload without a checksum field, and the signature's hash is none.
+        let checksum = Data(Insecure.MD5.hash(data: body)).base64EncodedString()
+        return [hash, "Content-MD5: \(checksum)", "Content-Type: application/octet-stream"]
+    }
+
+    private func perform(_ method: String, _ target: String, _ body: [UInt8]?, into response: Response) -> CURLcode {
+        gala_prepare_thread()
+        let reused = pool.idle.withLock { $0.popLast() }.flatMap { UnsafeMutableRawPointer(bitPattern: $0) }
+        guard let handle = reused ?? curl_easy_init() else { return CURLE_FAILED_INIT }
+        let address = UInt(bitPattern: handle)
+        defer { pool.idle.withLock { $0.append(address) } }
+        curl_easy_reset(handle)
+        var lines = Self.contentFields(of: body)
+        if let token { lines.append("x-amz-security-token: \(token)") }
+        var headers: UnsafeMutablePointer<curl_slist>?
+        for line in lines { headers = curl_slist_append(headers, line) }
+        defer { curl_slist_free_all(headers) }
+        let receive: curl_write_callback = { bytes, _, count, context in
+            guard let bytes, let context else { return 0 }
+            let response = Unmanaged<Response>.fromOpaque(context).takeUnretainedValue()
+            response.body += UnsafeRawBufferPointer(start: bytes, count: count)
+            return response.body.count > response.limit ? 0 : count
+        }
+        var codes = [
+            gala_curl_set_text(handle, CURLOPT_URL, url + target),
+            gala_curl_set_text(handle, CURLOPT_CUSTOMREQUEST, method),
+            gala_curl_set_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(region):s3"),
+            gala_curl_set_text(handle, CURLOPT_USERNAME, keyID),
+            gala_curl_set_text(handle, CURLOPT_PASSWORD, secret),
+            gala_curl_set_pointer(handle, CURLOPT_HTTPHEADER, headers),
+            gala_curl_set_number(handle, CURLOPT_NOSIGNAL, 1),
+            gala_curl_set_number(handle, CURLOPT_CONNECTTIMEOUT, 10),
+            gala_curl_set_number(handle, CURLOPT_LOW_SPEED_LIMIT, 1),
+            gala_curl_set_number(handle, CURLOPT_LOW_SPEED_TIME, 60),
+            gala_curl_set_write(handle, receive, Unmanaged.passUnretained(response).toOpaque()),
+        ]
+        return (body ?? []).withUnsafeBytes { bytes in
+            if body != nil {
+                let start = UnsafeMutableRawPointer(mutating: bytes.baseAddress)
+                codes.append(gala_curl_set_size(handle, CURLOPT_POSTFIELDSIZE_LARGE, curl_off_t(bytes.count)))
+                codes.append(gala_curl_set_pointer(handle, CURLOPT_POSTFIELDS, start))
+            }
+            if let failed = codes.first(where: { $0 != CURLE_OK }) { return failed }
+            let code = curl_easy_perform(handle)
+            _ = gala_curl_get_number(handle, CURLINFO_RESPONSE_CODE, &response.status)
+            return code
+        }
+    }
+}

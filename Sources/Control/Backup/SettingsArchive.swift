@@ -1,0 +1,71 @@
+package import Crypto
+package import FoundationEssentials
+import Glibc
+
+/// A node's folder of settings and secrets. It is only ever stored encrypted.
+package struct SettingsArchive: Codable, Equatable {
+    package struct File: Codable, Equatable {
+        /// Relative to the folder.
+        package let path: String
+        package let isPrivate: Bool
+        package let content: Data
+
+        package init(path: String, isPrivate: Bool, content: Data) {
+            (self.path, self.isPrivate, self.content) = (path, isPrivate, content)
+        }
+    }
+
+    static let name = "settings.enc"
+    package static let nodeFile = "node.json"
+    /// It makes a node begin anew.
+    package static let firstStart = "first-start"
+    private static let bytesLimit = 8 << 20
+    private static let depthLimit = 8
+
+    package let files: [File]
+
+    /// Reads all files in a folder and below it, following links.
+    package init(folder: String) throws(Failure) {
+        var (files, bytes) = ([File](), 0)
+        let root = FolderStorage(folder)
+        var pending = try root.names()
+        while let path = pending.popLast() {
+            var status = stat()
+            guard path != Self.firstStart, stat(root.path(of: path), &status) == 0 else { continue }
+            if status.st_mode & S_IFMT == S_IFDIR, path.count(where: { $0 == "/" }) < Self.depthLimit {
+                pending += try root.folder(path).names().map { "\(path)/\($0)" }
+            } else if status.st_mode & S_IFMT == S_IFREG, let content = try root.read(path, limit: Self.bytesLimit) {
+                bytes += content.count
+                guard bytes <= Self.bytesLimit else {
+                    throw .usage("--settings \(folder) must hold at most \(Self.bytesLimit >> 20) MiB")
+                }
+                files.append(File(path: path, isPrivate: status.st_mode & S_IROTH == 0, content: Data(content)))
+            }
+        }
+        guard files.contains(where: { $0.path == Self.nodeFile }) else {
+            throw .usage("--settings must be the folder of a node's \(Self.nodeFile), but \(folder) has none")
+        }
+        self.files = files.sorted { $0.path < $1.path }
+    }
+
+    package init(from storage: any BackupStorage, key: SymmetricKey) throws(Failure) {
+        let path = storage.path(of: Self.name)
+        guard let bytes = try SealedFile.read(Self.name, label: Self.name, in: storage, key: key) else {
+            throw .failed("\(path) is missing: the backup was made without --settings")
+        }
+        guard let archive = try? JSONDecoder().decode(Self.self, from: Data(bytes)),
+            archive.files.allSatisfy({ !$0.path.split(separator: "/").contains("..") })
+        else { throw .failed("\(path) is invalid") }
+        self = archive
+    }
+
+    package func write(to storage: any BackupStorage, key: SymmetricKey) throws {
+        try SealedFile.write(
+            [UInt8](JSONEncoder().encode(self)),
+            label: Self.name,
+            to: Self.name,
+            in: storage,
+            key: key
+        )
+    }
+}

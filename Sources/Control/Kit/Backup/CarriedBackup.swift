@@ -1,0 +1,54 @@
+import BackupFormat
+import Crypto
+import DomainCore
+import FoundationEssentials
+import KVStore
+
+/// The part of a rehearsal's backup that a live cluster starts with. It is written and restored like any other backup.
+struct CarriedBackup: BackupSource {
+    let entries: [EntryPage.Entry]
+    private let manifest: BackupManifest
+
+    init(of rehearsal: BackupChain, capabilities: [any Capability.Type] = Galactl.capabilities) throws {
+        precondition(!capabilities.isEmpty, "without the capabilities, nothing would be carried over")
+        var (reader, carryOver) = (ChainReader(rehearsal), CarryOver(capabilities))
+        while let row = try reader.next() {
+            // Every counter is dropped or computed again.
+            guard case .bytes(let value) = row.content else { continue }
+            let entry = StoredEntry(.bytes(Array(value)), version: Timestamp(row.version))
+            try carryOver.read(EntryPage.Entry(key: Array(row.key), entry: entry))
+        }
+        manifest = rehearsal.manifest
+        entries = try carryOver.finish {
+            let key = Curve25519.Signing.PrivateKey()
+            return (Array(key.rawRepresentation), Array(key.publicKey.rawRepresentation))
+        }
+    }
+
+    @discardableResult
+    func write(to storage: any BackupStorage, key: SymmetricKey? = nil) async throws -> BackupManifest {
+        try await BackupWriter(source: self, storage: storage, base: nil, key: key).run()
+    }
+
+    func status() -> BackupStatus { BackupStatus(manifest) }
+
+    func page(at timestamp: String, from key: [UInt8], upTo end: [UInt8]) throws -> BackupPage {
+        guard timestamp == manifest.timestamp else { throw SnapshotExpired() }
+        var bytes = BackupPage.header(next: nil)
+        for item in entries where !item.key.lexicographicallyPrecedes(key) {
+            let content: BackupRow.Content =
+                switch item.entry.content {
+                case .bytes(let value): .bytes(value[...])
+                case .counter(let sum): .counter(sum)
+                }
+            BackupRow(key: item.key[...], version: item.entry.version.rawValue, content).encode(into: &bytes)
+        }
+        return try BackupPage(bytes)
+    }
+
+    func changes(in range: BackupRange, after cursor: UInt64, through: UInt64) throws -> BackupChangesPage {
+        throw SnapshotExpired()
+    }
+
+    func complete(_ timestamp: String, disk: String?) {}
+}

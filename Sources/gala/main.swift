@@ -1,0 +1,3 @@
+import GalaServer
+
+await runGala()

@@ -1,0 +1,4 @@
+import Domain
+import GalactlKit
+
+await runGalactl(capabilities: Capabilities.all)
