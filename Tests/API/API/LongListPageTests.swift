@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The pages of dispatch and reports, with lists that are longer than one page.
 @Suite struct LongListPageTests {

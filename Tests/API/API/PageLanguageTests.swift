@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIPages
+@testable import APITestSupport
 
 @Suite struct PageLanguageTests {
     private func text(in language: Language, _ make: () -> String) -> String {

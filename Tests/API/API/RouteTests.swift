@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct RouteTests {
     @Test(arguments: ["/nowhere", "/v1", "/v1/nothing", "/v2/kv/a", "/v1//kv/a", "/livez/x", "*"])

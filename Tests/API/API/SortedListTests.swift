@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 /// In each list, the item that belongs first is the oldest, and more than a page of newer ones follows.
 @Suite struct SortedListTests {
     private static func nextPage(of page: Browser.Window, _ browser: Browser) async throws -> Browser.Window {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIPages
+@testable import APITestSupport
 
 @Suite struct AccountPageTests {
     @Test func settingsAreSavedAndValidated() async throws {

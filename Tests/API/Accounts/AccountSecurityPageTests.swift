@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIPages
+@testable import APITestSupport
 
 @Suite struct AccountSecurityPageTests {
     private static func signIn(

@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 private let me = "/v1/users/me"
 private let day: Int64 = 86_400

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct DateOfBirthPageTests {
     @Test func theSettingsSetKeepAndRemoveADateOfBirth() async throws {
         try await CharityWorld.run { world in

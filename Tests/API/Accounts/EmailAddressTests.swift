@@ -4,6 +4,7 @@ import KVStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 @testable import DomainAccounts
 
 @Suite struct EmailAddressTests {

@@ -10,6 +10,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Consent to a membership, and the end of access with a membership or a session.
 @Suite(.timeLimit(.minutes(5))) struct MembershipGuardTests {
@@ -128,29 +129,6 @@ import Testing
             _ = try await client.send(.post, hers + "/test", as: olga)
             try await site.runJobs()
             #expect(outside.posts.withLockedValue { $0.last?.url } == "https://example.org/dora")
-        }
-    }
-
-    /// A feed that ignored the revocation would stay open for 15 minutes, beyond the time limit.
-    @Test(arguments: ["/v1/notifications/feed", "/v1/events/%/feed", "/organize/%/live", "/causes/%/live"])
-    func aFeedEndsWithItsSession(pattern: String) async throws {
-        let server = try await TestServer()
-        try await server.test(.live) { client async throws in
-            let (olga, browser) = (try await client.user("olga"), Browser(client.client))
-            _ = try await browser.send(
-                browser.open("/sign-in").form(),
-                ["username": "olga", "password": olga.password]
-            )
-            let event = try await client.send(.post, "/v1/events", as: olga, body: #"{"name": "A", "currency": "USD"}"#)
-            let path = pattern.replacing("%", with: event.json["id"].string ?? "")
-            try await RawConnection.with(port: try #require(client.port)) { connection in
-                let credentials = "Authorization: \(olga.authorization)\r\nCookie: gala=\(browser.session ?? "")"
-                try await connection.send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
-                try await connection.receiveSome()
-                #expect(try await client.send(.delete, "/v1/users/\(olga.id)/sessions").status == 204)
-                let response = try await connection.receive(until: "\r\n0\r\n\r\n")
-                #expect(response.hasPrefix("HTTP/1.1 200") && response.hasSuffix("\r\n0\r\n\r\n"))
-            }
         }
     }
 }

@@ -2,6 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct OrganizationProfileTests {
     @Test func aProfileIsStoredInItsCleanFormAndIsPublic() async throws {
         try await CharityWorld.run { world in

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct PasswordResetPageTests {
     @Test func withoutAMailServerNoLinkIsPromised() async throws {
         let server = try await TestServer()

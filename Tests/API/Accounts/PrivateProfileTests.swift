@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct PrivateProfileTests {
     private static let path = "/v1/users/me/private-profile"

@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct SessionTests {
     @Test func aLoginReturnsATokenForTheStore() async throws {
@@ -125,12 +126,5 @@ import Testing
         let hash = try #require(PasswordHash.of("a", cost: TestServer.cost))
         await #expect(throws: Problem.self) { try await checks.isRight("a", for: hash) }
         try await checks.shutDown()
-    }
-}
-
-extension TestServer.Client {
-    func login(_ username: String, _ password: String) async throws -> APIResponse {
-        let body = JSON.object([("username", .string(username)), ("password", .string(password))]).text
-        return try await send(.post, "/v1/sessions", [.authorization: ""], body: Array(body.readableBytesView))
     }
 }

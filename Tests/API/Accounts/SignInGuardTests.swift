@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// All clients of a test server share one network address.
 @Suite struct SignInGuardTests {

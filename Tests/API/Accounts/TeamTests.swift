@@ -3,6 +3,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct TeamTests {
     private static func invite(_ role: String, _ world: CharityWorld, by user: TestUser? = nil) async throws -> String {
         let body = #"{"email": "berta@example.org", "role": "\#(role)"}"#

@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct UserTests {
     @Test func aNewUserLogsInAndReadsTheirProfile() async throws {

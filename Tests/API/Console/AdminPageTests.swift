@@ -4,6 +4,7 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct AdminPageTests {
     @Test func theMenusLeadToEachPage() async throws {

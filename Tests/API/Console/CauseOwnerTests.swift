@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct CauseOwnerTests {
     private static func move(
         _ cause: String,

@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// The administrators' routes for cluster-wide settings.
@@ -166,17 +167,5 @@ import Testing
                 #expect(text.contains("debug") && !text.contains("Zelda") && !text.contains("changedBy"), "\(text)")
             }
         }
-    }
-}
-
-extension TestServer.Client {
-    /// Changes a setting to a JSON value.
-    @discardableResult
-    func configure(_ name: String, _ value: String, expecting status: Int = 200) async throws -> APIResponse {
-        let path = "/v1/config/\(name)"
-        let tag = try #require(try await send(.get, path).headers[.eTag])
-        let answer = try await send(.put, path, [.ifMatch: tag], body: #"{"value": \#(value)}"#)
-        #expect(answer.status == status, "\(name): \(answer.text)")
-        return answer
     }
 }

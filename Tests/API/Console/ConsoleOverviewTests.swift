@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIPages
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct ConsoleOverviewTests {
     @Test func theConsoleBeginsWithWhatWaits() async throws {

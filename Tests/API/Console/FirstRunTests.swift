@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct FirstRunTests {
     private static let typed = [

@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(30))) struct MailOperationTests {
     private static func mailCheck(_ client: TestServer.Client) async throws -> ReadJSON {

@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(30))) struct ModerationTests {
     private static var approvedOnly: SecurityPolicy {

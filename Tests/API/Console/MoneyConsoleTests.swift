@@ -11,6 +11,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// Test mode, reconciliation, the payout queue and debts, through the API and the console.

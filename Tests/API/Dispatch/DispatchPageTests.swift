@@ -4,6 +4,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 extension DispatchAPI {
     fileprivate func browser(_ name: String, password: String? = nil) async throws -> Browser {

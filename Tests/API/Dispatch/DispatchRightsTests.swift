@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 extension DispatchAPI {
     fileprivate func accept(_ kind: String, as user: TestUser) async throws {

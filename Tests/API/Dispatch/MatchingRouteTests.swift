@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct MatchingRouteTests {
     @Test func aServiceHasDefaultsAndARequestKeepsItsTerms() async throws {
@@ -160,31 +161,6 @@ import Testing
             #expect(try await api.client.send(.post, api.organization + "/approve").status < 300)
             #expect(try await api.list("id", nearby, as: api.rita) == [service])
             #expect(try await api.ask(service).status == 201)
-        }
-    }
-
-    @Test func theFeedSendsTheStateAtOnceAndAfterEachChange() async throws {
-        try await DispatchAPI.run(.live) { api in
-            let service = try await api.service()
-            try await RawConnection.with(port: try #require(api.client.port)) { connection in
-                let headers = "Host: a\r\nAuthorization: \(api.alan.authorization)"
-                try await connection.send("GET /v1/associates/me/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
-                let steps: [(expected: String, then: () async throws -> Void)] = [
-                    (#""offer":null,"order":null"#, { try await api.request(service) }),
-                    (#""status":"open""#, { try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan) }),
-                    (#""status":"accepted""#, { try await api.pass(seconds: 121) }), (#""reachable":false"#, {}),
-                ]
-                var received = ""
-                for step in steps {
-                    while !received.contains(step.expected) {
-                        let before = received
-                        try await connection.receiveSome()
-                        received = try await connection.receive(until: "")
-                        try #require(received != before, "the feed ended: \(received)")
-                    }
-                    try await step.then()
-                }
-            }
         }
     }
 

@@ -9,22 +9,8 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainNotifications
-
-extension DispatchAPI {
-    /// Returns the body that holds an order's code.
-    func code(of order: String) async throws -> String {
-        #"{"code": "\#(try await get(order, as: rita).json["code"].string ?? "")"}"#
-    }
-
-    /// Returns the path of an order that Rita has paid in cash.
-    func closedOrder(_ service: String, _ members: String = "") async throws -> String {
-        let order = try await finishedOrder(service, minutes: 1, members)
-        let paid = try await post(order + "/cash", as: alan, #"{"received": true}"#)
-        try #require(paid.status == 200, "\(paid.text)")
-        return order
-    }
-}
 
 @Suite struct OrderRouteTests {
     @Test func eachRoleSeesAndDoesItsOwnPart() async throws {
@@ -87,26 +73,6 @@ extension DispatchAPI {
             let cursor = try await api.get("/v1/orders?limit=2", as: api.rita).json["nextCursor"].string ?? ""
             #expect(try await api.list("id", "/v1/orders?cursor=\(cursor)", as: api.rita) == [completed])
             #expect(try await api.get(api.organization + "/orders", as: api.alan).status == 404)
-        }
-    }
-
-    @Test func aFeedResumesWithTheMissedStatusesAndEndsWithTheOrder() async throws {
-        try await DispatchAPI.run(.live) { api in
-            let order = try await api.order(api.service()).order
-            try await api.post(order + "/arrive", as: api.alan)
-            try await api.post(order + "/start", as: api.alan, api.code(of: order))
-            try await OrderFeed.with(order, as: api.alan, after: "1", api) { feed async throws in
-                let arrived = try await feed.next("order")
-                #expect(arrived["status"].string == "arrived" && arrived["startedAt"] == .null)
-                #expect(try await feed.next("order") == api.get(order, as: api.alan).json)
-                try api.move(api.rita, to: 0)
-                #expect(try await feed.next("position")["userId"].string == api.rita.id)
-                try await api.post(order + "/stop", as: api.rita)
-                #expect(try await feed.next("order")["outcome"].string == "completed")
-                #expect(try await feed.next() == nil)
-            }
-            let over = try await api.get(order + "/feed", as: api.rita)
-            #expect(over.status == 410 && over.code == "order-over")
         }
     }
 

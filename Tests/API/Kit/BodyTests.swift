@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Decoding and schema generation of declared bodies.
 @Suite struct BodyTests {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Connection timeouts, on a virtual clock.
 @Suite struct ConnectionGuardTests {

@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import APIPages
+@testable import APITestSupport
 
 @Suite struct PageBrandTests {
     private static let profile = ##"{"color": "#ffff00", "timeZone": "Asia/Tokyo", "privacyNotice": "Ours"}"##

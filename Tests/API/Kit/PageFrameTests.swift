@@ -5,17 +5,10 @@ import Testing
 
 @testable import API
 @testable import APIPages
+@testable import APITestSupport
 
 @Suite struct PageFrameTests {
-    /// Strings that are known to break markup or layout.
-    static let oddTexts = [
-        "<script>alert(1)</script>", "\" autofocus onfocus=\"alert(1)", "' x='", "\"\u{301} onclick=\"a", "<\u{338}b>",
-        "&lt;b&gt;",
-        "{{secrets}}{{{form.token}}}", "\u{202E}txt.exe", "👩‍👩‍👧‍👦 🕯️", "Ärger & Söhne",
-        String(repeating: "Donaudampf", count: 8),
-    ]
-
-    @Test(arguments: oddTexts)
+    @Test(arguments: Samples.oddTexts)
     func userInputIsEscaped(text: String) async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in

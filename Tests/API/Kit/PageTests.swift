@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct PageTests {
     @Test func pagingReturnsEveryKey() async throws {

@@ -3,6 +3,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct PasswordTests {
     /// The vectors of RFC 7914, section 12, that fit into the limits.

@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct PlainHeadTests {
     private static let put =

@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIPages
+@testable import APITestSupport
 
 @Suite struct ResponseCompressionTests {
     private static func get(

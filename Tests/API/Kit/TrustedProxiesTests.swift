@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import APIKit
+@testable import APITestSupport
 
 /// Which address counts as the client's. Nothing here connects to anything.
 @Suite struct TrustedProxiesTests {

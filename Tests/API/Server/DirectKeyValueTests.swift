@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// The fast path responds on the connection's thread. Its responses must be indistinguishable from the router's.
 @Suite(.timeLimit(.minutes(1))) struct DirectKeyValueTests {

@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The 19 steps from a user's position to their feedback, in order and over HTTP.
 @Suite struct DispatchJourneyTests {

@@ -5,6 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// Sends the same bytes to two servers, with and without the fast path. Their responses must be indistinguishable.
 @Suite(.timeLimit(.minutes(2))) struct FastPathEquivalenceTests {

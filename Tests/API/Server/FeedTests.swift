@@ -9,6 +9,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Server-sent events, over real connections.
 @Suite(.timeLimit(.minutes(1))) struct FeedTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Limits and timeouts for misbehaving clients, over real connections.
 @Suite(.timeLimit(.minutes(1))) struct LiveTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// The test's own connection plays the proxy.
 @Suite(.timeLimit(.minutes(1))) struct ProxiedRequestTests {

@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Reloading of the HTTP certificate while the server runs.
 @Suite(.timeLimit(.minutes(1))) struct ServerCertificateTests {

@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct BackupRouteTests {
     private struct Backup: Sendable {
@@ -30,15 +31,6 @@ import Testing
             while let row = try page.rows.next() { rows.append(row) }
             return Backup(timestamp: timestamp, rows: rows, user: user)
         }
-    }
-
-    /// Returns a new server whose time is after that of any backup.
-    private static func restoringServer() async throws -> TestServer {
-        let server = try await TestServer()
-        server.advance(seconds: 100)
-        server.platform.restoreGate.close(expectsRestore: true)
-        try await server.platform.restoreGate.refresh()
-        return server
     }
 
     private static func begin(
@@ -70,7 +62,7 @@ import Testing
 
     @Test func aRestoreOpensAfterAllRowsAndAMinuteWithoutSessionsAndWithEffectsHeld() async throws {
         let backup = try await Self.backup()
-        let server = try await Self.restoringServer()
+        let server = try await TestServer.restoring()
         try await server.test { client async throws in
             #expect(try await Self.load(0..<2, of: backup, client).code == "restore-refused")
             #expect(try await Self.begin(backup, client).json["phase"].string == "loading")
@@ -96,7 +88,7 @@ import Testing
 
     @Test func aClusterTakesOnlyOneBackupThatItCanReadAndThatIsInItsPast() async throws {
         let backup = try await Self.backup()
-        let server = try await Self.restoringServer()
+        let server = try await TestServer.restoring()
         try await server.test { client async throws in
             let before = server.backend.contents
             let newer = Int(FeatureLevel.newest.rawValue) + 1
@@ -106,7 +98,7 @@ import Testing
             #expect(try await Self.begin(backup, client, level: 2).status == 200)
             #expect(try await Self.begin(backup, client, timestamp: "5").text.contains("already holds"))
         }
-        let same = ClusterRestore(try await Self.restoringServer().platform.services, cluster: "old")
+        let same = ClusterRestore(try await TestServer.restoring().platform.services, cluster: "old")
         let source = RestoreState.Source(cluster: "old", timestamp: Timestamp(5), keys: 0)
         let refusal = await #expect(throws: DomainError.self) { try await same.begin(source, level: 3) }
         #expect(refusal?.detail.contains("another cluster.id") == true)
@@ -138,32 +130,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func duringARestoreOnlyMonitoringAndOperatorsAreServed(isRestartedWithoutFlag: Bool) async throws {
-        let server = try await Self.restoringServer()
-        if isRestartedWithoutFlag { server.platform.restoreGate.close(expectsRestore: false) }
-        try await server.test(.live) { described async throws in
-            var client = described
-            client.contract = nil
-            let before = server.backend.contents
-            #expect(try await client.send(.get, "/v1/events").code == "restoring")
-            #expect(try await client.send(.get, "/livez").status == 200)
-            #expect(try await client.send(.get, "/v1/cluster").status == 200)
-            // The token is known by now, so these would take the fast path.
-            #expect(try await client.send(.put, "/v1/kv/a", body: "b").code == "restoring")
-            #expect(try await client.send(.get, "/v1/kv/a").code == "restoring")
-            #expect(try await client.send(.get, "/v1/backup").code == "restoring")
-            for (name, status) in [("admin", 201), ("amelie", 503)] {
-                let login = #"{"username": "\#(name)", "password": "secret"}"#
-                #expect(try await client.send(.post, "/v1/sessions", body: login).status == status)
-            }
-            #expect(server.store.directRequests == 0)
-            #expect(server.backend.contents == before)
-        }
-    }
-
     @Test func aNodeThatHasNotReadTheStateYetReadsItBeforeAKeyOrALogin() async throws {
-        let server = try await Self.restoringServer()
+        let server = try await TestServer.restoring()
         try await server.test { described async throws in
             var client = described
             client.contract = nil
@@ -180,7 +148,7 @@ import Testing
 
     @Test func concurrentBatchesCountOnlyOnceTheyAreConfirmed() async throws {
         let backup = try await Self.backup()
-        try await Self.restoringServer().test { client async throws in
+        try await TestServer.restoring().test { client async throws in
             let count = backup.rows.count
             #expect(try await Self.begin(backup, client).json["concurrency"].int == 4)
             #expect(try await Self.load(2..<count, of: backup, client, confirmed: 0).status == 204)
@@ -193,7 +161,7 @@ import Testing
     }
 
     @Test func rowsThatNoStoreCouldHoldAreRefused() async throws {
-        let server = try await Self.restoringServer()
+        let server = try await TestServer.restoring()
         let rows = [
             BackupRow(key: [0xFF], version: 1, .counter(1)), BackupRow(key: [1], version: 0, .counter(1)),
             BackupRow(key: [1], version: 6, .counter(1)), BackupRow(key: [1], version: 1, .deleted),

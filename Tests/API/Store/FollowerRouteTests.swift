@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct FollowerRouteTests {
     private static func timestamp(_ client: TestServer.Client) async throws -> String {

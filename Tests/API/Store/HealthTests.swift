@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct HealthTests {
     @Test func aNodeIsReadyWhenItKnowsALeaderForEveryPartition() async throws {

@@ -5,6 +5,7 @@ import NIOConcurrencyHelpers
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct KeyValueTests {
     @Test func valuesRoundTrip() async throws {
@@ -27,16 +28,6 @@ import Testing
             let gone = try await client.send(.get, "/v1/kv/a")
             #expect(gone.status == 404)
             #expect(gone.code == "not-found")
-        }
-    }
-
-    @Test func largeValuesRoundTrip() async throws {
-        let server = try await TestServer()
-        let bytes = (0..<KeyValueLimits.valueBytes).map { UInt8(truncatingIfNeeded: $0 &* 31 >> 3) }
-        try await server.test(.live) { client async throws in
-            #expect(try await client.send(.put, "/v1/kv/large", body: bytes).status == 204)
-            #expect(try await client.send(.get, "/v1/kv/large").bytes == bytes)
-            #expect(try await client.send(.head, "/v1/kv/large").headers[.contentLength] == "\(bytes.count)")
         }
     }
 

@@ -5,6 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// Effects and responses of `POST /v1/kv/transactions`.
 @Suite struct KeyValueTransactionTests {

@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The effects of background maintenance, observed through the API.
 @Suite struct MaintenanceRouteTests {

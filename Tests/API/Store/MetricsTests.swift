@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct MetricsTests {
     @Test func requestsAreCountedByRouteMethodAndStatus() async throws {

@@ -4,6 +4,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 @testable import DomainTickets
 
 @Suite struct DoorPageTests {

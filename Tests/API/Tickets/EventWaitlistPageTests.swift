@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct EventWaitlistPageTests {
     @Test func organizersSeeWhoWaitsForWhat() async throws {
         try await CharityWorld.run { world in

@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Names, questions, the guest list, the door and the mails that carry tickets.
 @Suite struct GuestListTests {

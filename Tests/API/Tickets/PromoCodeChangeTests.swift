@@ -2,6 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct PromoCodeChangeTests {
     /// An event with tickets at 1,000 and one code.
     private struct Sale {

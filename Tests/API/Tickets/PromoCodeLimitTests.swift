@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct PromoCodeLimitTests {
     /// An event with the code `SPRING`.

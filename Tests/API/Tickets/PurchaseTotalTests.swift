@@ -2,6 +2,8 @@ import DomainHarness
 import PaymentSandbox
 import Testing
 
+@testable import APITestSupport
+
 /// A guest holds three places at $12, and adds a gift.
 @Suite struct PurchaseTotalTests {
     private static func run(_ script: @Sendable (GuestScene, Browser, Browser.Window) async throws -> Void) async throws

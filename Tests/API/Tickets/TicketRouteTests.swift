@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct TicketRouteTests {
     /// An event with places for ten, and a ticket type.

@@ -38,7 +38,7 @@ import Testing
     @Test(arguments: PayoutRisk.Reason.allCases) func everyRiskIsTestedAndDocumented(reason: PayoutRisk.Reason) throws {
         let tests =
             try Self.text("Tests/DomainTests/Payments/PayoutRiskTests.swift")
-            + Self.text("Tests/APITests/Payments/PayoutOverrideTests.swift")
+            + Self.text("Tests/API/Giving/Payments/PayoutOverrideTests.swift")
             + Self.text("Tests/DomainTests/Gaps/LostPaymentTests.swift")
         #expect(tests.contains("\"\(reason.rawValue)\"") || tests.contains(".\(reason)"))
         #expect(try Self.text("docs/api/refunds-and-payouts.md").contains("`\(reason.rawValue)`"))

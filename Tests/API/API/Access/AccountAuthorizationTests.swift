@@ -3,6 +3,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Checks every account route against unauthorized callers.
 @Suite struct AccountAuthorizationTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Checks every protected route against every bad credential.
 @Suite struct AuthorizationTests {

@@ -7,6 +7,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// What a member has set running stops when they are blocked or removed, or the organization is hidden.
 @Suite struct EndedRightsTests {

@@ -5,6 +5,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIPages
+@testable import APITestSupport
 
 /// Anybody can get a guest's token for any address, so opening a route or a page to guests must be deliberate.
 @Suite struct GuestAccessTests {

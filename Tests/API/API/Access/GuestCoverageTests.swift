@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Fails for a route that takes a user's id and has not decided what it does with a guest user's.
 @Suite struct GuestCoverageTests {

@@ -10,6 +10,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIPages
+@testable import APITestSupport
 
 /// Checks the access of guest tokens and links to every route and page.
 @Suite struct GuestIsolationTests {

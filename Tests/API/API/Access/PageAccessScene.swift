@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// An owner with one record of each kind, and the people who must not reach them.
 struct PageAccessScene {

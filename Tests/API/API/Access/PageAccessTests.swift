@@ -3,6 +3,7 @@ import Testing
 
 @testable import API
 @testable import APIPages
+@testable import APITestSupport
 
 /// Opens every page and sends every form as people who have no right to it. See ``PageMatrix``.
 @Suite(.timeLimit(.minutes(30))) struct PageAccessTests {

@@ -43,7 +43,7 @@ struct PageMatrix {
     var rows: [Row] { lines.compactMap { if case .row(let row) = $0 { row } else { nil } } }
 
     init() throws {
-        let usual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../Support/PageAccess/pages.txt")
+        let usual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Support/PageAccess/pages.txt")
         let path = ProcessInfo.processInfo.environment["PAGE_MATRIX"] ?? usual.standardized.path
         lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").filter { !$0.hasPrefix("#") }
             .map { try $0.hasPrefix("let ") ? .request(Self.request($0)) : .row(Self.row($0)) }

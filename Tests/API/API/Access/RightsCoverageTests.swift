@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Fails for a new capability or job until it says how its rights end, and for a grant until a test ends it.
 ///
@@ -29,7 +30,7 @@ import Testing
     }
 
     private static func testedEndings() throws -> Set<String> {
-        let root = URL(fileURLWithPath: #filePath).appendingPathComponent("../../..").standardized
+        let root = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../..").standardized
         var found: Set<String> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: root.path) where path.hasSuffix("Tests.swift") {
             let source = try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)

@@ -1,4 +1,5 @@
 @testable import API
+@testable import APITestSupport
 
 /// The access rule of every route. ``RouteAccessTests`` fails for a route without one.
 enum RouteAccess: Sendable {

@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Checks every route that the router lists against unauthorized callers.
 @Suite struct RouteAccessTests {

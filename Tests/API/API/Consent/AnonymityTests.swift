@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(30))) struct AnonymityTests {
     private static let sources = [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#]

@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct ConsentCrawlTests {
     @Test func anOrganizationLearnsNothingAboutAUserUntilTheyAccept() async throws {
@@ -40,26 +41,6 @@ import Testing
             let entry = "/v1/meetings/\(scene["meeting"])/attendees/\(scene["attendee"])/rsvp"
             try await scene.send(.put, entry, #"{"answer": "accepted"}"#)
             #expect(try await ConsentCrawl(scene).found == [:])
-        }
-    }
-
-    @Test func aPositionIsDisclosedOnlyAfterAnOfferIsTaken() async throws {
-        try await ConsentScene.run(.live) { scene in
-            try await scene.invite(.engagement)
-            let (api, zelda) = (scene.api, scene.zelda)
-            func isReachable() async throws -> Bool? {
-                let items = try await api.get(api.organization + "/associates", as: api.mia).json["items"].array
-                return items?.first { $0["userId"].string == zelda.id }?["reachable"].isJSONTrue
-            }
-            #expect(try await isReachable() == false)
-
-            let order = try #require(try await api.post(api.offer(to: zelda) + "/accept", as: zelda).json["id"].string)
-            #expect(try await isReachable() == true)
-            try await OrderFeed.with("/v1/orders/" + order, as: api.mia, api) { feed in
-                _ = try await feed.next("order")
-                let position = try await feed.next("position")
-                #expect(ConsentScene.marks.count(where: "\(position)".contains) == 2, "\(position)")
-            }
         }
     }
 }

@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct ConsentTests {
     private static let accept = ConsentScene.invitations + "/accept"

@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test func onlyExemptFilesReadANameAnAddressOrAPosition() throws {
-        let root = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let root = (0..<5).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         let readers = try Self.readers(in: root.appending(path: "Sources"))
         let violations = readers.filter(Self.isViolation)
         #expect(violations == [], "use disclose(_:); see docs/internals/people.md")

@@ -6,6 +6,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Sends a body that violates exactly one rule, for each rule of each schema. It must get a 422 that names the field,
 /// and change nothing.
@@ -129,14 +130,6 @@ extension Operation {
         var uri = path
         for name in pathNames { uri = uri.replacing("{\(name)}", with: name == "event" ? event : user) }
         return uri
-    }
-}
-
-extension TestServer.Client {
-    /// Creates an event and returns its id.
-    func event(as user: TestUser) async throws -> String {
-        let answer = try await send(.post, "/v1/events", as: user, body: #"{"name": "A well", "currency": "USD"}"#)
-        return try #require(answer.json["id"].string)
     }
 }
 

@@ -9,7 +9,7 @@ struct ReferencePage {
 
     init(_ name: String) {
         var root = URL(filePath: #filePath)
-        for _ in 0..<4 { root.deleteLastPathComponent() }
+        for _ in 0..<5 { root.deleteLastPathComponent() }
         file = root.appending(path: "docs/reference/\(name).md")
     }
 

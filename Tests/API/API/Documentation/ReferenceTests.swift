@@ -5,6 +5,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Generates reference pages from the program's declarations. `Tests/Docs` has those that need no build.
 @Suite struct ReferenceTests {

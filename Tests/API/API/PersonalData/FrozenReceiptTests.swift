@@ -5,6 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct FrozenReceiptTests {
     private typealias World = PersonalDataWorld

@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 extension PersonalDataWorld {
     /// The records of Zelda's activity.
@@ -39,8 +40,8 @@ extension PersonalDataWorld {
         try await patch("/v1/users/me/notification-settings", settings, as: zelda)
         try await create("/v1/users/me/devices", #"{"token": "zelda-phone"}"#, as: zelda)
         try await create(
-            WebPushRouteTests.path,
-            WebPushRouteTests.subscription("https://push.example/zelda"),
+            SamplePush.path,
+            SamplePush.subscription("https://push.example/zelda"),
             as: zelda
         )
         let reset = #"{"username": "\#(Self.username)"}"#

@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 extension DonorWorld {
     func quotas() async throws -> ReadJSON { try await get("/v1/users/me/quotas").json }

@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Requests and their expected responses, as readable text:
 ///

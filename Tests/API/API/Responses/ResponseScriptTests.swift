@@ -2,6 +2,7 @@ import FoundationEssentials
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// Golden tests of the responses that clients rely on: each script in `Scripts` must reproduce its recorded text.
 ///

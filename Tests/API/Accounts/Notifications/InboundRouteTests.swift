@@ -5,6 +5,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// `/v1/inbound`, which authenticates by a shared secret.
 @Suite struct InboundRouteTests {

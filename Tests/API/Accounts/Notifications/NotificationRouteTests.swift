@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// The routes of notifications, webhooks and password resets.
@@ -99,12 +100,5 @@ import Testing
             #expect(try await client.send(.get, "/v1/jobs?kind=nonsense").status == 422)
             #expect(try await client.send(.get, "/v1/jobs?status=dead").json["items"].array?.isEmpty == true)
         }
-    }
-}
-
-extension ReadJSON {
-    subscript(_ place: Int) -> ReadJSON {
-        guard let array, array.indices.contains(place) else { return .null }
-        return array[place]
     }
 }

@@ -6,34 +6,30 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 @Suite struct WebPushRouteTests {
-    static let path = "/v1/users/me/push-subscriptions"
-    private static let point = String(repeating: "A", count: 87)
-    private static let secret = String(repeating: "A", count: 22)
-
-    static func subscription(_ endpoint: String, p256dh: String = point, auth: String = secret + "==") -> String {
-        #"{"endpoint": "\#(endpoint)", "expirationTime": null, "keys": {"p256dh": "\#(p256dh)", "auth": "\#(auth)"}}"#
-    }
-
     @Test func aSubscriptionIsRegisteredOnceListedExportedAndRemoved() async throws {
         try await TestServer().test { client async throws in
             let ada = try await client.user("ada")
             let key = try await client.send(.get, "/v1/push-key", as: ada).json["publicKey"].string
             #expect(key?.count == 87)
-            let body = Self.subscription("https://push.example.org/a")
+            let body = SamplePush.subscription("https://push.example.org/a")
             let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
-            let made = try await client.send(.post, Self.path, headers, body: body)
+            let made = try await client.send(.post, SamplePush.path, headers, body: body)
             let location = try #require(made.headers[.location])
-            #expect(try await client.send(.post, Self.path, as: ada, body: body).json["id"] == made.json["id"])
-            #expect(try await client.send(.get, Self.path, as: ada).json["items"].array == [made.json])
+            #expect(try await client.send(.post, SamplePush.path, as: ada, body: body).json["id"] == made.json["id"])
+            #expect(try await client.send(.get, SamplePush.path, as: ada).json["items"].array == [made.json])
             #expect(try await client.send(.get, "/v1/push-key", as: ada).json["publicKey"].string == key)
             let export = try await client.send(.get, "/v1/users/me/export", as: ada).text
-            #expect(export.contains("https://push.example.org/a") && !export.contains(Self.secret))
+            #expect(export.contains("https://push.example.org/a") && !export.contains(SamplePush.secret))
 
             #expect(try await client.send(.delete, location, as: ada).status == 204)
-            #expect(try await client.send(.post, Self.path, headers, body: body).headers[.idempotentReplayed] == "true")
+            #expect(
+                try await client.send(.post, SamplePush.path, headers, body: body).headers[.idempotentReplayed]
+                    == "true"
+            )
             #expect(try await client.send(.get, location, as: ada).status == 404)
         }
     }
@@ -44,13 +40,13 @@ import Testing
             let ada = try await client.user("ada")
             let before = server.backend.contents
             let cases = [
-                (Self.subscription("https://127.0.0.1/a"), "/endpoint"),
-                (Self.subscription("http://push.example.org/a"), "/endpoint"),
-                (Self.subscription("https://push.example.org/a", p256dh: "AAAA"), "/keys/p256dh"),
-                (Self.subscription("https://push.example.org/a", auth: "not base64"), "/keys/auth"),
+                (SamplePush.subscription("https://127.0.0.1/a"), "/endpoint"),
+                (SamplePush.subscription("http://push.example.org/a"), "/endpoint"),
+                (SamplePush.subscription("https://push.example.org/a", p256dh: "AAAA"), "/keys/p256dh"),
+                (SamplePush.subscription("https://push.example.org/a", auth: "not base64"), "/keys/auth"),
             ]
             for (body, pointer) in cases {
-                let answer = try await client.send(.post, Self.path, as: ada, body: body)
+                let answer = try await client.send(.post, SamplePush.path, as: ada, body: body)
                 #expect(answer.status == 422 && answer.json["errors"].array?.map { $0["pointer"].string } == [pointer])
             }
             #expect(server.backend.contents == before)
@@ -61,7 +57,9 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
-            let fields = ["endpoint": "https://push.example.org/a", "p256dh": Self.point, "auth": Self.secret]
+            let fields = [
+                "endpoint": "https://push.example.org/a", "p256dh": SamplePush.point, "auth": SamplePush.secret,
+            ]
             let on = try await browser.send(browser.open("/me/settings").form("/me/push"), fields)
             #expect(on.text.contains("On in this browser"))
             let ticks = try on.form().fields

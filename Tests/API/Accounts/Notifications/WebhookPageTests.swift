@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct WebhookPageTests {
     private static let url = "https://example.org/hook"
 

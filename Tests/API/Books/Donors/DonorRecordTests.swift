@@ -5,6 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 @testable import DomainDonors
 
 @Suite struct DonorRecordTests {

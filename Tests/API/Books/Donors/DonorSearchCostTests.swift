@@ -6,6 +6,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 @testable import DomainCore
 @testable import DomainDonors
 

@@ -2,6 +2,8 @@ import Foundation
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 extension DonorWorld {
     /// Reads a file in `Exports`.
     static func sampleExport(_ name: String) throws -> [UInt8] {

@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct GiftFigureTests {
     /// $150 by card of which $10 were refunded, a cheque of $500, and a void one.

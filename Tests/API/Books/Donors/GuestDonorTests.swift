@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct GuestDonorTests {
     private static let agrees = #", "allowContact": true"# + CharityWorld.taxDetails

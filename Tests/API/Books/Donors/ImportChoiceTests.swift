@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct ImportChoiceTests {
     private static let file = """
         Name,Amount,Date,Status,Phone

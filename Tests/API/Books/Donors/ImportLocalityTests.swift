@@ -3,6 +3,7 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import APITestSupport
 @testable import DomainCore
 @testable import DomainDonors
 

@@ -3,6 +3,8 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct ImportUpdateTests {
     private static let header = "Transaction ID,Name,Amount,Date,Status,Refund Amount"
 

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct ImportedExportTests {
     struct Sample: Sendable, CustomTestStringConvertible {
         let file: String

@@ -3,6 +3,7 @@ import KVStore
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainDonations
 
 @Suite struct LongGiftHistoryTests {

@@ -5,6 +5,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 @testable import DomainCore
 
 @Suite struct OfflineGiftTests {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainConfiguration
 
 @Suite struct OrganizerMessageTests {

@@ -2,6 +2,7 @@ import Domain
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct WorkbookImportTests {
     private typealias Book = SampleWorkbook

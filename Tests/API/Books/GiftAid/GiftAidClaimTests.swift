@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCharities
 
 @Suite struct GiftAidClaimTests {

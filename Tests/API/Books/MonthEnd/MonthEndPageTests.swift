@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct MonthEndPageTests {
     @Test func aTreasurerExplainsAPayoutClosesTheMonthAndExportsIt() async throws {

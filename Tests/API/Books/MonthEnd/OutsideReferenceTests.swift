@@ -4,6 +4,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// The numbers of the gateway and of the bank.
 @Suite struct OutsideReferenceTests {

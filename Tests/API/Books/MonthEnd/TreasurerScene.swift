@@ -8,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// River Homes in New York on 10 March 2031, with its cause Roofs, its manager Tess and the donor Dora. Recipients bear

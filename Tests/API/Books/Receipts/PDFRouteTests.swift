@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Downloads of receipts and tickets. `PDFTests` checks their content.
 @Suite struct PDFRouteTests {

@@ -4,6 +4,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// A personal organization has its user's id and no record.
 @Suite struct PersonalOrganizationTests {

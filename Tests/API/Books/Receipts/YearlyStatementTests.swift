@@ -2,6 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct YearlyStatementTests {
     /// Returns `year: total` for each of a donor's statements.
     private static func statements(of donor: TestUser, _ world: CharityWorld) async throws -> [String] {

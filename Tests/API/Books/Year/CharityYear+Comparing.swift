@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 /// A disagreement does not end the year, so one run reports all of them.
 extension CharityYear {
     typealias Row = [any CustomStringConvertible]

@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 /// Receipts and statements.
 extension CharityYear {
     func compareDocuments() async throws {

@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 /// Lists, totals, queries, reports and books, each through its route, its export and its page.
 extension CharityYear {
     private var pages: String { "/organizations/\(scene.organization)" }

@@ -2,6 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 /// What the staff enter and correct.
 extension CharityYear {
     /// Often in a closed month.

@@ -5,6 +5,7 @@ import PaymentSandbox
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Online money. The sandbox charges 1 % of a payment, and a fee for each dispute that is not won.
 extension CharityYear {

@@ -3,6 +3,8 @@ import HTTPTypes
 import Raft
 import Testing
 
+@testable import APITestSupport
+
 /// Performs random actions through the API, and records each in a ``YearModel``.
 final class CharityYear {
     enum Action: CaseIterable {

@@ -2,6 +2,8 @@ import Foundation
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct CharityYearTests {
     /// `YEAR_SEEDS=50` runs more years.
     private static let seeds = 1...(ProcessInfo.processInfo.environment["YEAR_SEEDS"].flatMap { UInt64($0) } ?? 2)

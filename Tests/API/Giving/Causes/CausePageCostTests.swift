@@ -2,6 +2,8 @@ import ModelStore
 import NIOConcurrencyHelpers
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct CausePageCostTests {
     /// Returns the fewest of several requests, because some also refresh the caches of the frame.
     private func snapshots(of path: String, _ browser: Browser) async throws -> Int {

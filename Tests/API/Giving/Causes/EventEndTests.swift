@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Sales, recurring gifts, payouts and labels agree on when an event without an end is over.
 @Suite struct EventEndTests {

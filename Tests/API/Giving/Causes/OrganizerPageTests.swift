@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIPages
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct OrganizerPageTests {
     @Test func anEventIsCreatedOnceAndEdited() async throws {

@@ -4,6 +4,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct PublishingTests {
     private static func create(

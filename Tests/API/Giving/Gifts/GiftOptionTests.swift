@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 @Suite struct GiftOptionTests {

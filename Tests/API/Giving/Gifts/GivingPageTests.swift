@@ -10,6 +10,7 @@ import Testing
 @testable import APIKit
 @testable import APIPages
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The donation pages, in a browser without scripts.
 @Suite struct GivingPageTests {
@@ -242,7 +243,7 @@ import Testing
         }
     }
 
-    @Test(arguments: PageFrameTests.oddTexts)
+    @Test(arguments: Samples.oddTexts)
     func causeTextsAreEscaped(text: String) async throws {
         let name = String(buffer: JSON.string(text).text)
         let event = #"{"name": \#(name), "description": \#(name), "location": \#(name), "currency": "USD"}"#

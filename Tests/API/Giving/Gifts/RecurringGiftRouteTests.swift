@@ -4,6 +4,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct RecurringGiftRouteTests {
     private static let path = "/v1/recurring-gifts"

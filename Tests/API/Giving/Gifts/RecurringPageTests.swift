@@ -6,6 +6,7 @@ import Testing
 @testable import API
 @testable import APIPages
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// The pages of recurring gifts, in a browser without scripts.

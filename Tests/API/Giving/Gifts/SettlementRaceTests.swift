@@ -5,6 +5,8 @@ import NIOConcurrencyHelpers
 import PaymentSandbox
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct SettlementRaceTests {
     enum Purchase: CaseIterable {
         case gift, topUp, tickets

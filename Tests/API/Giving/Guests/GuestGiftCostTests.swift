@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// Each number is the partitions of one commit. A commit in one partition is one log entry.

@@ -5,6 +5,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct GuestPageTests {
     private static let vera = ["name": "Vera Verity", "email": GuestScene.address]

@@ -3,6 +3,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// A request that is rejected before its handler runs has no effect, and leaves its idempotency key unused.
 @Suite struct MoneyBodyTests {

@@ -2,6 +2,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// Donors of an organization's event are visible to its current organizers, regardless of the event's creator.
 @Suite struct OrganizerViewTests {

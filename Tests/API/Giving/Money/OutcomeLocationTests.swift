@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Every unknown outcome comes with a `Location` that resolves it.
 @Suite struct OutcomeLocationTests {

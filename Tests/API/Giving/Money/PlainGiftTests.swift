@@ -5,6 +5,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The fast parser of donation bodies must agree with the full parser.
 @Suite struct PlainGiftTests {

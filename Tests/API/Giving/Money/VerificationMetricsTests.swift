@@ -4,6 +4,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct VerificationMetricsTests {
     @Test func metricsReportTheLastVerification() async throws {

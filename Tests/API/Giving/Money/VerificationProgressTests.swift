@@ -4,6 +4,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct VerificationProgressTests {
     private static let headers: HTTPFields = [.accept: "Application/JSONL ;q=1, */*"]

@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct WalletRouteTests {
     @Test func aTopUpAppearsInTheWallet() async throws {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 @Suite struct CardRouteTests {
     private static func body(_ event: String, _ amount: Int, _ card: String, more: String = "") -> String {

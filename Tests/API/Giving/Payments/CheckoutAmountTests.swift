@@ -5,6 +5,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 @testable import DomainCore
 @testable import DomainPayments
 

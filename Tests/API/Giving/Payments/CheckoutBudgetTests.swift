@@ -6,6 +6,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct CheckoutBudgetTests {
     private static func refresh(of page: Browser.Window) -> String {

@@ -5,6 +5,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// The gateway's hosted page, as a browser without scripts reaches and leaves it.
 @Suite struct CheckoutPageTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// Payments on the gateway's hosted page.
 @Suite struct CheckoutRouteTests {

@@ -7,6 +7,7 @@ import Testing
 @testable import APIKit
 @testable import APIPages
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 extension Platform {

@@ -4,6 +4,7 @@ import PaymentSandbox
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct FeeRouteTests {
     @Test(arguments: ["platform", "recipient"])

@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Genuine and forged callbacks of the payment gateway.
 @Suite struct GatewayCallbackTests {

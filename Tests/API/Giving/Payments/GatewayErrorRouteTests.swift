@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Gateway errors are reported to the party that can act on them.
 @Suite struct GatewayErrorRouteTests {

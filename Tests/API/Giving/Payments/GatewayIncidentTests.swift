@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Whoever must act on the gateway's trouble is told.
 @Suite struct GatewayIncidentTests {

@@ -5,6 +5,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct GuestCheckoutTests {
     @Test(arguments: [("de", "Monatliche Spende für A well"), ("fr", "Don mensuel pour A well")])

@@ -6,6 +6,7 @@ import PaymentSandbox
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The pages about money reach every row of their lists.
 @Suite struct MoneyPagingTests {

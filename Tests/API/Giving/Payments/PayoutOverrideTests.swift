@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct PayoutOverrideTests {
     @Test func noOverrideLiftsTheHoldAfterARecovery() async throws {

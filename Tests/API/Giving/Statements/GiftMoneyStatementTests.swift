@@ -1,6 +1,8 @@
 import Domain
 import Testing
 
+@testable import APITestSupport
+
 /// Takes a gift through every state, and compares pages, mails and PDFs with the ledger.
 @Suite struct GiftMoneyStatementTests {
     @Test(arguments: PaymentState.allCases.filter { !$0.isFree })

@@ -2,6 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 /// Takes a reservation of two tickets through every state, and compares pages, mails and PDFs with the ledger.
 @Suite struct ReservationMoneyStatementTests {
     private struct Sale {

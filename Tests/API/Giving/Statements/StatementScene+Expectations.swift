@@ -1,6 +1,8 @@
 import Domain
 import Testing
 
+@testable import APITestSupport
+
 /// The checks that are the same for gifts and reservations.
 extension StatementScene {
     /// Checks the sentences of a payer's page.

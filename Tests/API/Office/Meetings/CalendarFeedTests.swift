@@ -2,6 +2,8 @@ import APIKit
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct CalendarFeedTests {
     private static let path = "/v1/users/me/calendar"
 

@@ -3,6 +3,7 @@ import HTTPTypes
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// A meeting of Olga's, to which the user Ada and the guest Gus are invited.
 struct InvitationSite: Sendable {

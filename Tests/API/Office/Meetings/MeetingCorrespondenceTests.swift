@@ -5,6 +5,7 @@ import Testing
 
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// What attendees and organizers learn from each other. The model's clock starts on Sunday, 15 June 2025.
 @Suite struct MeetingCorrespondenceTests {

@@ -3,6 +3,7 @@ import Testing
 
 @testable import API
 @testable import APIPages
+@testable import APITestSupport
 
 /// Meetings in a browser without scripts. The model's clock starts on Sunday, 15 June 2025.
 @Suite struct MeetingPageTests {

@@ -5,6 +5,7 @@ import ModelStore
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Consent, identity, ended rights, quotas and erasure in meetings. Every user's real name is "Buy now".
 @Suite struct MeetingTrustTests {

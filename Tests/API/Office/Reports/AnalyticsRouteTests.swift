@@ -6,6 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(10))) struct AnalyticsRouteTests {
     @Test func theDashboardAndTheDaysAgreeWithTheTotalsAtTheirSnapshot() async throws {
@@ -93,35 +94,6 @@ import Testing
             for path in [dashboard, dashboard + "/live", analytics, analytics + "/live"] {
                 #expect([403, 404].contains(try await stranger.open(path).status), "\(path)")
             }
-        }
-    }
-
-    /// Grant `dashboard-feeds` ends with: removal.
-    @Test func theFeedSendsChangesUntilTheCallerIsNoOrganizer() async throws {
-        try await TestServer().test(.live) { client async throws in
-            let (olga, max) = (try await client.user("olga"), try await client.user("max"))
-            let made = try await client.send(.post, "/v1/organizations", as: olga, body: #"{"name": "Water"}"#)
-            let id = try #require(made.json["id"].string)
-            let member = "/v1/organizations/\(id)/members/\(max.id)"
-            _ = try await client.send(.put, member, as: olga, body: #"{"role": "manager"}"#)
-            try await RawConnection.with(port: try #require(client.port)) { connection in
-                func receive(_ text: String) async throws -> String {
-                    while true {
-                        let received = try await connection.receive(until: "")
-                        if received.contains(text) || received.hasSuffix("\r\n0\r\n\r\n") { return received }
-                        try await connection.receiveSome()
-                    }
-                }
-                let headers = "Host: a\r\nAuthorization: \(max.authorization)\r\n\r\n"
-                try await connection.send("GET /v1/organizations/\(id)/dashboard/feed HTTP/1.1\r\n" + headers)
-                #expect(try await receive(#""events":[]}"#).contains("event: dashboard"))
-                let draft = #"{"name": "A", "currency": "USD", "capacity": 7, "organizationId": "\#(id)"}"#
-                _ = try await client.send(.post, "/v1/events", as: olga, body: draft)
-                #expect(try await receive(#""openRefunds":0}"#).contains(#""available":7"#))
-                _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
-                #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
-            }
-            #expect(try await client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status == 403)
         }
     }
 }

@@ -2,6 +2,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct QueryRouteTests {
     @Test func aQueryReturnsItsRowsAtASnapshot() async throws {

@@ -4,6 +4,8 @@ import KVStore
 import ModelStore
 import Testing
 
+@testable import APITestSupport
+
 @Suite struct ReportPageTests {
     /// Signs in an organizer with one gift, and passes the address of their reports.
     private static func organize(

@@ -5,6 +5,7 @@ import HTTPTypes
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// The zone, the period and the warnings of a result, wherever it is shown.
 @Suite struct ReportResultTests {

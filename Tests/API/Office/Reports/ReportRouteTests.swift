@@ -6,6 +6,7 @@ import Testing
 
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 @Suite struct ReportRouteTests {

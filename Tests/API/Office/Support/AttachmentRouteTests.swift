@@ -7,6 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct AttachmentRouteTests {
     /// Takes two commits of parts, and each part differs.

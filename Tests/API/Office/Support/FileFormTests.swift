@@ -6,6 +6,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIPages
+@testable import APITestSupport
 
 /// Files in the pages' forms.
 @Suite struct FileFormTests {

@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainCore
 
 /// A server with mail, for the tests of files and inbound messages. The store must verify at the end of each.

@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIKit
 @testable import APIRoutes
+@testable import APITestSupport
 
 /// Mail and chat messages that open and join support cases.
 @Suite struct InboundCaseTests {

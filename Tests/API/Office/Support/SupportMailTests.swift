@@ -8,6 +8,7 @@ import NIOCore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// Every word and file of a conversation by mail arrives, or its loss is shown.
 @Suite struct SupportMailTests {

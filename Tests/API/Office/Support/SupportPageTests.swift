@@ -2,6 +2,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// The support pages, in a browser without scripts.
 @Suite struct SupportPageTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 @Suite struct SupportPrivacyTests {
     /// Everything that a requester can read, with its status and headers.
@@ -60,46 +61,6 @@ import Testing
             #expect(try await scene.list("subject", SupportScene.cases + "?q=secret", as: scene.gil).count == 3)
             let texts = try await scene.list("text", paths[1] + "/messages", as: scene.gil)
             #expect(texts == ["About Open", "About Merged", "Hello", "secret", "secret"])
-        }
-    }
-
-    @Test func theFeedResumesFollowsAMergeAndHidesInternalMessages() async throws {
-        try await SupportScene.run(.live) { scene in
-            let (source, target) = (try await scene.raise("A"), try await scene.raise("B"))
-            let start = try await scene.server.platform.services.database.snapshot().timestamp.rawValue
-            try await scene.say("one", in: source, as: scene.gil)
-            try await scene.note("secret", in: source, as: scene.gil)
-            func events(
-                _ user: TestUser,
-                after id: String,
-                _ act: @escaping @Sendable () async throws -> Void = {}
-            ) async throws -> [(id: String, text: String)] {
-                let received = try await RawConnection.with(port: try #require(scene.client.port)) { connection in
-                    let headers = "Host: a\r\nAuthorization: \(user.authorization)\r\nLast-Event-ID: \(id)"
-                    try await connection.send("GET \(source)/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
-                    var received = ""
-                    for (text, then) in [("event: message", act), (#""two""#, {})] {
-                        while !received.contains(text) {
-                            let before = received
-                            try await connection.receiveSome()
-                            received = try await connection.receive(until: "")
-                            try #require(received != before, "the feed ended: \(received)")
-                        }
-                        try await then()
-                    }
-                    return received
-                }
-                let found = received.matches(of: #/id: (\d+)\nevent: message\ndata: [^\n]*"text":"(\w+)"/#)
-                return found.map { (String($0.1), String($0.2)) }
-            }
-            let live = try await events(scene.jo, after: "\(start)") {
-                try await scene.merge(source, into: target)
-                try await scene.say("two", in: target, as: scene.gil)
-            }
-            #expect(live.map(\.text) == ["one", "two"])
-            let id = try #require(live.first?.id)
-            #expect(try await events(scene.jo, after: id).map(\.id) == [live.last?.id])
-            #expect(try await events(scene.gil, after: id).map(\.text) == ["secret", "two"])
         }
     }
 

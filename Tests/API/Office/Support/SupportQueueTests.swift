@@ -2,6 +2,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct SupportQueueTests {
     private static func agentsBrowser(_ scene: SupportScene) async throws -> Browser {

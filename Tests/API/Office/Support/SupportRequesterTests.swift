@@ -6,6 +6,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// Whom a case belongs to, and what follows for access, export and erasure.
 @Suite struct SupportRequesterTests {

@@ -5,6 +5,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct CommitmentTests {
     /// The guest Vera has a seat and paddle 101, and has promised 500 USD.

@@ -6,6 +6,7 @@ import ModelStore
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 /// An organization's dinner for 24: two tables of ten at 1,000.01 USD, and seats at 120 USD. Cleo is on its staff.
 struct DinnerScene: Sendable {

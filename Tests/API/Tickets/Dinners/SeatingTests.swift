@@ -2,6 +2,7 @@ import HTTPTypes
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct SeatingTests {
     private static let tables = #"{"tables": [{"number": 1, "size": 10}, {"number": 2, "size": 8}]}"#

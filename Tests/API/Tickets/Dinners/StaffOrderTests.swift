@@ -4,6 +4,7 @@ import PaymentSandbox
 import Testing
 
 @testable import API
+@testable import APITestSupport
 
 @Suite struct StaffOrderTests {
     private static let year = "?from=2020-01-01&to=2020-12-31"

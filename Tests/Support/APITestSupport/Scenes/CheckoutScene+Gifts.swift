@@ -58,4 +58,12 @@ extension CheckoutScene {
         }
         return found
     }
+
+    /// Gives by card, and runs the jobs that follow.
+    @discardableResult
+    func donate(_ amount: Int, _ members: String = "", key: String) async throws -> APIResponse {
+        let answer = try await give(amount, Self.card("tok_ok") + members, key: key)
+        try await pass(4, steps: 2)
+        return answer
+    }
 }

@@ -176,3 +176,18 @@ struct DispatchAPI: Sendable {
         return path
     }
 }
+
+extension DispatchAPI {
+    /// Returns the body that holds an order's code.
+    func code(of order: String) async throws -> String {
+        #"{"code": "\#(try await get(order, as: rita).json["code"].string ?? "")"}"#
+    }
+
+    /// Returns the path of an order that Rita has paid in cash.
+    func closedOrder(_ service: String, _ members: String = "") async throws -> String {
+        let order = try await finishedOrder(service, minutes: 1, members)
+        let paid = try await post(order + "/cash", as: alan, #"{"received": true}"#)
+        try #require(paid.status == 200, "\(paid.text)")
+        return order
+    }
+}

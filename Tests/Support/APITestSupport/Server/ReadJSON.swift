@@ -36,4 +36,9 @@ enum ReadJSON: Decodable, Equatable, Sendable {
     var string: String? { if case .string(let text) = self { text } else { nil } }
     var int: Int? { if case .int(let number) = self { number } else { nil } }
     subscript(_ name: String) -> ReadJSON { object?[name] ?? .null }
+
+    subscript(_ index: Int) -> ReadJSON {
+        guard let array, array.indices.contains(index) else { return .null }
+        return array[index]
+    }
 }

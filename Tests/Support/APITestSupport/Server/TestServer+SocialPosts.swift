@@ -16,3 +16,19 @@ extension TestServer {
         return headers
     }
 }
+
+extension DispatchAPI {
+    func socialPost(
+        _ id: String,
+        _ text: String,
+        _ members: String = "",
+        key: [UInt8] = TestServer.socialKey
+    )
+        async throws -> APIResponse
+    {
+        let body = #"{"network": "mastodon", "postId": "\#(id)", "text": "\#(text)"\#(members)}"#
+        var headers = TestServer.socialSignature(of: body, key: key)
+        headers[.authorization] = ""
+        return try await client.send(.post, "/v1/social/posts", headers, body: body)
+    }
+}

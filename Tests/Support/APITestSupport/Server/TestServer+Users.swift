@@ -64,4 +64,9 @@ extension TestServer.Client {
         headers[.ifMatch] = tag
         return try await send(method, uri, headers, body: body.map { Array($0.utf8) })
     }
+
+    func login(_ username: String, _ password: String) async throws -> APIResponse {
+        let body = JSON.object([("username", .string(username)), ("password", .string(password))]).text
+        return try await send(.post, "/v1/sessions", [.authorization: ""], body: Array(body.readableBytesView))
+    }
 }

@@ -1,5 +1,7 @@
 import HTTPTypes
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     static let attachments = Self(
         table: ["POST /v1/attachments": .ownData, "GET /v1/attachments/:attachment": .users(foreign: 404)],

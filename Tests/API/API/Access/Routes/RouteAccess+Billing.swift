@@ -2,6 +2,7 @@ import HTTPTypes
 import Testing
 
 @testable import APIKit
+@testable import APITestSupport
 
 extension RouteAccess.Part {
     static let billing = Self(

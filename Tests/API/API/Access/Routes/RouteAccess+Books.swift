@@ -4,6 +4,7 @@ import KVStore
 import Testing
 
 @testable import APIRoutes
+@testable import APITestSupport
 @testable import DomainPayments
 
 extension RouteAccess.Part {

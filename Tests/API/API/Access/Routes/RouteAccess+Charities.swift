@@ -1,5 +1,7 @@
 import HTTPTypes
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     static let charities = Self(
         table: [

@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     private static let ofEvents = [
         "POST staff-orders", "GET offline-sales", "POST offline-sales/:reservation/return",

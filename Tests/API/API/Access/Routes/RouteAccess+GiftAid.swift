@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     private static let giftAidPath = "/v1/organizations/:id/gift-aid/"
     private static let giftAidRoutes = [

@@ -4,6 +4,7 @@ import Testing
 
 @testable import API
 @testable import APIRoutes
+@testable import APITestSupport
 
 extension RouteAccess.Part {
     static let matching = Self(

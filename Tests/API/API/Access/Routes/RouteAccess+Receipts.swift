@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     private static let registerRoutes = [
         "GET receipts", "GET receipts.csv", "GET receipts/:number", "GET receipts/:number/paper",

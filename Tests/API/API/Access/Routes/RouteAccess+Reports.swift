@@ -2,6 +2,8 @@ import Domain
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     static let reports = Self(
         table: [

@@ -1,6 +1,8 @@
 import HTTPTypes
 import Testing
 
+@testable import APITestSupport
+
 extension RouteAccess.Part {
     static let support = Self(
         table: [

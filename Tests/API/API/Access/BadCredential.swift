@@ -5,6 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIKit
+@testable import APITestSupport
 
 /// A missing, invalid or insufficiently privileged credential.
 enum BadCredential: CaseIterable {

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import APITestSupport
+
 /// A client of an order's tracking feed, on a live server.
 struct OrderFeed {
     struct Event {

@@ -1,0 +1,107 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import HummingbirdTesting
+import KVStore
+import ModelStore
+import Testing
+
+@testable import API
+@testable import APIKit
+@testable import APIRoutes
+@testable import APITestSupport
+
+/// A feed shows only what its caller may see, and ends with their rights.
+@Suite(.timeLimit(.minutes(5))) struct FeedAccessTests {
+    /// Grant `dashboard-feeds` ends with: removal.
+    @Test func theFeedSendsChangesUntilTheCallerIsNoOrganizer() async throws {
+        try await TestServer().test(.live) { client async throws in
+            let (olga, max) = (try await client.user("olga"), try await client.user("max"))
+            let made = try await client.send(.post, "/v1/organizations", as: olga, body: #"{"name": "Water"}"#)
+            let id = try #require(made.json["id"].string)
+            let member = "/v1/organizations/\(id)/members/\(max.id)"
+            _ = try await client.send(.put, member, as: olga, body: #"{"role": "manager"}"#)
+            try await RawConnection.with(port: try #require(client.port)) { connection in
+                func receive(_ text: String) async throws -> String {
+                    while true {
+                        let received = try await connection.receive(until: "")
+                        if received.contains(text) || received.hasSuffix("\r\n0\r\n\r\n") { return received }
+                        try await connection.receiveSome()
+                    }
+                }
+                let headers = "Host: a\r\nAuthorization: \(max.authorization)\r\n\r\n"
+                try await connection.send("GET /v1/organizations/\(id)/dashboard/feed HTTP/1.1\r\n" + headers)
+                #expect(try await receive(#""events":[]}"#).contains("event: dashboard"))
+                let draft = #"{"name": "A", "currency": "USD", "capacity": 7, "organizationId": "\#(id)"}"#
+                _ = try await client.send(.post, "/v1/events", as: olga, body: draft)
+                #expect(try await receive(#""openRefunds":0}"#).contains(#""available":7"#))
+                _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
+                #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
+            }
+            #expect(try await client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status == 403)
+        }
+    }
+
+    /// A feed that ignored the revocation would stay open for 15 minutes, beyond the time limit.
+    @Test(arguments: ["/v1/notifications/feed", "/v1/events/%/feed", "/organize/%/live", "/causes/%/live"])
+    func aFeedEndsWithItsSession(pattern: String) async throws {
+        let server = try await TestServer()
+        try await server.test(.live) { client async throws in
+            let (olga, browser) = (try await client.user("olga"), Browser(client.client))
+            _ = try await browser.send(
+                browser.open("/sign-in").form(),
+                ["username": "olga", "password": olga.password]
+            )
+            let event = try await client.send(.post, "/v1/events", as: olga, body: #"{"name": "A", "currency": "USD"}"#)
+            let path = pattern.replacing("%", with: event.json["id"].string ?? "")
+            try await RawConnection.with(port: try #require(client.port)) { connection in
+                let credentials = "Authorization: \(olga.authorization)\r\nCookie: gala=\(browser.session ?? "")"
+                try await connection.send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
+                try await connection.receiveSome()
+                #expect(try await client.send(.delete, "/v1/users/\(olga.id)/sessions").status == 204)
+                let response = try await connection.receive(until: "\r\n0\r\n\r\n")
+                #expect(response.hasPrefix("HTTP/1.1 200") && response.hasSuffix("\r\n0\r\n\r\n"))
+            }
+        }
+    }
+
+    @Test func theFeedResumesFollowsAMergeAndHidesInternalMessages() async throws {
+        try await SupportScene.run(.live) { scene in
+            let (source, target) = (try await scene.raise("A"), try await scene.raise("B"))
+            let start = try await scene.server.platform.services.database.snapshot().timestamp.rawValue
+            try await scene.say("one", in: source, as: scene.gil)
+            try await scene.note("secret", in: source, as: scene.gil)
+            func events(
+                _ user: TestUser,
+                after id: String,
+                _ act: @escaping @Sendable () async throws -> Void = {}
+            ) async throws -> [(id: String, text: String)] {
+                let received = try await RawConnection.with(port: try #require(scene.client.port)) { connection in
+                    let headers = "Host: a\r\nAuthorization: \(user.authorization)\r\nLast-Event-ID: \(id)"
+                    try await connection.send("GET \(source)/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
+                    var received = ""
+                    for (text, then) in [("event: message", act), (#""two""#, {})] {
+                        while !received.contains(text) {
+                            let before = received
+                            try await connection.receiveSome()
+                            received = try await connection.receive(until: "")
+                            try #require(received != before, "the feed ended: \(received)")
+                        }
+                        try await then()
+                    }
+                    return received
+                }
+                let found = received.matches(of: #/id: (\d+)\nevent: message\ndata: [^\n]*"text":"(\w+)"/#)
+                return found.map { (String($0.1), String($0.2)) }
+            }
+            let live = try await events(scene.jo, after: "\(start)") {
+                try await scene.merge(source, into: target)
+                try await scene.say("two", in: target, as: scene.gil)
+            }
+            #expect(live.map(\.text) == ["one", "two"])
+            let id = try #require(live.first?.id)
+            #expect(try await events(scene.jo, after: id).map(\.id) == [live.last?.id])
+            #expect(try await events(scene.gil, after: id).map(\.text) == ["secret", "two"])
+        }
+    }
+}
