@@ -64,6 +64,7 @@ extension Notices {
             .french: .init("Nouveaux dons : {count}", "Reçu depuis la dernière notification :\n\n{events}"),
         ]
     )
+    .exempt(.recipient)
 
     static let newSales = Notice(
         139,
@@ -82,6 +83,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let yearlyStatement = Notice(
         140,
@@ -105,7 +107,8 @@ extension Notices {
                 "Merci pour vos dons en {label}. Votre relevé annuel est prêt. Total :\n\n{total}"
             ),
         ]
-    ).bulk()
+    )
+    .exempt(.recipient).bulk()
 
     static let bankAccountChanged = Notice(
         141,
@@ -134,4 +137,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -30,4 +30,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.cardPayment, .walletPayment)
 }

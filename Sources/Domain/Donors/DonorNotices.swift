@@ -52,4 +52,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.reserved)
 }

@@ -55,6 +55,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     /// The lines before the link to a mail's subject, and before the address of the sign-in page.
     static func guestLinkIntroductions(in language: Language) -> (one: String, all: String) {

@@ -27,6 +27,7 @@ package struct Notifier: Sendable {
         /// The address that the mail is bound to, whatever the user's address is when it is sent. Needs level 3.
         var mailbox: Mailbox?
         let cause: MailCause
+        let isCauseAllowed: Bool
         let tracking: MailTracking?
         /// When to send the mail; nil for at once.
         package var mailDue: Instant?
@@ -44,6 +45,7 @@ package struct Notifier: Sendable {
             self.subject = subject
             self.facts = facts
             self.cause = cause.payer?.user == user ? .recipient : cause
+            isCauseAllowed = notice.allows(cause)
             self.tracking = tracking
         }
     }
@@ -109,6 +111,9 @@ package struct Notifier: Sendable {
         _ recipients: [UserID: Recipient],
         _ group: JobGroup
     ) async throws -> JobChanges {
+        for message in messages where !message.isCauseAllowed {
+            throw UndeclaredExemption(notice: message.notice.rawValue, cause: message.cause)
+        }
         let count = messages.reduce(0) { $0 + (recipients[$1.user]?.idCount ?? 0) }
         if count == 0 { return { _ in } }
         var ids = try await group.mint(count)[...]

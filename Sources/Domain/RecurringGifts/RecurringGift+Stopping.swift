@@ -85,6 +85,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let recurringGiftDisputed = Notice(
         61,
@@ -112,4 +113,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -138,6 +138,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let recurringGiftPaused = Notice(
         41,
@@ -165,6 +166,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let recurringGiftStopped = Notice(
         43,
@@ -190,6 +192,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let recurringGiftRestored = Notice(
         28,
@@ -222,6 +225,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let recurringGiftUpcoming = Notice(
         45,
@@ -248,5 +252,6 @@ extension Notices {
                     + "avant.\n\n{causes}"
             ),
         ]
-    ).bulk()
+    )
+    .exempt(.recipient).bulk()
 }

@@ -56,4 +56,5 @@ extension Notices {
             .french: .init("{sender} a arrêté votre don régulier", "Plus rien ne sera débité pour {sender}."),
         ]
     )
+    .exempt(.recipient)
 }

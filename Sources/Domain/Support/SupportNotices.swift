@@ -53,6 +53,7 @@ enum SupportNotices {
             ],
         ]
     )
+    .exempt(.recipient, .visitor)
 
     private static let message = template(
         151,
@@ -62,6 +63,7 @@ enum SupportNotices {
             "note": ["New internal note", "Neue interne Notiz", "Nueva nota interna", "Nouvelle note interne"],
         ]
     )
+    .exempt(.recipient, .staff, .visitor)
 
     private static let changed = template(
         152,
@@ -96,6 +98,7 @@ enum SupportNotices {
             ],
         ]
     )
+    .exempt(.recipient, .visitor)
 
     private static let overdue = template(
         153,
@@ -111,6 +114,7 @@ enum SupportNotices {
             ],
         ]
     )
+    .exempt(.recipient, .visitor)
 
     /// - Parameter titles: For each value of the argument `news`, the title in English, German, Spanish and French.
     private static func template(_ number: UInt64, _ name: String, _ titles: [String: [String]]) -> Notice {

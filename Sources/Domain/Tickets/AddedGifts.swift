@@ -306,6 +306,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }
 
 extension Reservation {

@@ -173,6 +173,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.visitor)
 }
 
 extension DomainError {

@@ -24,6 +24,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient, .cardPayment, .walletPayment)
     .adding(
         variant: "with-gift",
         [
@@ -100,7 +101,8 @@ extension Notices {
                     + "plus valables : {tickets}."
             ),
         ]
-    ).withRefundVariants
+    )
+    .exempt(.recipient, .cardPayment, .walletPayment).withRefundVariants
 
     static let ticketsCancelled = Notice(
         35,
@@ -124,7 +126,8 @@ extension Notices {
                 "{event} n'aura pas lieu. Vos billets ne sont plus valables et {amount} vous sont remboursés."
             ),
         ]
-    ).bulk().withCancellationVariants
+    )
+    .exempt(.recipient, .cardPayment, .walletPayment).bulk().withCancellationVariants
 
     /// Sent to the holder of a refunded ticket that another user bought.
     static let ticketEnded = Notice(
@@ -204,4 +207,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -10,8 +10,8 @@ import ModelStore
 /// Nodes with running job workers and one mail server, in virtual time.
 struct MailingWorld: Sendable {
     enum Templates: NotificationProvider {
-        static let invitation = Notice(253, "invitation", .meetings, [.english: .init("Come", "")])
-        static let receipt = Notice(254, "receipt", .receipts, [.english: .init("Thanks", "")])
+        static let invitation = Notice(253, "invitation", .meetings, [.english: .init("Come", "")]).exempt(.reserved)
+        static let receipt = Notice(254, "receipt", .receipts, [.english: .init("Thanks", "")]).exempt(.reserved)
         static let templates = [invitation, receipt]
         static let tables: [any DeclaredTables] = []
 

@@ -98,7 +98,9 @@ import Testing
     private enum Probe: AccountJobKind, NotificationProvider {
         static let tables: [any DeclaredTables] = []
         static let kind = JobKind(255, "probe")
-        static let templates = [Notice(255, "probe", .account, [.english: .init("Now", "")]).urgent(until: "end")]
+        static let templates = [
+            Notice(255, "probe", .account, [.english: .init("Now", "")]).urgent(until: "end").exempt(.recipient)
+        ]
 
         static func register(in registry: inout ServiceRegistry) {}
 

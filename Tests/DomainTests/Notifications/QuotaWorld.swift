@@ -13,7 +13,10 @@ struct QuotaWorld {
     /// A capability that knows nothing of quotas but the cause of its mails.
     enum Raffles: NotificationProvider {
         static let tables: [any DeclaredTables] = []
-        static let templates = [Notice(254, "raffle", .receipts, [.english: .init("You have won", "")])]
+        static let templates = [
+            Notice(254, "raffle", .receipts, [.english: .init("You have won", "")])
+                .exempt(.recipient, .cardPayment, .walletPayment)
+        ]
         static let failures = Array("failures".utf8)
 
         static func register(in registry: inout ServiceRegistry) {}

@@ -12,6 +12,7 @@ extension Notices {
             .french: .init("Reçu {number} de {organization}", "Merci. Le document {number} est joint."),
         ]
     )
+    .exempt(.reserved)
 
     static let receiptCancelled = Notice(
         147,

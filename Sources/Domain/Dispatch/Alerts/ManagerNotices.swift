@@ -86,6 +86,7 @@ enum ManagerNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     private static let overrun = Notice(
         196,
@@ -110,6 +111,7 @@ enum ManagerNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     private static let cashDisputed = Notice(
         197,
@@ -134,6 +136,7 @@ enum ManagerNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let serviceHidden = Notice(
         198,
@@ -158,4 +161,5 @@ enum ManagerNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -70,4 +70,5 @@ struct EngagementNotification: Job {
             ),
         ]
     )
+    .exempt(.recipient)
 }

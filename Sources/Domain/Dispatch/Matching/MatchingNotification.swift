@@ -113,7 +113,8 @@ enum MatchingNotices {
                     + "minute au plus."
             ),
         ]
-    ).urgent(until: "expiresAt")
+    )
+    .exempt(.recipient).urgent(until: "expiresAt")
 
     static let searching = Notice(
         211,
@@ -138,6 +139,7 @@ enum MatchingNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let unserved = Notice(
         212,
@@ -163,4 +165,5 @@ enum MatchingNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

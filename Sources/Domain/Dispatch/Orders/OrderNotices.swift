@@ -38,7 +38,8 @@ enum OrderNotices {
                     + " la page de la commande."
             ),
         ]
-    ).urgent(for: urgency)
+    )
+    .exempt(.recipient).urgent(for: urgency)
 
     static let arrived = Notice(
         218,
@@ -62,7 +63,8 @@ enum OrderNotices {
                 "Donnez-lui le code qui figure sur la page de la commande pour que le travail commence."
             ),
         ]
-    ).urgent(for: urgency)
+    )
+    .exempt(.recipient).urgent(for: urgency)
 
     static let started = Notice(
         219,
@@ -87,6 +89,7 @@ enum OrderNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let cancelled = Notice(
         220,
@@ -110,7 +113,8 @@ enum OrderNotices {
                 "Votre présence n'est plus nécessaire, et vous êtes libre pour la prochaine offre."
             ),
         ]
-    ).urgent(for: urgency)
+    )
+    .exempt(.recipient).urgent(for: urgency)
 
     static let withdrawn = Notice(
         199,
@@ -131,7 +135,8 @@ enum OrderNotices {
                 "Aucun autre intervenant ne viendra, et vous ne payez rien."
             ),
         ]
-    ).urgent(for: urgency)
+    )
+    .exempt(.recipient).urgent(for: urgency)
 
     static let cash = Notice(
         221,
@@ -156,7 +161,8 @@ enum OrderNotices {
                 "La commande est réglée en espèces. Confirmez sur sa page si vous les avez reçues."
             ),
         ]
-    ).urgent(for: urgency)
+    )
+    .exempt(.recipient).urgent(for: urgency)
 
     static let cashDisputed = Notice(
         192,
@@ -181,6 +187,7 @@ enum OrderNotices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let bill = Notice(
         222,
@@ -204,7 +211,8 @@ enum OrderNotices {
                 "{event} Le détail et le paiement se trouvent sur la page de la commande."
             ),
         ]
-    ).translating("event", reasons)
+    )
+    .exempt(.recipient).translating("event", reasons)
 
     static let closed = Notice(
         223,
@@ -228,7 +236,8 @@ enum OrderNotices {
                 "{event} Comment cela s'est-il passé ? Merci d'y laisser votre note sous 30 jours."
             ),
         ]
-    ).translating("event", settlements)
+    )
+    .exempt(.recipient).translating("event", settlements)
 
     private static let reasons: [String: [Language: String]] = [
         Order.Event.stopped.name: [

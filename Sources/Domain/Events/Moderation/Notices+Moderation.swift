@@ -28,6 +28,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let eventShown = Notice(
         110,
@@ -52,6 +53,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let organizerApproved = Notice(
         111,
@@ -77,6 +79,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let organizationHidden = Notice(
         114,
@@ -108,6 +111,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let organizationShown = Notice(
         115,
@@ -132,4 +136,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

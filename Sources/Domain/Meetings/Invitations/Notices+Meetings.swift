@@ -218,6 +218,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
     .translating(
         "answer",
         [
@@ -270,6 +271,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let meetingFeedback = Notice(
         142,
@@ -326,6 +328,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     /// - Parameter mail: What a mail adds to the text.
     private static func words(_ title: String, _ text: String, mail: String) -> Notice.Translation {

@@ -56,6 +56,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let emailChanged = Notice(
         91,
@@ -112,6 +113,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     /// Sent by text message only, which carries the title.
     static let confirmPhone = Notice(
@@ -125,6 +127,7 @@ extension Notices {
             .french: .init("{code} est votre code pour confirmer ce numéro", "Il est valable 30 minutes."),
         ]
     )
+    .exempt(.recipient)
 
     static let secondFactorAdded = Notice(
         93,
@@ -153,6 +156,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let secondFactorRemoved = Notice(
         94,
@@ -181,4 +185,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

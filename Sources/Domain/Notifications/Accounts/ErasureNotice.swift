@@ -47,4 +47,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

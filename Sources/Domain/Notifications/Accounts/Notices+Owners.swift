@@ -28,7 +28,8 @@ extension Notices {
                     + " peuvent demander des versements. Si ce n'est pas voulu, retirez ce membre."
             ),
         ]
-    ).naming("actor", .actor).naming("user", .member).prompt()
+    )
+    .exempt(.recipient).naming("actor", .actor).naming("user", .member).prompt()
 
     static let ownerAdded = Notice(
         106,
@@ -59,7 +60,8 @@ extension Notices {
                     + "membre."
             ),
         ]
-    ).naming("actor", .actor).naming("user", .member).prompt()
+    )
+    .exempt(.recipient).naming("actor", .actor).naming("user", .member).prompt()
 
     static let webhookAdded = Notice(
         107,
@@ -87,7 +89,8 @@ extension Notices {
                     + "pas voulu, supprimez-le."
             ),
         ]
-    ).naming("user", .actor).prompt()
+    )
+    .exempt(.recipient).naming("user", .actor).prompt()
 
     static let webhookPaused = Notice(
         108,
@@ -115,7 +118,8 @@ extension Notices {
                     + "remplacez sa clé et réactivez-le."
             ),
         ]
-    ).naming("user", .actor)
+    )
+    .exempt(.recipient).naming("user", .actor)
 
     static let ownerRemoved = Notice(
         112,
@@ -143,7 +147,8 @@ extension Notices {
                     + "les responsables de ce site."
             ),
         ]
-    ).naming("actor", .actor).naming("user", .member)
+    )
+    .exempt(.recipient).naming("actor", .actor).naming("user", .member)
 
     static let roleEnded = Notice(
         113,
@@ -167,5 +172,6 @@ extension Notices {
                 "{actor} vous a retiré de {organization} ou a réduit votre rôle."
             ),
         ]
-    ).naming("actor", .actor)
+    )
+    .exempt(.recipient).naming("actor", .actor)
 }

@@ -61,6 +61,7 @@ extension Notices {
             .french: .init("Action requise : {title}", "{detail}\n\nQue faire : {remedy}"),
         ]
     )
+    .exempt(.recipient)
     .adding(
         variant: "deadline",
         [

@@ -17,6 +17,7 @@ package struct AddressMail: Record {
     package var sender: OrganizationID?
     /// Not stored: once the mail is in a job, its quota has been decided.
     private(set) var cause = MailCause.reserved
+    private(set) var isCauseAllowed = true
     /// Not stored either: the kind of its job says it.
     private(set) var priority = MailPriority.transactional
     var tracking: MailTracking?
@@ -44,6 +45,7 @@ package struct AddressMail: Record {
         self.isLimited = isLimited
         self.isOptional = isOptional ?? isLimited
         self.cause = cause
+        isCauseAllowed = notice.allows(cause)
         priority = notice.mailPriority
         self.tracking = tracking
     }
@@ -119,6 +121,9 @@ extension Transaction {
 extension Notifier {
     /// Prepares mails to addresses without an account, and returns their writes.
     package func notify(_ mails: [AddressMail], _ group: JobGroup) async throws -> JobChanges {
+        for mail in mails where !mail.isCauseAllowed {
+            throw UndeclaredExemption(notice: mail.notice, cause: mail.cause)
+        }
         guard settings.hasMail, !mails.isEmpty else { return { _ in } }
         let ids = try await group.mint(mails.count)
         return { txn in

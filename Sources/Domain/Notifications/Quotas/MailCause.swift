@@ -1,6 +1,8 @@
 package import DomainCore
 
 /// Who caused a mail, which decides the quota that it counts against. No mail can be created without one.
+///
+/// A cause that names no user is an exemption from the sender's quota, and its template must declare it.
 package enum MailCause: Hashable, Sendable {
     /// A user, and the recipient did not ask for it. Beyond the user's quota, it is delayed.
     case account(UserID, for: OrganizationID? = nil)
@@ -36,6 +38,25 @@ package enum MailCause: Hashable, Sendable {
     var isCancellation: Bool { if case .cancellation = self { true } else { false } }
 
     var isPayment: Bool { self == .cardPayment || self == .walletPayment }
+}
+
+extension Notice {
+    /// Returns the template with the causes that exempt it from the sender's quota. The notifier rejects all others.
+    package func exempt(_ causes: MailCause...) -> Notice {
+        var notice = self
+        notice.exemptions = causes
+        return notice
+    }
+
+    func allows(_ cause: MailCause) -> Bool { cause.payer != nil || exemptions.contains(cause) }
+}
+
+/// A programming error: a mail would count against nobody's quota, and its template does not declare that.
+struct UndeclaredExemption: Error, CustomStringConvertible {
+    let notice: UInt64
+    let cause: MailCause
+
+    var description: String { "notification template \(notice) is not exempt from the quota for the cause \(cause)" }
 }
 
 /// The account that a mail counts against, and the organization for which it acted.

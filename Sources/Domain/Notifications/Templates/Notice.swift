@@ -17,6 +17,8 @@ public struct Notice: Sendable {
     var variants: [String: [Language: Translation]] = [:]
     /// The arguments that hold users' ids. See ``naming(_:_:)``.
     var people: [String: Person] = [:]
+    /// The causes without a payer that it may be sent with. See ``exempt(_:)``.
+    var exemptions: [MailCause] = []
     /// Translations for text arguments that have one of a few fixed values, by argument name and value.
     private var phrases: [String: [String: [Language: String]]] = [:]
     /// Set if the notice is urgent, and useless after some time.

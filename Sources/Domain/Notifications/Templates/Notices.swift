@@ -32,6 +32,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let passwordReset = Notice(
         2,
@@ -88,6 +89,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.visitor)
 
     static let passwordChanged = Notice(
         3,
@@ -114,6 +116,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }
 
 // MARK: Webhooks
@@ -146,4 +149,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -19,4 +19,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -116,6 +116,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.visitor)
     .adding(
         variant: "incomplete",
         [
@@ -155,6 +156,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient, .cardPayment, .walletPayment)
     .adding(
         variant: "wallet",
         [

@@ -29,4 +29,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.cardPayment)
 }

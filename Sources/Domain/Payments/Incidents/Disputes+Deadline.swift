@@ -97,4 +97,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

@@ -98,6 +98,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let earningsPaid = Notice(
         233,
@@ -122,6 +123,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let earningsStopped = Notice(
         234,
@@ -150,4 +152,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

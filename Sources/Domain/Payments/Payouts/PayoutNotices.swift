@@ -62,6 +62,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let payoutPaid = Notice(
         72,
@@ -86,6 +87,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let payoutStopped = Notice(
         73,
@@ -114,4 +116,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }

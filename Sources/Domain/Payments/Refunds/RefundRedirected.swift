@@ -76,4 +76,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.cardPayment)
 }

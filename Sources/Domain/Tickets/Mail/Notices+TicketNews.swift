@@ -77,6 +77,7 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 
     static let waitlistClosed = Notice(
         169,
@@ -100,7 +101,8 @@ extension Notices {
                 "La vente pour {event} est terminée, ainsi que la liste d'attente."
             ),
         ]
-    ).bulk()
+    )
+    .exempt(.recipient).bulk()
 
     static let ticketPassedOn = Notice(
         170,
@@ -125,4 +127,5 @@ extension Notices {
             ),
         ]
     )
+    .exempt(.recipient)
 }
