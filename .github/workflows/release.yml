@@ -16,6 +16,7 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
+  # Uses no cache, so that the published programs come only from the tagged sources and their dependencies.
   package:
     runs-on: ubuntu-24.04
     container:
