@@ -41,6 +41,8 @@ struct Scenario {
         var collections = 0
         /// The first partition's epoch grows.
         var moves = 0
+        /// The second partition splits at `t`, and the split is abandoned.
+        var splits = 0
     }
 
     /// Which events are separate choices. An event that is not delayed happens together with its cause.

@@ -12,7 +12,7 @@ extension Scenario {
         ]
         let own = [
             slowPrimary, lostPrimary, refusedCopy, dyingCopy, preparedEscrow, lockAndCommit, sharedBatch, lostBatch,
-            packedReads, crossedPrimaries,
+            packedReads, crossedPrimaries, abandonedSplit,
         ]
         let mixed = [
             twoWriters, olderWaits, writeSkew, counterRead, soldOut, scanAndAbsence, dyingCopy, sharedBatch,
@@ -38,6 +38,23 @@ extension Scenario {
             $0.faults.pauses = 1
             $0.faults.lapses = 1
             $0.granularity.delaysConfirming = false
+        }
+    }
+
+    static var abandonedSplit: Scenario {
+        make(
+            "abandoned-split",
+            "a scan waits for a writer in each half of a partition whose split is abandoned; one writer may crash",
+            [
+                .write("V", put("a", "V"), put("n", "V")),
+                .write("W", put("b", "W"), put("x", "W")).following(0),
+                .scan("R", from: "m", upTo: "z").reading("b").following(0),
+            ]
+        ) {
+            $0.faults.splits = 1
+            $0.faults.crashes = 1
+            $0.faults.pauses = 1
+            $0.granularity = coarse
         }
     }
 

@@ -117,6 +117,7 @@ extension Leader: Hashable {
             hasher.combine(request.isConfirmed)
             hasher.combine(request.latchesLeft.map(label))
             hasher.combine(request.holdersLeft)
+            hasher.combine(request.holdersEpoch)
             hasher.combine(participant.requesters[number]?.map(label).sorted())
         }
         for number in participant.requests.keys.sorted() {

@@ -21,6 +21,8 @@ extension TransactionWorld {
         case repropose(Int, Site.Pending)
         case collect
         case move
+        case split
+        case reopen
 
         var description: String {
             switch self {
@@ -43,6 +45,8 @@ extension TransactionWorld {
             case .repropose(let site, let pending): "P\(site + 1) proposes once more: \(pending.text)"
             case .collect: "P1 collects"
             case .move: "P1 moves"
+            case .split: "P2 splits"
+            case .reopen: "P2 reopens"
             }
         }
     }
@@ -75,6 +79,7 @@ extension TransactionWorld {
                 }
             }
         }
+        if sites[1].applied.machine.facts.handover != nil, sites[1].pending.isEmpty { choices.append(.reopen) }
         for want in wants { choices.append(want.minted == nil ? .mint(want) : .hand(want)) }
         for copy in copies {
             choices.append(.deliver(copy, toDeposed: false))
@@ -114,6 +119,7 @@ extension TransactionWorld {
         }
         if faults.collections > 0 { choices.append(.collect) }
         if faults.moves > 0 { choices.append(.move) }
+        if faults.splits > 0 { choices.append(.split) }
         return choices
     }
 
@@ -144,6 +150,8 @@ extension TransactionWorld {
             tick()
         case .collect: collect()
         case .move: move()
+        case .split: split()
+        case .reopen: reopen()
         }
         settle()
     }

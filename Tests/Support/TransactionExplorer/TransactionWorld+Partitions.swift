@@ -134,11 +134,29 @@ extension TransactionWorld {
         propose(.describe(FixedRouting(epoch: 2).descriptor(0)), at: 0)
     }
 
+    /// The second partition gives up its keys from `t` on, to a child that never starts.
+    mutating func split() {
+        faults.splits -= 1
+        let child = PartitionDescriptor(id: PartitionID(3), range: KeyRange(key("t"), sites[1].range.upper), epoch: 2)
+        let handover = Handover(child: child, nodes: AppliedLog.configuration.voters)
+        propose(.split(handover, configurationIndex: sites[1].applied.machine.state.configurationIndex), text: "split")
+    }
+
+    /// The second partition takes its keys back.
+    mutating func reopen() { propose(.reopen(FixedRouting(epoch: 1).descriptor(1).reopened), text: "reopening") }
+
+    private mutating func propose(_ step: RepartitionStep, text: String) {
+        guard let bytes = try? step.encoded() else { preconditionFailure("a step cannot be encoded") }
+        propose(.command(bytes), text: text, at: 1)
+    }
+
     private mutating func propose(_ step: TransactionCommand, at site: Int) {
+        propose(Self.payload(step), text: step.shortName, at: site)
+    }
+
+    private mutating func propose(_ payload: EntryPayload, text: String, at site: Int) {
         let term = sites[site].leader.participant.term
         // Request numbers begin at 1, so no caller waits for this one.
-        sites[site].pending.append(
-            Site.Pending(payload: Self.payload(step), term: term, number: 0, text: step.shortName)
-        )
+        sites[site].pending.append(Site.Pending(payload: payload, term: term, number: 0, text: text))
     }
 }

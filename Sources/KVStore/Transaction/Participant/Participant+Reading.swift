@@ -69,9 +69,13 @@ extension Participant {
     }
 
     /// Completes a read if nothing blocks it any longer.
+    ///
+    /// The blocking transactions are collected once, so that later ones cannot starve the read, and again if the epoch
+    /// has changed: a split hides intents without resolving them, and its abandonment brings them back.
     mutating func continueRead(_ number: UInt64, _ now: NodeTime, _ contents: some PartitionContents) {
         guard var request = requests[number], request.isConfirmed, request.latchesLeft.isEmpty else { return }
-        if request.holdersLeft == nil {
+        if request.holdersLeft.isEmpty, request.holdersEpoch != contents.epoch {
+            request.holdersEpoch = contents.epoch
             let found = holders(blocking: request.body, contents)
             request.holdersLeft = found.map(\.id)
             requests[number] = request
@@ -82,7 +86,7 @@ extension Participant {
             }
             if !found.isEmpty { count(\.waits) }
         }
-        guard request.holdersLeft?.isEmpty == true else { return }
+        guard request.holdersLeft.isEmpty else { return }
         finish(number, response(to: request.body, contents), now: now, contents: contents)
     }
 

@@ -46,7 +46,7 @@ extension Participant {
         for next in waiting.sorted() {
             guard let request = requests[next] else { continue }
             if request.stage == .reading {
-                requests[next]?.holdersLeft?.removeAll { $0 == id }
+                requests[next]?.holdersLeft.removeAll { $0 == id }
                 continueRead(next, now, contents)
             } else if request.stage == .waiting {
                 admit(next, now, contents)
@@ -87,7 +87,7 @@ extension Participant {
                 holders[id] = nil
                 asked[id] = nil
             } else if contents.anchor(of: id) == nil {
-                // An entry from another leadership has resolved it.
+                // An entry from another leadership has resolved it, or a split has taken its intents away.
                 resolved(id, now, contents)
             } else {
                 ask(about: held, now)

@@ -118,7 +118,9 @@ struct Participant {
         var mayDie = false
         /// For a read: the latch and intent holders that it still waits for.
         var latchesLeft: [UInt64] = []
-        var holdersLeft: [TransactionID]?
+        var holdersLeft: [TransactionID] = []
+        /// The epoch in which the intent holders were collected; nil until then.
+        var holdersEpoch: UInt64?
         var isConfirmed = false
         /// The contended key, reported if the request fails.
         var key: [UInt8] = []
