@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reports templates and translated texts that use a word from the column "not" of docs/internals/glossary.md."""
+"""Reports templates, translated texts and organizers' guides that use a word from the glossary's column "not"."""
 
 import re
 import sys
@@ -7,7 +7,9 @@ from pathlib import Path
 
 from translations import PAGES, source_texts, template_source
 
-GLOSSARY = Path(__file__).resolve().parents[2] / "docs/internals/glossary.md"
+ROOT = Path(__file__).resolve().parents[2]
+GLOSSARY = ROOT / "docs/internals/glossary.md"
+GUIDE = ROOT / "docs/organizers"
 
 
 def read_glossary() -> dict[str, str]:
@@ -17,8 +19,8 @@ def read_glossary() -> dict[str, str]:
     return {word.strip(): row[1].strip() for row in rows[2:] for word in row[column].split(",") if word.strip()}
 
 
-# Terms for operators, and the name of a box on HMRC's form.
-EXEMPT = re.compile("mail server|built-in gateway|earliest donation date")
+# Terms for operators, and those of HMRC.
+EXEMPT = re.compile("mail server|built-in gateway|earliest donation date|Small Donations Scheme|charity voucher")
 REPLACEMENTS = read_glossary()
 AVOIDED = re.compile(rf"\b({'|'.join(map(re.escape, REPLACEMENTS))})(?:s|ed)?\b")
 
@@ -26,6 +28,11 @@ AVOIDED = re.compile(rf"\b({'|'.join(map(re.escape, REPLACEMENTS))})(?:s|ed)?\b"
 def avoided(text: str) -> list[str]:
     """Returns the words to avoid in a text, outside of its placeholders and tags."""
     return AVOIDED.findall(re.sub(r"\{\{.*?\}\}|<[^>]*>", " ", text).lower())
+
+
+def prose(page: Path) -> str:
+    """Returns a Markdown page on one line, without its code and the targets of its links."""
+    return " ".join(re.sub(r"```.*?```|`[^`]*`|\]\([^)]*\)", " ", page.read_text(), flags=re.DOTALL).split())
 
 
 def main() -> None:
@@ -37,6 +44,9 @@ def main() -> None:
         untranslated = re.sub(r"\[\[.*?\]\]|\{\{.*?\}\}", " ", template_source(path))
         for word in dict.fromkeys(avoided(EXEMPT.sub(" ", untranslated))):
             problems.append(f'{path.relative_to(PAGES)}: say "{REPLACEMENTS[word]}", not "{word}"')
+    for path in sorted(GUIDE.glob("*.md")):
+        for word in dict.fromkeys(avoided(EXEMPT.sub(" ", prose(path)))):
+            problems.append(f'{path.relative_to(ROOT)}: say "{REPLACEMENTS[word]}", not "{word}"')
     if problems:
         sys.exit("\n".join(problems))
 
