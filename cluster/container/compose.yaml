@@ -1,9 +1,9 @@
 # A cluster of three nodes in containers, for one machine:
 #
-#   IMAGE=ghcr.io/OWNER/gala:VERSION docker compose --file cluster/container/compose.yaml up --wait
+#   docker compose --file cluster/container/compose.yaml up --wait
 #
-# After `make package`, `up --build` builds the image instead. All nodes get the variables in settings.env and the files
-# in secrets/, both optional and next to this file.
+# It uses the image gala, or IMAGE; after `make package`, `up --build` builds it. All nodes get the variables in
+# settings.env and the files in secrets/, both optional and next to this file.
 #
 # They serve HTTP at 127.0.0.1:7001 to 7003. `docker compose … exec node1 galactl status` asks them; the administrator's
 # name and password are in /etc/gala/admin.json of node1.
