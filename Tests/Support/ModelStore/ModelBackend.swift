@@ -102,6 +102,7 @@ public final class ModelBackend: TransactionBackend, RecoveryWitness {
             }
             state.reads += 1
             state.rowsRead += keys.count
+            state.trips?.append(.read(keys))
             return keys.map { state.entry($0, at: timestamp) }
         }
     }
@@ -112,12 +113,30 @@ public final class ModelBackend: TransactionBackend, RecoveryWitness {
         limit: ScanLimit,
         patience: Duration
     ) async throws(TransactionError) -> EntryPage {
+        try await scan([range], at: timestamp, limit: limit, patience: patience)[0]
+    }
+
+    /// One round trip, in which each range takes time and may fail.
+    public func scan(
+        _ ranges: [KeyRange],
+        at timestamp: Timestamp,
+        limit: ScanLimit,
+        patience: Duration
+    ) async throws(TransactionError) -> [EntryPage] {
         try await call { state throws(TransactionError) in
-            try state.begin()
-            try state.checkReadable(timestamp)
-            let page = state.page(of: range, at: timestamp, limit: limit)
-            state.rowsRead += state.keys(in: KeyRange(range.lower, page.next ?? range.upper)).count
-            return page
+            var pages: [EntryPage] = []
+            var keys: [[UInt8]] = []
+            for range in ranges {
+                try state.begin()
+                try state.checkReadable(timestamp)
+                let page = state.page(of: range, at: timestamp, limit: limit)
+                let passed = state.keys(in: KeyRange(range.lower, page.next ?? range.upper))
+                state.rowsRead += passed.count
+                if state.trips != nil { keys += passed }
+                pages.append(page)
+            }
+            if !ranges.isEmpty { state.trips?.append(.scan(ranges, keys: keys)) }
+            return pages
         }
     }
 
@@ -167,6 +186,7 @@ public final class ModelBackend: TransactionBackend, RecoveryWitness {
         let attempt = attempt
         return try await call { state throws(TransactionError) in
             try state.begin()
+            state.trips?.append(.read([key]))
             return try state.lock(key, for: attempt)
         }
     }

@@ -61,6 +61,7 @@ extension ModelState {
             let span = Set(keys.map { routing.descriptor(of: $0)?.range.lower }).count
             commitSpans?.append(span)
         }
+        trips?.append(.commit(changes.map(\.key)))
         return write(changes)
     }
 

@@ -22,6 +22,8 @@ struct ModelState {
     var commits = 0
     /// The number of partitions of each commit, while they are being counted.
     var commitSpans: [Int]?
+    /// The round trips, while they are being recorded.
+    var trips: [ModelBackend.Trip]?
     var reads = 0
     var rowsRead = 0
     var elapsedNanoseconds: UInt64 = 0

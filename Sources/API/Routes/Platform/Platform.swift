@@ -65,6 +65,7 @@ public final class Platform: Sendable {
     ///   - tickets: The ticket settings, such as hold durations.
     ///   - policy: The settings for protection against abuse.
     ///   - outside: The transport for outbound mail and HTTP requests.
+    ///   - secrets: The source of random ids and keys.
     ///   - inboundSecrets: The secrets accepted for signatures on inbound mail.
     ///   - socialKeys: The keys accepted for signatures on posts from social networks.
     ///   - cluster: The cluster's name, `cluster.id`.
@@ -78,6 +79,7 @@ public final class Platform: Sendable {
         tickets: TicketSettings = TicketSettings(),
         policy: SecurityPolicy = SecurityPolicy(),
         outside: any OutboundTransport,
+        secrets: any SecretMaker = SystemSecrets(),
         inboundSecrets: [String] = [],
         socialKeys: [[UInt8]] = [],
         cluster: String = "",
@@ -97,7 +99,7 @@ public final class Platform: Sendable {
         registry = ServiceRegistry(
             services,
             organizers: organizers,
-            secrets: SystemSecrets(),
+            secrets: secrets,
             outside: outside,
             bodies: JSONMessageBodies(),
             signer: OpenSSLTicketSigner(),

@@ -15,7 +15,9 @@ import Testing
 @testable import APIRoutes
 
 /// The whole API on a model store, with a manual clock, an admin account and an unprivileged one.
-struct TestServer {
+///
+/// A class, because every test that captured a struct would get code that copies all its services.
+final class TestServer: Sendable {
     let store = MemoryStore()
     let cluster = FixedCluster()
     let keys: TokenKeys
@@ -25,9 +27,10 @@ struct TestServer {
     let backend = ModelBackend()
     let users: UserAccounts
     let operators: Operators
-    let checks = PasswordChecks(concurrent: 1, cost: Self.cost)
     private let clock: Clock
     let service: HTTPService
+    /// Makes another service on the same platform. The caches of its pages are empty.
+    let makeService: @Sendable () -> HTTPService
     let platform: Platform
 
     final class Clock: Sendable {
@@ -39,8 +42,10 @@ struct TestServer {
         func advance(_ by: Int64) { seconds.withLockedValue { $0 += by } }
     }
 
-    /// A low cost, because these tests do not measure hashing time.
-    static let cost = ScryptCost(logN: 10, r: 8, p: 1)
+    /// The lowest cost, because these tests do not measure hashing time.
+    static let cost = ScryptCost(logN: 10, r: 1, p: 1)
+    /// Shared, because its threads run until they are shut down.
+    static let checks = PasswordChecks(concurrent: 16, waitingLimit: .max, cost: cost)
     /// Signs inbound mail.
     static let inboundSecret = "a secret of the mail server"
 
@@ -53,6 +58,8 @@ struct TestServer {
         sms: NotificationSettings.Provider? = nil,
         policy: SecurityPolicy = SecurityPolicy(),
         outside: any OutboundTransport = NoTransport(),
+        secrets: any SecretMaker = SystemSecrets(),
+        checks: PasswordChecks = TestServer.checks,
         logger: Logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) },
         onServing: @escaping @Sendable (Int) async -> Void = { _ in }
     ) async throws {
@@ -95,20 +102,24 @@ struct TestServer {
             settings: NotificationSettings(hasMail: hasMail, sms: sms, linkKeys: hasMail ? [[7]] : []),
             policy: policy,
             outside: outside,
+            secrets: secrets,
             inboundSecrets: [Self.inboundSecret],
             socialKeys: [Self.socialKey]
         )
-        service = HTTPService(
-            options: options,
-            store: store,
-            inspector: cluster,
-            operations: cluster,
-            sessions: sessions,
-            database: services.database,
-            platform: platform,
-            logger: logger,
-            onServing: onServing
-        )
+        makeService = { [options, store, cluster, platform] in
+            HTTPService(
+                options: options,
+                store: store,
+                inspector: cluster,
+                operations: cluster,
+                sessions: sessions,
+                database: services.database,
+                platform: platform,
+                logger: logger,
+                onServing: onServing
+            )
+        }
+        service = makeService()
     }
 
     var now: Int64 { clock.now }
@@ -177,10 +188,17 @@ struct TestServer {
 
 struct APIResponse: Sendable {
     let response: TestResponse
+    let bytes: [UInt8]
+    let json: ReadJSON
+
+    init(response: TestResponse) {
+        self.response = response
+        bytes = Array(response.body.readableBytesView)
+        json = ReadJSON(bytes)
+    }
 
     var status: Int { response.status.code }
     var headers: HTTPFields { response.headers }
-    var bytes: [UInt8] { Array(response.body.readableBytesView) }
     var text: String { String(decoding: bytes, as: UTF8.self) }
     /// The title that each code was seen with.
     private static let titles = NIOLockedValueBox<[String: String]>([:])
@@ -198,5 +216,4 @@ struct APIResponse: Sendable {
         }
         return known == title ? code : nil
     }
-    var json: ReadJSON { ReadJSON(bytes) }
 }

@@ -1,0 +1,110 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import Hummingbird
+import HummingbirdTesting
+import KVStore
+import ModelStore
+import NIOCore
+import Testing
+
+@testable import API
+@testable import APIRoutes
+@testable import APITestSupport
+@testable import DomainCore
+
+/// An organization with one cause, on a server whose counts depend on neither the machine's speed nor its scheduling.
+///
+/// Ids, secrets and the clock are fixed. Requests and jobs run one after the other, and no cache expires in real time.
+struct CostScene {
+    /// Sends each request to a new service, because the caches of pages expire in real time.
+    struct UncachedClient: TestClientProtocol {
+        let server: TestServer
+        var port: Int? { nil }
+
+        func executeRequest(
+            uri: String,
+            method: HTTPRequest.Method,
+            headers: HTTPFields,
+            body: ByteBuffer?
+        ) async throws -> TestResponse {
+            try await server.makeService().application().test(.router) { client in
+                try await client.executeRequest(uri: uri, method: method, headers: headers, body: body)
+            }
+        }
+    }
+
+    private static let catalog = TableCatalog(Capabilities.all)
+    /// An idle node scans these too, so a worker's scans of them are not the cost of a job.
+    private static let polledTables: Set = ["jobs", "dead-jobs", "used-slices"]
+
+    let world: DonorWorld
+    let sandbox: SandboxWorld
+    private var sections: [String] = []
+
+    private var model: ModelBackend { world.server.backend }
+
+    /// Runs a script, and returns the costs that it has measured.
+    static func run(
+        hasCards: Bool = false,
+        _ script: @Sendable (inout CostScene) async throws -> Void
+    ) async throws -> [String] {
+        let (outside, sandbox) = (SimulatedOutbound(seed: 1), SandboxWorld())
+        var options = HTTPOptions(host: "127.0.0.1", port: 0)
+        options.userRequestsPerSecond = 1_000_000
+        let server = try await TestServer(
+            options,
+            sandbox: hasCards ? sandbox : nil,
+            hasCardPage: false,
+            hasMail: true,
+            outside: outside,
+            secrets: outside
+        )
+        try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
+        return try await server.test { client async throws in
+            let tess = try await client.user("tess")
+            let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
+            let id = try #require(made.json["id"].string)
+            var world = DonorWorld(server: server, client: client, outside: outside, tess: tess, organization: id)
+            let cause = #"{"name": "A well", "currency": "USD", "organizationId": "\#(id)"}"#
+            world.event = try #require(try await world.post("/v1/events", cause).json["id"].string)
+            var scene = CostScene(world, sandbox)
+            try await script(&scene)
+            return scene.sections
+        }
+    }
+
+    private init(_ world: DonorWorld, _ sandbox: SandboxWorld) {
+        self.world = world
+        self.sandbox = sandbox
+    }
+
+    /// Runs requests and then their jobs, and records the cost of each part unless `name` is nil.
+    mutating func measure(_ name: String?, _ requests: () async throws -> Void) async throws {
+        try await runJobs()
+        let before = model.contents
+        let ofRequests = try await model.trips(requests)
+        let between = model.contents
+        let ofJobs = try await model.trips { [self] in try await runJobs() }.filter { trip in
+            guard case .scan(let ranges, _) = trip else { return true }
+            return !Self.polledTables.contains(Self.catalog.name(of: ranges[0].lower))
+        }
+        guard let name else { return }
+        sections.append(CostTable(ofRequests, from: before, to: between, Self.catalog).text("\(name): requests"))
+        sections.append(CostTable(ofJobs, from: between, to: model.contents, Self.catalog).text("\(name): jobs"))
+    }
+
+    /// Runs the jobs that only commit, and a minute later all. Mail thus finds its receipt numbered, as on a busy node.
+    private func runJobs() async throws {
+        let platform = world.server.platform
+        let all = await platform.work.workers.handlers
+        let commits = JobHandlers(all.kinds.map(\.rawValue).filter { !all.isCall($0) }.compactMap { all[$0] })
+        for handlers in [commits, all] {
+            let workers = JobWorkers(platform.services, handlers, .init(sleep: { _ in }))
+            try await workers.drain()
+            let counts = await workers.counts
+            #expect(counts.failed == 0 && counts.dead == 0)
+            model.advance(by: .seconds(61))
+        }
+    }
+}
