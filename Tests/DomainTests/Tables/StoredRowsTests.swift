@@ -12,13 +12,13 @@ import Testing
 @testable import DomainTickets
 @testable import ModelStore
 
-/// Pins the keys and values that fixed scenarios store. A different digest means that stored data has changed.
+/// Pins the keys and values that fixed scenarios store, so that a review sees each change of stored data.
 @Suite struct StoredRowsTests {
     private static let response = RecordedResponse(status: 200, content: [])
 
     @Test func supportCases() async throws {
         let world = try await DispatchWorld()
-        let (rows, cases) = (RowDigest(world.model), world.registry[SupportCases.self])
+        let (rows, cases) = (RowDump(world.model), world.registry[SupportCases.self])
         let agent = Actor(user: world.mia, roles: [.donor, .agent])
         let requester = Actor(user: world.rita, roles: .donor)
         let ids = [SupportCaseID(9_001), SupportCaseID(9_002), SupportCaseID(9_003)]
@@ -41,12 +41,13 @@ import Testing
         }
         try await rows.step { try await cases.merge(ids[1], into: ids[0], by: agent, once: nil) { _ in Self.response } }
         try await rows.step { try await cases.take(.close, in: ids[0], by: agent, once: nil) { _ in Self.response } }
-        #expect(rows.value == 0xA949_6AE5_4D18_6FB4)
+        #expect(rows.digest == 0xA949_6AE5_4D18_6FB4)
+        try rows.expect(matches: "support")
     }
 
     @Test func accountsAndOrganizations() async throws {
         let fixture = Fixture()
-        let (rows, organizations) = (RowDigest(fixture.backend), fixture.organizations)
+        let (rows, organizations) = (RowDump(fixture.backend), fixture.organizations)
         let owner = try await rows.step { try await fixture.user("olga").actor }
         let member = try await rows.step { try await fixture.user("mona").actor.user }
         let made = try await rows.step { try await fixture.organization("Water", owner) }
@@ -61,12 +62,13 @@ import Testing
         fixture.backend.advance(by: .seconds(11))
         let reused = try await rows.step { try? await fixture.accounts.refresh(token) }
         #expect(reused == nil)
-        #expect(rows.value == 0x474F_BEF1_1F4A_6E24)
+        #expect(rows.digest == 0x474F_BEF1_1F4A_6E24)
+        try rows.expect(matches: "accounts")
     }
 
     @Test func eventsAndTickets() async throws {
         let platform = TicketPlatform()
-        let rows = RowDigest(platform.model)
+        let rows = RowDump(platform.model)
         let event = try await rows.step { try await platform.event(capacity: 3) }
         let type = try await rows.step { try await platform.type(of: event, price: 100) }
         try await rows.step { try await platform.fund() }
@@ -89,12 +91,13 @@ import Testing
         }
         try await rows.step { try await platform.changeCapacity(of: event, to: 5) }
         try await rows.step { try await platform.bring(event, to: .cancelled) }
-        #expect(rows.value == 0x0BEA_4223_E0B1_F1F9)
+        #expect(rows.digest == 0x0BEA_4223_E0B1_F1F9)
+        try rows.expect(matches: "tickets")
     }
 
     @Test func paymentsRefundsAndPayouts() async throws {
         let platform = CardPlatform()
-        let rows = RowDigest(platform.model)
+        let rows = RowDump(platform.model)
         let cause = try await rows.step { try await platform.money.cause() }
         let gift = try await rows.step { try await platform.give([(cause, 1_000)], key: "a") }
         try await rows.step { try await platform.refund(gift.ids[0], [(cause, 300)], key: "b") }
@@ -114,12 +117,13 @@ import Testing
         platform.behaviors.set([.responseLost])
         try await rows.step { try await platform.give([(cause, 700)], key: "f") }
         try await rows.step { try await platform.pass(60) }
-        #expect(rows.value == 0x8272_3BCF_99CB_729E)
+        #expect(rows.digest == 0x8272_3BCF_99CB_729E)
+        try rows.expect(matches: "payments")
     }
 
     @Test func dispatchOrders() async throws {
         let world = try await DispatchWorld()
-        let rows = RowDigest(world.model)
+        let rows = RowDump(world.model)
         let alan = try await rows.step { try await world.associate("alan") }
         let service = try await rows.step { try await world.service() }
         let request = try await rows.step { try await world.request(service) }
@@ -131,57 +135,31 @@ import Testing
             try await rows.step { try await world.take(step, on: order.id, by: alan) }
         }
         try await rows.step { try await world.take(.waive(reason: "Late"), on: order.id, by: world.mia) }
-        #expect(rows.value == 0x774D_7891_4191_FC46)
+        #expect(rows.digest == 0x774D_7891_4191_FC46)
+        try rows.expect(matches: "dispatch")
     }
 
     @Test func reports() async throws {
         let world = try await QueryWorld()
-        let rows = RowDigest(world.model)
+        let rows = RowDump(world.model)
         try await rows.step { try await world.giveToEvents(2) }
         try await rows.step { try await world.request() }
         for _ in 0..<4 { try await rows.step { try await world.pass() } }
         try await rows.step { try await world.pass(.seconds(100 * 86_400)) }
-        #expect(rows.value == 0xB44E_C850_CC54_E96B)
+        #expect(rows.digest == 0xB44E_C850_CC54_E96B)
+        try rows.expect(matches: "reports")
     }
 
     @Test func meetings() async throws {
         let world = try await MeetingWorld()
-        let rows = RowDigest(world.model)
+        let rows = RowDump(world.model)
         let id = try await rows.step { try await world.create("2027-03-09T10:00", "FREQ=WEEKLY;COUNT=2") }
         try await rows.step { try await world.invite(["berta", "guest@example.org"], to: id) }
         try await rows.step { try await world.change(id) { $0.start = MeetingWorld.local("2027-03-09T11:00") } }
         for time in ["2027-03-10T00:00", "2027-04-01T00:00"] {
             try await rows.step { try await world.advance(to: time) }
         }
-        #expect(rows.value == 0x9C14_81C4_7125_D0B6)
-    }
-}
-
-/// An FNV-1a digest of the store's keys and values after each step.
-private final class RowDigest {
-    private let model: ModelBackend
-    private(set) var value: UInt64 = 0xCBF2_9CE4_8422_2325
-
-    init(_ model: ModelBackend) { self.model = model }
-
-    /// Leaves out the tables with extended numbers, and the `list-pending-tickets` jobs, which fill some of them.
-    private static func covers(_ key: [UInt8]) -> Bool {
-        let isListingJob = key[3] == 0x04 && key[12] == 41
-        return key[3] != 0xFF && !isListingJob
-    }
-
-    /// Runs `body` one second later. Timestamps fall on whole seconds, so that stored times do not count reads.
-    @discardableResult
-    func step<Value>(_ body: () async throws -> Value) async throws -> Value {
-        let align: @Sendable () -> Void = { [model] in
-            model.locked { $0.elapsedNanoseconds -= $0.elapsedNanoseconds % 1_000_000_000 }
-        }
-        model.advance(by: .seconds(1))
-        align()
-        let result = try await ModelBackend.$beforeTimestamp.withValue({ align() }, operation: body)
-        for row in model.contents where Self.covers(row.key) {
-            for byte in "\(row.key) \(row.entry.content)".utf8 { value = (value ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        }
-        return result
+        #expect(rows.digest == 0x9C14_81C4_7125_D0B6)
+        try rows.expect(matches: "meetings")
     }
 }
