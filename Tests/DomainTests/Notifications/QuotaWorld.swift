@@ -58,10 +58,15 @@ struct QuotaWorld {
     var database: Database { jobs.services.database }
 
     /// Commits a mail as a job would, with the tracking `number`. Nothing is sent before ``run(after:)``.
-    func queue(_ number: UInt64, to addressee: Addressee, _ cause: MailCause? = nil) async throws {
+    func queue(
+        _ number: UInt64,
+        to addressee: Addressee,
+        _ cause: MailCause? = nil,
+        notice: Notice = Raffles.templates[0]
+    ) async throws {
         let (notifier, snapshot) = (Notifier(settings: jobs.settings), try await database.snapshot())
         let group = JobGroup(at: Home(of: rita), jobs.services, now: jobs.services.now, snapshot)
-        let (notice, subject) = (Raffles.templates[0], NoticeSubject("raffle", number))
+        let subject = NoticeSubject("raffle", number)
         let (cause, tracking) = (cause ?? .account(sam), MailTracking(sam, part: number))
         let changes: JobChanges
         switch addressee {

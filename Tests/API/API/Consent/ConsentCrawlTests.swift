@@ -14,9 +14,16 @@ import Testing
     @Test func anOrganizationLearnsNothingAboutAUserUntilTheyAccept() async throws {
         try await ConsentScene.run { scene in
             for kind in Invitation.Kind.allCases { try await scene.invite(kind) }
+            // A case that Zelda shares as an invited owner, and one of her own.
+            let question = #""subject": "Help", "text": "Hello""#
+            try await scene.create("case", "/v1/support/cases", "{\(question), \(scene.owner)}")
+            try await scene.create("case", "/v1/support/cases", "{\(question)}", as: scene.zelda)
             let before = try await ConsentCrawl(scene)
             #expect(before.found == [:])
-            let expected: Set = ["webhook", "mail", "mail attachment", "/v1/users/me/export"]
+            let expected: Set = [
+                "webhook", "mail", "mail attachment", "/v1/users/me/export", "/support", "/support/cases/{case}",
+                "/v1/support/cases/{case}",
+            ]
             #expect(expected.subtracting(before.sources) == [])
 
             try await scene.answerAll("accept")

@@ -1,0 +1,127 @@
+import Domain
+import Testing
+
+@testable import DomainCore
+@testable import DomainNotifications
+
+/// Sends every template of every capability with every cause.
+@Suite struct MailQuotaTests {
+    private static let templates = TemplateCatalog(Capabilities.all).all
+    private static let causesWithoutPayer: [MailCause] = [
+        .reserved, .recipient, .staff, .visitor, .cardPayment, .walletPayment,
+    ]
+
+    /// The causes that exempt each template from its sender's quota. An exemption needs a reason why a stranger cannot
+    /// flood a mailbox with it.
+    private static let reviewed: [(causes: Set<MailCause>, templates: [String])] = [
+        // It always counts against its sender.
+        (
+            [],
+            [
+                "commitments-due", "commitments-reminder", "dispatch-booked", "dispatch-unserved", "event-moved",
+                "meeting-cancelled", "meeting-changed", "meeting-feedback", "meeting-invited", "meeting-reminder",
+                "message-to-donors", "message-to-ticket-holders", "order-payment-requested", "receipt-cancelled",
+                "report-failed", "report-ready", "team-invitation", "ticket-cancelled", "ticket-ended",
+                "ticket-received", "ticket-transferred",
+            ]
+        ),
+        // The recipient has created or changed their own account.
+        (
+            [.recipient],
+            [
+                "welcome", "password-changed", "confirm-email", "email-changed", "confirm-phone", "second-factor-added",
+                "second-factor-removed", "push-enabled",
+            ]
+        ),
+        // At most three sign-in links of a guest are unused.
+        ([.recipient], ["guest-sign-in"]),
+        // Anybody can cause it by typing an address, and the limit of that address applies.
+        ([.visitor], ["password-reset", "payment-declined", "confirm-tickets"]),
+        // It goes to the site's admins.
+        ([.recipient], ["incident", "user-erased"]),
+        // It goes to members who have accepted. Mail to an invited owner counts against the inviter.
+        (
+            [.recipient],
+            [
+                "manager-added", "owner-added", "owner-removed", "role-ended", "webhook-added", "webhook-paused",
+                "webhook-disabled", "bank-account-changed", "payout-requested", "payout-paid", "payout-stopped",
+                "payment-disputed", "event-hidden", "event-shown", "organization-hidden", "organization-shown",
+                "organizer-approved", "dispatch-service-hidden", "new-gifts", "new-ticket-orders",
+            ]
+        ),
+        // It is the receipt for a gift.
+        ([.cardPayment, .walletPayment], ["donation-receipt"]),
+        // It confirms the recipient's own purchase, which may be free, or a refund.
+        ([.recipient, .cardPayment, .walletPayment], ["tickets", "tickets-refunded", "tickets-cancelled", "refund"]),
+        // A refund to the recipient's card has failed.
+        ([.cardPayment], ["refund-to-wallet", "refund-owed"]),
+        // The request for it has counted it.
+        ([.reserved], ["offline-gift-receipt", "receipt-copy"]),
+        // It lists only anonymous gifts, which a count would reveal to the organization.
+        ([.recipient], ["yearly-statement"]),
+        // It is about the recipient's own recurring gift.
+        (
+            [.recipient],
+            [
+                "recurring-gift-needs-card", "recurring-gift-disputed", "recurring-gift-failed",
+                "recurring-gift-paused", "recurring-gift-stopped", "recurring-gift-restored", "recurring-gift-upcoming",
+                "recurring-gift-ended",
+            ]
+        ),
+        // It is about the recipient's own reservation, ticket or waitlist entry.
+        (
+            [.recipient],
+            ["added-gift-failed", "cancelled-before-purchase", "waitlist-closed", "ticket-passed-on", "places-offered"]
+        ),
+        // It answers the organizer's invitation, or the attendee's own reply.
+        ([.recipient], ["meeting-answered", "meeting-message", "meeting-full"]),
+        // It goes to agents and to the requester, whose address may be unconfirmed.
+        ([.recipient, .visitor], ["case-created", "case-changed", "case-overdue"]),
+        // It goes to agents and to the requester, and may hold an agent's own words.
+        ([.recipient, .staff, .visitor], ["case-message"]),
+        // It goes to an associate who has accepted. Otherwise it counts against the inviter.
+        ([.recipient], ["associate-engaged", "order-offer"]),
+        // It is about the recipient's own request, order or earnings.
+        (
+            [.recipient],
+            [
+                "order-searching", "order-unserved", "order-accepted", "order-arrived", "order-started",
+                "order-cancelled", "order-withdrawn", "order-cash", "order-cash-disputed", "order-bill", "order-closed",
+                "earnings-requested", "earnings-paid", "earnings-stopped",
+            ]
+        ),
+        // It tells managers of an order that one of their own associates has taken.
+        ([.recipient], ["dispatch-late", "dispatch-overrun", "dispatch-cash-disputed"]),
+    ]
+
+    @Test(arguments: QuotaWorld.Addressee.allCases)
+    func onlyReviewedMailPassesWithoutAQuota(to: QuotaWorld.Addressee) async throws {
+        let world = try await QuotaWorld()
+        var number: UInt64 = 0
+        for notice in Self.templates {
+            var accepted: Set<MailCause> = []
+            for cause in Self.causesWithoutPayer {
+                number += 1
+                do {
+                    try await world.queue(number, to: to, cause, notice: notice)
+                    accepted.insert(cause)
+                } catch is UndeclaredExemption {}
+            }
+            let reviewed = Self.reviewed.filter { $0.templates.contains(notice.name) }.map { $0.causes }
+            #expect(reviewed == [accepted], "list \(notice.name) once, with its exemptions and their reason")
+        }
+        #expect(
+            Self.reviewed.flatMap { $0.templates }.count == Self.templates.count,
+            "a listed template does not exist"
+        )
+    }
+
+    @Test func everyMailThatASenderCausesWaitsForTheirQuota() async throws {
+        let world = try await QuotaWorld(mailsPerDay: 0)
+        for notice in Self.templates { try await world.queue(notice.rawValue, to: .address, notice: notice) }
+        try await world.run()
+        for notice in Self.templates {
+            #expect(try await world.status(notice.rawValue)?.fate == .delayed, "\(notice.name)")
+        }
+    }
+}
