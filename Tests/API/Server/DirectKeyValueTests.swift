@@ -143,6 +143,19 @@ import Testing
         }
     }
 
+    /// Opens an idle connection, and waits until `cause` has made the server close it. This shows that the server has
+    /// acted on the cause, which a connection with a pending response cannot.
+    private static func awaitClose(
+        port: Int,
+        by cause: @Sendable (inout RawConnection.Conversation) async -> Void
+    ) async throws {
+        try await RawConnection.with(port: port, sending: "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n") { idle in
+            try await idle.receiveSome()
+            await cause(&idle)
+            _ = try await idle.receive()
+        }
+    }
+
     @Test func requestsInFlightCompleteDuringShutdown() async throws {
         let (ports, port) = AsyncStream.makeStream(of: Int.self)
         let server = try await TestServer { port.yield($0) }
@@ -154,7 +167,8 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+            let port = try #require(await arrived.next())
+            let received = try await RawConnection.with(port: port) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n\r\n"
                 try await connection.send("GET /v1/kv/a\(head)")
                 _ = try await connection.receive(until: "}")
@@ -163,8 +177,7 @@ import Testing
                 while server.store.directRequests == 0 {
                     try await Task.sleep(for: .milliseconds(1))
                 }
-                await group.triggerGracefulShutdown()
-                try await Task.sleep(for: .milliseconds(50))
+                try await Self.awaitClose(port: port) { _ in await group.triggerGracefulShutdown() }
                 server.store.releaseHeld()
                 return try await connection.receive()
             }
@@ -199,8 +212,10 @@ import Testing
                     _ = try await connection.receive(until: "}")
                     try await connection.send("GET /v1/kv/a\(head)")
                     try await connection.receiveSome()
-                    if isEnding { await group.triggerGracefulShutdown() } else { connection.finish() }
-                    try await Task.sleep(for: .milliseconds(50))
+                    if !isEnding { connection.finish() }
+                    try await Self.awaitClose(port: port) { idle in
+                        if isEnding { await group.triggerGracefulShutdown() } else { idle.finish() }
+                    }
                     return try await connection.receive()
                 }
                 #expect(received.utf8.count { $0 == UInt8(ascii: "#") } == Self.large.count)

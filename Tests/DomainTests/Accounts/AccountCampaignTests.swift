@@ -55,9 +55,10 @@ private struct Client {
     }
 
     private func again<Value>(_ body: () async throws -> Value) async throws -> Value {
-        while true {
+        for _ in 0..<100 {
             do { return try await body() } catch is TransactionError { continue }
         }
+        return try await body()
     }
 }
 

@@ -1,6 +1,7 @@
 import DomainHarness
 import KVStore
 import ModelStore
+import Testing
 
 @testable import Domain
 @testable import DomainAccounts
@@ -117,11 +118,17 @@ struct MailingWorld: Sendable {
             if let found = await server.accepted.last(where: { $0.mail.recipient == address }) {
                 return found.at - start
             }
-            try await time.sleep(.milliseconds(100))
+            try await pause(since: start)
         }
     }
 
     func waitUntilAccepted(_ count: Int) async throws {
-        while await server.accepted.count < count { try await time.sleep(.milliseconds(100)) }
+        let start = time.elapsed
+        while await server.accepted.count < count { try await pause(since: start) }
+    }
+
+    private func pause(since start: Duration) async throws {
+        try #require(time.elapsed - start < .seconds(86_400), "the mail was not sent within a day")
+        try await time.sleep(.milliseconds(100))
     }
 }

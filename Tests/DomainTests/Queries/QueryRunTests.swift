@@ -107,6 +107,7 @@ import Testing
                     rows += batch.rows
                 } catch TransactionError.noLeader {
                     failures += 1
+                    try #require(failures < 100_000, "\(text) makes no progress")
                 }
             }
             #expect(rows == expected, "\(text)")

@@ -1,6 +1,8 @@
 import FoundationEssentials
 import HTTPTypes
 
+@testable import APIRoutes
+
 enum SamplePicture {
     /// One translucent pixel.
     static let png = decoded(
@@ -11,17 +13,17 @@ enum SamplePicture {
         "iVBORw0KGgoAAAANSUhEUgAAdTAAAHUwCAIAAADpRW/tAAAAC0lEQVR4nGNggAEAAAoAAX+AdF4AAAAASUVORK5CYII="
     )
 
+    /// The servers of all concurrent tests share one converter, whose queue is short. Uploads wait here instead.
+    fileprivate static let uploads = ProcessSlots(running: 1, waiting: .max)
+
     private static func decoded(_ text: String) -> [UInt8] { Array(Data(base64Encoded: text) ?? Data()) }
 }
 
 extension TestServer.Client {
     func setPicture(_ bytes: [UInt8], of event: String, as user: TestUser) async throws -> APIResponse {
         let headers: HTTPFields = [.authorization: user.authorization, .contentType: "image/jpeg"]
-        // The servers of all concurrent tests share one converter and its queue.
-        while true {
-            let answer = try await send(.put, "/v1/events/\(event)/picture", headers, body: bytes)
-            guard answer.code == "overloaded" else { return answer }
-            try await Task.sleep(for: .milliseconds(200))
+        return try await SamplePicture.uploads.run {
+            try await send(.put, "/v1/events/\(event)/picture", headers, body: bytes)
         }
     }
 }
