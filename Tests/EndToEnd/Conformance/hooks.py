@@ -3,6 +3,7 @@ import os
 import re
 
 import schemathesis
+from schemathesis.checks import not_a_server_error
 
 schemathesis.serializer.alias("message/rfc822", "text/plain")
 
@@ -32,3 +33,13 @@ def before_call(context, case, kwargs):
         for name, unused in zip(("address", "http"), os.environ["UNUSED_ADDRESSES"].split()):
             if ":" in texts.get(name, ""):
                 case.body = {**case.body, name: unused}
+
+
+@schemathesis.check
+def no_unexpected_server_error(context, response, case):
+    """A transaction's own deadline may pass if it is below a second. 503 and 504 are then documented results."""
+    is_transaction = case.path == "/v1/kv/transactions" and isinstance(case.body, dict)
+    deadline = case.body.get("deadlineMs") if is_transaction else None
+    if type(deadline) in (int, float) and 1 <= deadline < 1_000 and response.status_code in (503, 504):
+        return None
+    return not_a_server_error(context, response, case)
