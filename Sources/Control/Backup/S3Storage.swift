@@ -90,19 +90,13 @@ package struct S3Storage: BackupStorage {
     }
 
     package func names() throws(Failure) -> [String] {
-        var names: Set<String> = []
-        var continuation = ""
-        while true {
-            // Older versions of libcurl sign the query as it is, so it must be sorted and escaped already.
-            let query = "?\(continuation)delimiter=%2F&list-type=2&prefix=\(Self.escape(prefix))"
-            let response = try request("GET", query, limit: S3Listing.bytesLimit)
+        try S3Listing.names(under: prefix) { query throws(Failure) in
+            let response = try request("GET", "?" + query, limit: S3Listing.bytesLimit)
             guard response.status == 200 else { throw failure("listed", "", response) }
             guard let page = S3Listing(response.body, prefix: prefix) else {
                 throw .failed("\(location) cannot be listed: the response is not a complete listing")
             }
-            names.formUnion(page.names)
-            guard let next = page.next else { return names.sorted() }
-            continuation = "continuation-token=\(Self.escape(next))&"
+            return page
         }
     }
 
