@@ -42,6 +42,7 @@ struct GiftImportView: Sendable {
     let leftOut: String?
     let deducted: String?
     let updated: String?
+    let repeated: String?
     var lines: [Line] = []
     var tickableLines = ""
     var cursor: String?
@@ -86,6 +87,7 @@ struct GiftImportView: Sendable {
         leftOut = preview.leftOut == 0 ? nil : DonorsText.count(preview.leftOut, "row")
         deducted = preview.deducted == 0 ? nil : MoneyText.short(Money(preview.deducted, upload.currency))
         updated = upload.updated == 0 ? nil : DonorsText.count(upload.updated, "gift")
+        repeated = upload.repeated == 0 || upload.booked == 0 ? nil : DonorsText.count(upload.repeated, "gift")
         errors = preview.errors.map { LineError(line: "\($0.line)", detail: $0.detail) }
         errorCount = preview.errorCount == 0 ? nil : DonorsText.count(preview.errorCount, "row")
         hasMoreErrors = preview.errorCount > preview.errors.count

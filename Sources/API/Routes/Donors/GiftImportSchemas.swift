@@ -135,6 +135,9 @@ package enum GiftImportSchemas {
             .integer("booked") { Int64($0.booked) }, .member("sum", .money) { Money($0.bookedSum, $0.currency) },
             .integer("skipped", "The rows that earlier imports had booked.") { Int64($0.skipped) },
             .integer("updated", "The earlier gifts that it has corrected, refunded or voided.") { Int64($0.updated) },
+            .integer("repeated", "A warning: the booked gifts whose id an earlier import has for another day.") {
+                Int64($0.repeated)
+            },
         ]
     )
 

@@ -1,3 +1,4 @@
+internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
@@ -20,6 +21,8 @@ struct BatchPlanner {
     private var gifts: [OfflineGiftID: OfflineGift] = [:]
     private var days: [CalendarDate: [OfflineGiftID]] = [:]
     private var exported: Set<UInt64> = []
+    /// Only for the ids that may have several gifts.
+    private var slots: [String: TransactionSlots] = [:]
 
     private var upload: GiftImport { batch.upload }
     private var now: Instant { snapshot.timestamp.instant }
@@ -28,24 +31,31 @@ struct BatchPlanner {
         _ upload: GiftImport,
         for candidates: [ImportCandidate],
         _ snapshot: Snapshot,
-        _ services: Services
+        _ context: DonorContext
     ) async throws {
         batch = ImportBatch(upload: upload)
         self.snapshot = snapshot
-        ids = candidates.isEmpty ? [] : try await services.ids.mint(candidates.count).sorted()[...]
+        ids = candidates.isEmpty ? [] : try await context.services.ids.mint(candidates.count).sorted()[...]
         let organization = upload.organization
         let digests = candidates.flatMap(\.contents) + candidates.compactMap(\.transaction)
-        let rows = try await snapshot.optionalRecords(
-            ImportedRow.self,
-            at: digests.map { DonorKeys.row($0, of: organization) }
-        )
-        for (digest, row) in zip(digests, rows) { storedRows[digest] = row }
-        let keys = rows.compactMap { $0?.source }.map { DonorKeys.gift($0.gift, of: organization) }
-        for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) { gifts[gift.id] = gift }
+        try await loadRows(digests)
+        try await loadGifts(digests.compactMap { storedRows[$0]?.source })
+        try await loadSlots(for: candidates, context.secrets)
         let own = candidates.compactMap(\.exportedGift)
         guard !own.isEmpty else { return }
         let reader = try await GiftReader(of: organization, event: upload.event, in: snapshot, details: [])
         exported = Set(try await reader.gifts(withIDs: own).filter { $0.event == upload.event }.map(\.id))
+    }
+
+    private mutating func loadRows(_ digests: [DonorDigest]) async throws {
+        let keys = digests.map { DonorKeys.row($0, of: upload.organization) }
+        let rows = try await snapshot.optionalRecords(ImportedRow.self, at: keys)
+        for (digest, row) in zip(digests, rows) { storedRows[digest] = row }
+    }
+
+    private mutating func loadGifts(_ sources: [ImportedRow.Source]) async throws {
+        let keys = sources.map { DonorKeys.gift($0.gift, of: upload.organization) }
+        for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) { gifts[gift.id] = gift }
     }
 
     private subscript(digest: DonorDigest) -> ImportedRow {
@@ -56,16 +66,35 @@ struct BatchPlanner {
     mutating func add(_ candidate: ImportCandidate) async throws {
         let before = upload.booked + upload.updated
         operations += 2
-        if candidate.exportedGift.map(exported.contains) != true { try await plan(candidate) }
+        if candidate.exportedGift.map(exported.contains) != true {
+            if let keys = candidate.repeatableID.flatMap({ slots[$0]?.keys }) {
+                try await plan(candidate, among: keys)
+            } else {
+                try await plan(candidate)
+            }
+        }
         if candidate.action == .book, upload.booked + upload.updated == before { batch.upload.skipped += 1 }
     }
 
     private mutating func plan(_ candidate: ImportCandidate) async throws {
-        var transaction = candidate.transaction
-        if let key = transaction, self[key].booked > 0, let source = self[key].source {
-            if candidate.matches(source), let gift = gifts[source.gift] { return update(gift, at: key, candidate) }
-            transaction = nil
+        guard let key = candidate.transaction, self[key].booked > 0 else {
+            return try await planByContent(candidate, as: candidate.transaction)
         }
+        guard let gift = gift(in: key, for: candidate) else { return try await planByContent(candidate, as: nil) }
+        update(gift, at: key, candidate)
+    }
+
+    /// Returns the gift in a slot, if the row is about it.
+    private func gift(in slot: DonorDigest, for candidate: ImportCandidate) -> OfflineGift? {
+        guard let source = self[slot].source, let gift = gifts[source.gift], gift.row != nil else { return nil }
+        // Two exports may write one payment's day in different zones.
+        return candidate.matches(source) || gift.date == candidate.payment.entry.date ? gift : nil
+    }
+
+    /// Plans a row that no id has identified.
+    ///
+    /// - Parameter transaction: The free slot for its gift.
+    private mutating func planByContent(_ candidate: ImportCandidate, as transaction: DonorDigest?) async throws {
         guard let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) }) else {
             if candidate.action == .book { book(candidate, as: transaction) }
             return
@@ -110,6 +139,96 @@ struct BatchPlanner {
         return nil
     }
 
+    // MARK: Repeated ids
+
+    private func mayHaveOtherGifts(_ candidate: ImportCandidate) -> Bool {
+        guard candidate.repeatableID != nil, let key = candidate.transaction else { return false }
+        let count = self[key].booked
+        return candidate.isRepeated || count > 1 || count == 1 && gift(in: key, for: candidate) == nil
+    }
+
+    /// Reads the slots of each such id, until they end with a free one and have room for all of its rows.
+    private mutating func loadSlots(for candidates: [ImportCandidate], _ secrets: any SecretMaker) async throws {
+        let ids = candidates.filter(mayHaveOtherGifts).compactMap(\.repeatableID)
+        if ids.isEmpty { return }
+        let counts = Dictionary(ids.map { ($0, 1) }, uniquingKeysWith: +)
+        var open = counts.keys.sorted()
+        let event = upload.event
+        while !open.isEmpty {
+            var added: [DonorDigest] = []
+            for id in open { added += slots[id, default: TransactionSlots(id)].extend(in: event, secrets) }
+            try await loadRows(added)
+            open = open.filter { id in
+                let isFree = (slots[id]?.keys ?? []).map { storedRows[$0] == nil }
+                let hasRoom = isFree.last == true && isFree.count(where: \.self) >= counts[id, default: 0]
+                return !hasRoom && isFree.count < TransactionSlots.maxCount
+            }
+        }
+        var wanted: [OfflineGiftID: ImportedRow.Source] = [:]
+        for candidate in candidates {
+            for key in candidate.repeatableID.flatMap({ slots[$0]?.keys }) ?? [] {
+                guard let source = storedRows[key]?.source, gifts[source.gift] == nil else { continue }
+                if candidate.matches(source) { wanted[source.gift] = source }
+            }
+        }
+        try await loadGifts(wanted.values.sorted { $0.gift < $1.gift })
+    }
+
+    /// Each slot serves one row of a file, so two rows with the same id and day stay two gifts.
+    private mutating func plan(_ candidate: ImportCandidate, among keys: [DonorDigest]) async throws {
+        let (id, day) = (upload.id, candidate.payment.writtenDate)
+        let all = keys + [candidate.transaction].compactMap(\.self)
+        let unclaimed = all.filter {
+            self[$0].booked > 0 && (candidate.action == .deduct || !self[$0].isClaimed(by: id))
+        }
+        if let (key, gift) = bestGift(for: candidate, in: unclaimed) {
+            if candidate.isRepeated { self[key].meet(in: id) }
+            return update(gift, at: key, candidate)
+        }
+        // The gift of such a slot has been undone, or voided by an import.
+        let vacated = unclaimed.first { self[$0].source?.writtenDate == day && gift(in: $0, for: candidate) == nil }
+        guard let key = vacated ?? all.first(where: { self[$0].booked == 0 }) else {
+            return try await planByContent(candidate, as: nil)
+        }
+        let booked = upload.booked
+        self[key].source?.refunds = []
+        let old = self[key]
+        try await planByContent(candidate, as: key)
+        guard self[key].source?.gift != old.source?.gift else { return }
+        if !self[key].isClaimed(by: id) { self[key].meet(in: id) }
+        if vacated != nil {
+            self[key].booked = 2
+            return
+        }
+        if let index = keys.firstIndex(of: key), index > 0 {
+            self[keys[index - 1]].booked = 2
+            operations += 1
+        }
+        // The preview has asked about repetitions within the file.
+        if upload.booked > booked, !candidate.isRepeated, !unclaimed.isEmpty { batch.upload.repeated += 1 }
+    }
+
+    private func bestGift(for candidate: ImportCandidate, in keys: [DonorDigest]) -> (DonorDigest, OfflineGift)? {
+        var best: (key: DonorDigest, gift: OfflineGift, rank: (Int, Int, Int))?
+        for key in keys {
+            guard let gift = gift(in: key, for: candidate), let source = self[key].source else { continue }
+            let sameDonor = source.donor == candidate.donor ? 1 : 0
+            let rank: (Int, Int, Int)
+            if candidate.action == .deduct {
+                // The gift that has this refund already, or else the donor's latest one before it.
+                let isKnown = source.refunds.contains { $0.id == candidate.refunds.first?.id }
+                let age = candidate.payment.entry.date.daysSince1970 - gift.date.daysSince1970
+                rank = (isKnown ? 2 : sameDonor, age >= 0 ? 1 : 0, -abs(age))
+            } else {
+                rank = (sameDonor, gift.money.amount == candidate.payment.entry.amount ? 1 : 0, 0)
+                // A payment that went back in full was perhaps never booked, and another row's gift is not its own.
+                if candidate.action != .book, candidate.isRepeated, rank != (1, 1, 0) { continue }
+            }
+            if best.map({ $0.rank < rank }) ?? true { best = (key, gift, rank) }
+        }
+        return best.map { ($0.key, $0.gift) }
+    }
+
     // MARK: Changes
 
     private mutating func book(_ candidate: ImportCandidate, as transaction: DonorDigest?) {
@@ -133,7 +252,7 @@ struct BatchPlanner {
             writtenDate: candidate.payment.writtenDate
         )
         source.refunds = Array(refundRows(at: transaction, candidate).prefix(Self.maxRefundRows))
-        self[transaction].booked = 1
+        self[transaction].booked = max(1, self[transaction].booked)
         self[transaction].source = source
     }
 

@@ -52,6 +52,9 @@ package struct GiftImport: Record, Hashable {
     var undoCursor: [UInt8]?
     /// The gifts of earlier imports that this one has corrected, refunded or voided.
     package internal(set) var updated = 0
+    /// The gifts that it has booked although a gift of an earlier import has their id. Only shown, as a warning, so a
+    /// release that does not know the field misreads nothing.
+    package internal(set) var repeated = 0
     package var unknownFields = UnknownFields()
 
     var key: DomainKey { DonorKeys.giftImport(id) }
@@ -87,6 +90,7 @@ package struct GiftImport: Record, Hashable {
         skipped = try reader.tally(16)
         undoCursor = try reader.bytes(ifPresent: 17)
         updated = try reader.tally(18)
+        repeated = try reader.tally(19)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -108,6 +112,7 @@ package struct GiftImport: Record, Hashable {
         writer.tally(16, skipped)
         writer.bytes(17, undoCursor)
         writer.tally(18, updated)
+        writer.tally(19, repeated)
     }
 }
 

@@ -152,7 +152,7 @@ extension GiftImports {
         _ snapshot: Snapshot
     ) async throws -> ImportBatch {
         let rows = try await pending.peek()
-        var planner = try await BatchPlanner(upload, for: rows.compactMap(\.self), snapshot, context.services)
+        var planner = try await BatchPlanner(upload, for: rows.compactMap(\.self), snapshot, context)
         var count = 0
         while count < rows.count, planner.operations < operations {
             if let candidate = rows[count] { try await planner.add(candidate) }

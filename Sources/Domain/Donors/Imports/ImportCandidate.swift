@@ -15,18 +15,25 @@ struct ImportCandidate {
     let payment: ImportedPayment
     let refunds: [ImportLinks.Refund]
     let donor: DonorDigest
+    /// The slot that its position among the file's gifts with this id gives it.
     let transaction: DonorDigest?
+    /// Nil if it has no id, or a gateway's.
+    let repeatableID: String?
+    /// Whether the file has other gifts with this id.
+    let isRepeated: Bool
     /// The digest of its content, and then those that imports without rules would have given it.
     let contents: [DonorDigest]
 
     /// The id in a row of this platform's own export.
     var exportedGift: UInt64? { payment.transactionID.flatMap { $0.first == "#" ? UInt64($0.dropFirst()) : nil } }
 
-    /// Two platforms may both count from 1, so a short id needs the same donor or day as well.
+    /// Whether the row is about the gift that was booked under its id.
+    ///
+    /// An id that can repeat needs the same day. A refund has a day of its own, but two platforms may both count from 1,
+    /// so a short id needs the same donor.
     func matches(_ source: ImportedRow.Source) -> Bool {
-        let id = action == .deduct ? payment.relatedID : payment.transactionID
-        return id?.utf8.count ?? 0 >= 8 || source.donor == donor || source.writtenDate == payment.writtenDate
-            || action == .deduct && donor == .zero
+        guard let id = repeatableID, source.writtenDate != payment.writtenDate else { return true }
+        return action == .deduct && (id.utf8.count >= 8 || source.donor == donor || donor == .zero)
     }
 
     /// Reads the candidates of one file.
@@ -86,9 +93,9 @@ struct ImportCandidate {
                 payment: payment,
                 refunds: action == .deduct ? [.init(payment)] : reading.link.refunds,
                 donor: donor,
-                transaction: id.map {
-                    secrets.donorDigest(of: Array("id \(event) \(reading.link.repetition) \($0)".utf8))
-                },
+                transaction: id.map { TransactionSlots.key(reading.link.repetition, of: $0, in: event, secrets) },
+                repeatableID: id.flatMap { TransactionSlots.isFromGateway($0) ? nil : $0 },
+                isRepeated: reading.link.repetition > 0 || reading.link.sharesID,
                 contents: contents
             )
         }
@@ -101,7 +108,7 @@ struct ImportCandidate {
         /// A row that is only unticked, or of another type, changes nothing: a file may be imported in parts.
         private static func action(_ reading: RowClassifier.Reading, _ payment: ImportedPayment) -> Action? {
             if reading.outcome == .gift { return .book }
-            guard case .leftOut = reading.outcome, !reading.link.sharesID else { return nil }
+            guard case .leftOut = reading.outcome, reading.role == .gift || !reading.link.sharesID else { return nil }
             switch reading.role {
             case .gift, .returned: return .refundInFull
             case .unpaid: return .void

@@ -50,6 +50,7 @@ struct ImportLinks: Record, Hashable {
         var giftLine = 0
         var isDoubtful = false
         /// Of a failed or returned payment: whether a gift has its id, or its donor, day and amount.
+        /// Of the first gift with an id: whether a later one has it.
         var sharesID = false
         var hasTwin = false
         var unknownFields = UnknownFields()

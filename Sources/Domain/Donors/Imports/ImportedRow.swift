@@ -36,6 +36,7 @@ struct ImportedRow: Record, Hashable {
         }
     }
 
+    /// For a transaction id, see ``TransactionSlots``.
     var booked = 0
     /// The import that met the row last, and the number of copies that it has met.
     private var lastImport: GiftImportID
@@ -48,6 +49,9 @@ struct ImportedRow: Record, Hashable {
 
     /// Whether a copy is booked that the import has not met yet.
     func hasCopy(for id: GiftImportID) -> Bool { booked > (lastImport == id ? seen : 0) }
+
+    /// Whether the import has created or met the row.
+    func isClaimed(by id: GiftImportID) -> Bool { lastImport == id }
 
     /// Counts a copy, as booked if it is new.
     mutating func meet(in id: GiftImportID) {

@@ -67,16 +67,19 @@ struct LinkSurvey {
     private mutating func linkRepetitions() throws {
         let ended = payments.filter { $0.role == .unpaid || $0.role == .returned }
         var unmatched = Set(ended.map(\.twinKey))
-        var counts: [UInt64: Int] = [:]
+        var groups: [UInt64: (firstLine: Int, count: Int)] = [:]
         for gift in payments where gift.role == .gift {
             if !unmatched.isEmpty { unmatched.remove(gift.twinKey) }
             guard gift.id != 0 else { continue }
-            if let count = counts[gift.id] { links[gift.line].repetition = count }
-            counts[gift.id, default: 0] += 1
+            if let group = groups[gift.id] {
+                links[gift.line].repetition = group.count
+                links[group.firstLine].sharesID = true
+            }
+            groups[gift.id, default: (gift.line, 0)].count += 1
             try checkSize()
         }
         for payment in ended {
-            if counts[payment.id] != nil { links[payment.line].sharesID = true }
+            if groups[payment.id] != nil { links[payment.line].sharesID = true }
             if !unmatched.contains(payment.twinKey) { links[payment.line].hasTwin = true }
             try checkSize()
         }

@@ -1,0 +1,42 @@
+internal import DomainAccounts
+internal import DomainCore
+
+/// The ``ImportedRow`` keys of one transaction id in one event.
+///
+/// A standing order repeats its id, so an id has numbered slots, and each slot holds one gift:
+///
+///     slot     0          1           2
+///     gift     January    (undone)    March
+///     booked   2          1           1
+///
+/// A slot that has a successor counts one more than its gift, and so outlives it. Slot 0 therefore tells whether there
+/// are others, and a row whose id is new or has one gift of the row's day reads no further.
+struct TransactionSlots {
+    /// An id with more gifts is no id. Its further rows are recognized by their position or their content.
+    static let maxCount = 512
+
+    let id: String
+    /// The slots from 0 that have been read.
+    private(set) var keys: [DonorDigest] = []
+
+    init(_ id: String) { self.id = id }
+
+    static func key(_ index: Int, of id: String, in event: EventID, _ secrets: any SecretMaker) -> DonorDigest {
+        secrets.donorDigest(of: Array("id \(event) \(index) \(id)".utf8))
+    }
+
+    /// Doubles the keys, and returns the new ones.
+    mutating func extend(in event: EventID, _ secrets: any SecretMaker) -> [DonorDigest] {
+        let indexes = keys.count..<min(max(4, 2 * keys.count), Self.maxCount)
+        let added = indexes.map { Self.key($0, of: id, in: event, secrets) }
+        keys += added
+        return added
+    }
+
+    /// Whether an id has the form of a payment at Stripe or PayPal, which never repeats.
+    static func isFromGateway(_ id: String) -> Bool {
+        if ["pi_", "ch_", "py_", "txn_"].contains(where: { id.hasPrefix($0) }) { return true }
+        return id.count == 17 && id.first?.isNumber == true && id.contains(where: \.isLetter)
+            && id.allSatisfy { $0.isASCII && ($0.isNumber || $0.isUppercase) }
+    }
+}
