@@ -141,6 +141,7 @@ struct CausePages: PageGroup {
                 event,
                 others: cause.value.others,
                 wallet: wallet,
+                isSignedIn: call.optionalUser != nil,
                 country: cause.value.country,
                 giftAidCharity: cause.value.giftAidCharity,
                 form: &form,

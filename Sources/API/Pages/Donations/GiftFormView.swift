@@ -38,6 +38,7 @@ struct GiftFormView: Sendable {
         _ event: Event,
         others: [Event],
         wallet: Money?,
+        isSignedIn: Bool,
         country: CountryProfile?,
         giftAidCharity: String?,
         form: inout Form,
@@ -53,7 +54,9 @@ struct GiftFormView: Sendable {
         }
         form.suggest(form.text("own") == nil ? values[usual] : "own", for: "amount")
         hasCards = platform.acceptsCards
-        form.suggest(hasCards && (wallet?.amount ?? 0) == 0 ? "card" : "wallet", for: "source")
+        if !isSignedIn || !["card", "wallet"].contains(form.text("source")) {
+            form.put(hasCards && (wallet?.amount ?? 0) == 0 ? "card" : "wallet", for: "source")
+        }
         let filled = form
         presets = zip(amounts, values).map { amount, value in
             Preset(
@@ -73,13 +76,19 @@ struct GiftFormView: Sendable {
         let offersWallet = wallet?.amount ?? 0 > 0 || filled.text("source") == "wallet"
         self.wallet = offersWallet ? MoneyText.exact(wallet ?? .zero(currency)) : nil
         let cardFee = platform.cardFee
-        fee = hasCards && cardFee.isOffered ? Self.feeHint(of: form, for: event, fee: cardFee) : nil
+        // A link may fill in fields that the form lacks. They are not submitted, so no total may include them.
+        var shown = form
+        for name in form.names(like: "to-*") where !others.contains(where: { name == "to-\($0.id)" }) {
+            shown.put("", for: name)
+        }
+        if !hasCards { shown.put("", for: "fee") }
+        fee = hasCards && cardFee.isOffered ? Self.feeHint(of: shown, for: event, fee: cardFee) : nil
         giftAid = giftAidCharity.map { GiftAidFields(charity: $0, filled) }
         isTaxSectionOpen = TaxDetails.isWanted(in: form) || giftAid?.isDeclared == true
         let needsAddress = country.map { $0.needsDonorAddress && !$0.hasGiftAid } ?? false
         asksTaxDetails = giftAid == nil && (isTaxSectionOpen || needsAddress)
         totalAddress = "/causes/\(event.id)/total"
-        label = GiftForm.label(of: form, for: event, fee: cardFee)
+        label = GiftForm.label(of: shown, for: event, fee: cardFee)
     }
 
     /// Says what covering the fee adds to the form's amount or, if that is invalid, to the first suggested one.

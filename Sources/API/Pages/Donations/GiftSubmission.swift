@@ -23,9 +23,12 @@ struct GiftSubmission: Sendable {
         [
             PageRoute("/causes/{event}/total", keeping: GiftForm.names) { call in
                 let (cause, fee) = (try await event(call), platform.cardFee)
+                var form = call.form
+                // Only a guest's form has no source, and a guest pays by card.
+                if platform.acceptsCards { form.suggest("card", for: "source") }
                 let label =
-                    GiftForm.label(of: call.form, for: cause, fee: fee) + "\n"
-                    + GiftFormView.feeHint(of: call.form, for: cause, fee: fee)
+                    GiftForm.label(of: form, for: cause, fee: fee) + "\n"
+                    + GiftFormView.feeHint(of: form, for: cause, fee: fee)
                 let headers: HTTPFields = [
                     .contentType: "text/plain; charset=utf-8", .cacheControl: "no-store", .noSniff: "nosniff",
                 ]

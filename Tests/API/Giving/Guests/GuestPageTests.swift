@@ -27,6 +27,22 @@ import Testing
         }
     }
 
+    @Test(arguments: ["once", "monthly"])
+    func theButtonNamesWhatTheCardIsCharged(interval: String) async throws {
+        try await GuestScene.run { scene in
+            let (browser, cause) = (Browser(scene.client.client), "/causes/\(scene.event)")
+            let label = interval == "once" ? "Give $41.51" : "Give $41.51 every month"
+            let query = "?amount=40&fee=on&interval=\(interval)"
+            #expect(try await browser.open(cause + "/total" + query).html.hasPrefix(label + "\n"))
+            // The form has neither of these fields.
+            let page = try await browser.open(cause + query + "&source=wallet&to-7=5")
+            #expect(page.html.contains("data-label=\"\(label)\""))
+            _ = try await browser.send(page.form(), Self.vera)
+            let thanks = try await scene.payByCard(browser)
+            #expect(thanks.text.contains("$41.51"), "\(thanks.text)")
+        }
+    }
+
     @Test func onlyTheWrongFieldIsMarkedAndSigningInRemainsPossible() async throws {
         try await GuestScene.run { scene in
             let browser = Browser(scene.client.client)
