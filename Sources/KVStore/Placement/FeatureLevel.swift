@@ -11,7 +11,9 @@
 /// | 1 | the first release |
 /// | 2 | records of the cluster's level |
 /// | 3 | hosted checkout, reconciliation, debts, confirmed addresses, second factors, moderation, erasure |
-/// | 4 | the risks that a payout's override has accepted |
+/// | 4 | primary commits, declared tables, donor records, receipts, books, dinners, the continuous backup |
+///
+/// Levels 1 to 4 are released, so their formats are fixed. A new format belongs to level 5.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
     /// At least 1.
     public let rawValue: UInt32
