@@ -19,10 +19,11 @@ struct Summary {
     var violations = 0
     private var rounds: [RoundReport] = []
 
+    var acknowledged: Int { rounds.reduce(0) { $0 + $1.acknowledged } }
+
     mutating func add(_ round: RoundReport) { rounds.append(round) }
 
     func text(of crashes: Int, _ kind: Crash) -> String {
-        let acknowledged = rounds.reduce(0) { $0 + $1.acknowledged }
         let beyond = rounds.reduce(0) { $0 + $1.beyond }
         let times = rounds.map(\.inspection.ready).sorted()
         var lines = ["\(crashes) \(kind.rawValue)s: \(violations) with a loss or another violation"]

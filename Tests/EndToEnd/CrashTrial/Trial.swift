@@ -79,6 +79,10 @@ struct Trial {
             }
         }
         say(summary.text(of: crashes, type(of: scene).crash))
+        // A few crashes may all come before the first write.
+        if rounds >= 10, summary.violations == 0, summary.acknowledged == 0 {
+            throw HarnessError("no command was acknowledged, so none could be lost")
+        }
         return summary.violations == 0
     }
 
