@@ -121,11 +121,12 @@ import Testing
     }
 
     @Test func noPasswordIsHashedForANameThatIsTaken() async throws {
-        let server = try await TestServer()
+        let checks = PasswordChecks(concurrent: 1, cost: TestServer.cost)
+        let server = try await TestServer(checks: checks)
         try await server.test { client async throws in
             _ = try await client.signUp("amelie")
             // Nothing can be hashed or checked any more.
-            try await server.checks.shutDown()
+            try await checks.shutDown()
             let body = TestServer.Client.signUpBody("amelie")
             for (key, isReplay) in [(nil, false), ("k", false), ("k", true)] as [(String?, Bool)] {
                 var headers: HTTPFields = [.authorization: ""]

@@ -11,7 +11,7 @@ import Testing
 @testable import APIRoutes
 @testable import APITestSupport
 
-@Suite(.timeLimit(.minutes(30))) struct MailOperationTests {
+@Suite(.timeLimit(.minutes(5))) struct MailOperationTests {
     private static func mailCheck(_ client: TestServer.Client) async throws -> ReadJSON {
         let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array ?? []
         return try #require(checks.first { $0["name"].string == "mail" })

@@ -11,7 +11,7 @@ import Testing
 @testable import APIRoutes
 @testable import APITestSupport
 
-@Suite(.timeLimit(.minutes(30))) struct ModerationTests {
+@Suite(.timeLimit(.minutes(5))) struct ModerationTests {
     private static var approvedOnly: SecurityPolicy {
         var policy = SecurityPolicy()
         policy.listsApprovedOnly = true

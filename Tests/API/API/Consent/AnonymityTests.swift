@@ -11,7 +11,7 @@ import Testing
 @testable import APIRoutes
 @testable import APITestSupport
 
-@Suite(.timeLimit(.minutes(30))) struct AnonymityTests {
+@Suite(.timeLimit(.minutes(5))) struct AnonymityTests {
     private static let sources = [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#]
 
     @Test(arguments: sources) func theIDsNextToAPublicTransactionAre404ForAllButTheDonor(source: String) async throws {

@@ -13,7 +13,7 @@ import Testing
 @testable import APIRoutes
 
 /// The API with the money services on a model store, and a fixed set of callers.
-struct MoneyServer {
+final class MoneyServer: Sendable {
     let model = ModelBackend()
     let services: Services
     let platform: Platform
@@ -56,7 +56,7 @@ struct MoneyServer {
             operators: Operators(try AccountFile(Person.allCases.map { try $0.account })),
             users: nil,
             tokens: tokens,
-            checks: PasswordChecks(concurrent: 1),
+            checks: TestServer.checks,
             lifetimeSeconds: 600,
             now: { 1_800_000_000 }
         )

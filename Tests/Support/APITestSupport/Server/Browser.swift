@@ -22,21 +22,33 @@ final class Browser: Sendable {
         let status: Int
         let headers: HTTPFields
         let html: String
+        private let knownText = NIOLockedValueBox<String?>(nil)
+
+        init(address: String, status: Int, headers: HTTPFields, html: String) {
+            self.address = address
+            self.status = status
+            self.headers = headers
+            self.html = html
+        }
 
         /// The visible text, with whitespace collapsed.
         var text: String {
+            if let text = knownText.withLockedValue({ $0 }) { return text }
             let words = html.replacing(#/<(script|style)[^>]*>.*?</\1>/#.dotMatchesNewlines(), with: " ")
                 .replacing(#/<[^>]*>/#, with: " ")
-            return Browser.unescaped(words).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            let text = Browser.unescaped(words).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            knownText.withLockedValue { $0 = text }
+            return text
         }
 
         /// Returns the form that posts to `action`, by default the page's own URL.
         func form(_ action: String? = nil) throws -> WebForm {
-            let forms = html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines()).map { found in
-                WebForm(head: String(found.1), body: String(found.2), on: address)
-            }
             let target = action ?? String(address.prefix { $0 != "?" })
-            let found = forms.first { $0.isPost && [target, target + "?send"].contains($0.action) }
+            let match = html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines()).first { match in
+                let form = WebForm(head: String(match.1), body: "", on: address)
+                return form.isPost && [target, target + "?send"].contains(form.action)
+            }
+            let found = match.map { WebForm(head: String($0.1), body: String($0.2), on: address) }
             return try #require(found, "no form for \(target) in \(text)")
         }
     }
@@ -76,6 +88,7 @@ final class Browser: Sendable {
 
     /// Matches by scalar, as browsers do, so that a combining mark does not merge with an entity.
     static func unescaped(_ text: String) -> String {
+        guard text.utf8.contains(UInt8(ascii: "&")) else { return text }
         let signs: [Substring: String] = ["lt": "<", "gt": ">", "quot": "\"", "#39": "'", "amp": "&"]
         return text.replacing(#/&(lt|gt|quot|#39|amp);/#.matchingSemantics(.unicodeScalar)) { signs[$0.1] ?? "" }
     }

@@ -1,6 +1,7 @@
 import HTTPTypes
 import NIOConcurrencyHelpers
 import NIOCore
+import Synchronization
 import Testing
 
 @testable import API
@@ -10,7 +11,8 @@ import Testing
 /// Validates the status, problem code and body of every response in a test against the OpenAPI document.
 struct Contract: Sendable {
     private let document: ReadJSON
-    private let paths: [(parts: [String], methods: ReadJSON)]
+    /// By ``group(of:)``, so that a request is compared with few paths.
+    private let paths: [String: [(parts: [String], methods: ReadJSON)]]
 
     private static let known = NIOLockedValueBox<[[Int]: Contract]>([:])
 
@@ -29,10 +31,16 @@ struct Contract: Sendable {
 
     private init(_ document: ReadJSON) {
         self.document = document
-        paths = (document["paths"].object ?? [:]).map { path, methods in (Self.parts(path), methods) }
+        let all = (document["paths"].object ?? [:]).map { (parts: Self.parts($0.key), methods: $0.value) }
+        paths = Dictionary(grouping: all) { Self.group(of: $0.parts) }
     }
 
     private static func parts(_ path: String) -> [String] { path.split(separator: "/").map(String.init) }
+
+    /// The number of segments, and the one after `v1`, which is never a parameter.
+    private static func group(of parts: [String]) -> String {
+        "\(parts.count) \(parts.count > 1 && parts[0] == "v1" ? parts[1] : "")"
+    }
 
     /// Returns the documented operation that matches a request, if any.
     func operation(_ method: HTTPRequest.Method, _ uri: String) -> ReadJSON? {
@@ -42,11 +50,10 @@ struct Contract: Sendable {
         if uri.hasPrefix("/v1/kv/") || parts == ["v1", "kv"] && method != .get,
             !(parts.last == "transactions" && method == .post)
         {
-            return paths.first { $0.parts == ["v1", "kv", "{key}"] }?.methods.object?[name]
+            return document["paths"]["/v1/kv/{key}"].object?[name]
         }
-        let fitting = paths.filter { path in
-            guard path.parts.count == parts.count else { return false }
-            return zip(path.parts, parts).allSatisfy { $0.hasPrefix("{") || $0 == $1 }
+        let fitting = paths[Self.group(of: parts), default: []].filter { path in
+            zip(path.parts, parts).allSatisfy { $0.hasPrefix("{") || $0 == $1 }
         }
         // Literal paths take precedence over parameters.
         let best = fitting.min { a, b in a.parts.count { $0.hasPrefix("{") } < b.parts.count { $0.hasPrefix("{") } }
@@ -119,12 +126,20 @@ struct Contract: Sendable {
         for (number, element) in (value.array ?? []).enumerated() {
             found += violations(of: element, in: schema["items"], isOpen: isOpen, at: "\(pointer)/\(number)")
         }
-        if let text = value.string, let pattern = schema["pattern"].string,
-            let expression = try? Regex(pattern), text.firstMatch(of: expression) == nil
-        {
+        if let text = value.string, let pattern = schema["pattern"].string, !Self.matches(text, pattern) {
             found.append("\(pointer) does not match \(pattern)")
         }
         return found
+    }
+
+    /// Compiling a pattern takes much longer than matching an id.
+    private static let expressions = Mutex<[String: Regex<AnyRegexOutput>]>([:])
+
+    private static func matches(_ text: String, _ pattern: String) -> Bool {
+        expressions.withLock { expressions in
+            if expressions[pattern] == nil { expressions[pattern] = try? Regex(pattern) }
+            return expressions[pattern].flatMap { text.firstMatch(of: $0) } != nil
+        }
     }
 }
 
