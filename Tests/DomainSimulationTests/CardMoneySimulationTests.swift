@@ -1,6 +1,7 @@
 import DomainSimulation
 import Glibc
 import Simulation
+import TestTier
 import Testing
 
 /// The even seeds of `galasim run --workload payments`.
@@ -9,7 +10,7 @@ struct CardMoneySimulationTests {
     /// `GALA_TEST_SEEDS=20,22` runs other seeds, without an optimized build.
     private static let seeds =
         getenv("GALA_TEST_SEEDS").map { String(cString: $0).split(separator: ",").compactMap { UInt64($0) } }
-        ?? [2, 4, 6, 8, 10, 12, 14, 16]
+        ?? TestTier.choose(short: [2, 4, 6, 8], long: [2, 4, 6, 8, 10, 12, 14, 16])
 
     private static func simulate(_ seed: UInt64, seconds: Int = 8, timelineLength: Int? = nil) -> SimulationRun {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { CardMoneyWorkload(seed: $0) }

@@ -1,5 +1,6 @@
 import DomainSimulation
 import Simulation
+import TestTier
 import Testing
 
 /// `galasim run --workload donations` runs more seeds.
@@ -9,7 +10,10 @@ struct DonationSimulationTests {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { DonationWorkload(seed: $0) }
     }
 
-    @Test("The store matches the acknowledged requests despite crashes", arguments: 0..<6)
+    @Test(
+        "The store matches the acknowledged requests despite crashes",
+        arguments: 0..<TestTier.choose(short: 2, long: 6)
+    )
     func invariantsHold(block: UInt64) {
         for seed in block * 3 + 1...block * 3 + 3 {
             let run = Self.simulate(seed, seconds: 6)

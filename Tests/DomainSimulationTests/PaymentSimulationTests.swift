@@ -1,5 +1,6 @@
 import DomainSimulation
 import Simulation
+import TestTier
 import Testing
 
 /// `galasim run --workload payments` runs more seeds.
@@ -9,7 +10,7 @@ struct PaymentSimulationTests {
         SimulationRun(seed: seed, faultSeconds: seconds, timelineLength: timelineLength) { PaymentWorkload(seed: $0) }
     }
 
-    @Test("The gateway and the accounts agree, despite crashes", arguments: 0..<6)
+    @Test("The gateway and the accounts agree, despite crashes", arguments: 0..<TestTier.choose(short: 2, long: 6))
     func invariantsHold(block: UInt64) {
         // `galasim` gives this workload the odd seeds.
         for seed in stride(from: block * 6 + 1, to: block * 6 + 7, by: 2) {

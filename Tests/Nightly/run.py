@@ -23,6 +23,7 @@ class Part:
 
 
 TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh)} && make trial NAME=trials OLD="$old"'
+LONG_TESTS = "GALA_LONG_TESTS=1 make test"
 BUILDS = ["make bench-build", "make example"]
 PARTS = {
     "trials": Part("all trials with real nodes, but the next two", [TRIALS], [f"{TRIALS} SHORT=1"]),
@@ -43,6 +44,7 @@ PARTS = {
         ["make harness", "make sim", "make explore"],
         ["make harness SEEDS=1..2000", "make sim SIM_SEEDS=1..50"],
     ),
+    "long": Part("make test with all seeds and the largest data", [LONG_TESTS], [LONG_TESTS]),
     "mutations": Part(
         "a random sample of seeded defects",
         ["make mutants OPTIONS='--sample 5'"],

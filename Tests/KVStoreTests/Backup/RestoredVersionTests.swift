@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite struct RestoredVersionTests {
     private static let value = [KeySpace.domain, 0x20, 0x00, 1]

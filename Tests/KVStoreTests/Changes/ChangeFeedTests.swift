@@ -1,11 +1,13 @@
+import TestTier
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Responses must match the writes despite commits applied out of order, slow scans and memory pressure.
 @Suite("Changes: the leader's in-memory feed")
 struct ChangeFeedTests {
-    @Test("Every response has exactly the writes up to its end", arguments: 0..<200)
+    @Test("Every response has exactly the writes up to its end", arguments: 0..<TestTier.choose(short: 50, long: 200))
     func responses(seed: UInt64) throws {
         var world = FeedWorld(seed: seed)
         for _ in 0..<400 { try world.act() }

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Change-feed consumers on three real loops.
 @Suite struct ChangesLoopTests {

@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: checkpoints")
 struct EngineCheckpointTests {
     @Test("A checkpoint holds earlier writes and is independent afterwards", arguments: EngineKind.allCases)

@@ -2,6 +2,8 @@ import Glibc
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 /// The exit status of a failed precondition, which differs from that of a thrown error.
 #if arch(arm64)
 private let trap = SIGTRAP

@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: durability")
 struct EngineDurabilityTests {
     @Test("A crash loses only unflushed writes", arguments: EngineKind.allCases)

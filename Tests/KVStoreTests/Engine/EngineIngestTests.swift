@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: ingestion")
 struct EngineIngestTests {
     @Test("A range is replaced, with the applied index outside of it", arguments: EngineKind.allCases, [false, true])

@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: iterators")
 struct EngineIteratorTests {
     /// Entries b, d, f, h: half of them flushed, half of them not.

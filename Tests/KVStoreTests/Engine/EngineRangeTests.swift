@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: range deletion")
 struct EngineRangeTests {
     @Test("The lower bound is inclusive, the upper bound exclusive", arguments: EngineKind.allCases, [false, true])

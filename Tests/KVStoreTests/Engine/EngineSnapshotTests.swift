@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: snapshots")
 struct EngineSnapshotTests {
     @Test("A snapshot stays as it was", arguments: EngineKind.allCases)

@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Engines: writes and point reads")
 struct EngineWriteTests {
     @Test("A key has the value it was given last", arguments: EngineKind.allCases)
@@ -72,10 +74,7 @@ struct EngineWriteTests {
     func largeValues(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         var random = SplitMix(seed: 1)
-        let value = (0..<1 << 20).flatMap { _ in
-            let word = random.next()
-            return (0..<8).map { UInt8(truncatingIfNeeded: word >> (8 * $0)) }
-        }
+        let value = random.bytes(8 << 20)
         try fixture.engine.put([Pair(bytes("large"), value), Pair("small", "s")])
         #expect(try fixture.engine.value(of: bytes("large")) == value)
         try fixture.engine.flush()

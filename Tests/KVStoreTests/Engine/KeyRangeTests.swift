@@ -1,6 +1,7 @@
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Keys and their order")
 struct KeyRangeTests {

@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("The engine of the simulation")
 struct MemoryEngineTests {
     @Test("A flush through a write number keeps that write and those before it", arguments: 0...4)

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Memtables")
 struct MemtableTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Iterators over a memtable and an engine")
 struct OverlaidIteratorTests {

@@ -2,6 +2,7 @@ import Synchronization
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Pauses in the engine's background work", .timeLimit(.minutes(5)))
 struct PacerTests {

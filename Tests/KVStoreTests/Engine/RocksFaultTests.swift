@@ -2,6 +2,7 @@ import FoundationEssentials
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("The RocksDB engine and a disk that fails")
 struct RocksFaultTests {

@@ -2,6 +2,7 @@ import Synchronization
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("The RocksDB engine during flushes")
 struct RocksFlushTests {

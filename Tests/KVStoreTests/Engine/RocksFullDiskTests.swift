@@ -2,6 +2,8 @@ import Glibc
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("The RocksDB engine on a disk that is really full")
 struct RocksFullDiskTests {
     /// In a process of its own, because the disk is mounted for that one only.

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("The RocksDB engine in a process that is killed")
 struct RocksKillTests {

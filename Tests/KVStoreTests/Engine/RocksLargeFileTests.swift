@@ -2,6 +2,7 @@ import CRocksDB
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Each donation looks for keys that do not exist. If that reads a large file's filter each time, a node is many times slower.
 @Suite("Look-ups in large files of RocksDB")

@@ -1,6 +1,8 @@
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Options of the RocksDB engine")
 struct RocksOptionsTests {
     @Test(

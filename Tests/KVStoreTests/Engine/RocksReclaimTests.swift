@@ -1,6 +1,7 @@
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Returning disk space in RocksDB", .timeLimit(.minutes(10)))
 struct RocksReclaimTests {

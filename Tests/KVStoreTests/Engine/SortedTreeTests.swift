@@ -1,6 +1,7 @@
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("The persistent tree below the in-memory engine")
 struct SortedTreeTests {

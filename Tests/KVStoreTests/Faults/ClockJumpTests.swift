@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite struct ClockJumpTests {
     private static let day = Duration.seconds(86_400)

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Clusters whose disks are full, and how they get their space back.
 @Suite struct DiskReserveTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Three loops with two partitions, whose clocks and disks a test breaks.
 final class FaultCluster {

@@ -2,6 +2,8 @@ import Glibc
 import KVStore
 import Testing
 
+@testable import KVStoreHarness
+
 /// Without faults, the real and the simulated disk meet the same contract.
 @Suite struct DiskTests {
     private func exercise(_ directory: any DiskDirectory) throws {

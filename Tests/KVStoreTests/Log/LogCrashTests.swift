@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// Acknowledged records survive any crash. A prefix of the unacknowledged ones may survive too.
 @Suite struct LogCrashTests {
     /// Appends, synchronises, settles and reclaims at random, until the power fails if it does.

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// No single media fault silently loses an acknowledged record.
 @Suite struct LogDamageTests {

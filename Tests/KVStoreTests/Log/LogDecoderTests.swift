@@ -3,6 +3,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// On arbitrary input, decoders return or throw, and allocate no more than the input justifies.
 @Suite struct LogDecoderTests {

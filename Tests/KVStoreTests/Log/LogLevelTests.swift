@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// A log's feature level locks out programs that may not understand its contents.
 struct LogLevelTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Damage never brings back an entry that another one replaced.
 @Suite struct LogReplacementTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// The log reclaims space that no group needs.
 @Suite struct LogSpaceTests {

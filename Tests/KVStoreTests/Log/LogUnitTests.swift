@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// The records of one append are recovered together, or as a prefix that is a valid state.
 @Suite struct LogUnitTests {
     private let group = PartitionID(1)

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Counters, as they are applied")
 struct CounterTests {
     let machine: StateMachine

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Ranges that are known to be empty")
 struct EmptyRangesTests {

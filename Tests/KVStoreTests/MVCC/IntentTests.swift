@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Intents and two phases, as they are applied")
 struct IntentTests {

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Transactions of one round, as they are applied")
 struct OneRoundTests {
     let machine: StateMachine

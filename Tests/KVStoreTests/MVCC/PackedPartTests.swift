@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Packed parts, cleanup batches and primary commits in a partition that owns the keys from `m` on.
 @Suite struct PackedPartTests {

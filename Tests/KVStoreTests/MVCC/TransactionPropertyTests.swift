@@ -1,12 +1,15 @@
 import KVStore
 import Raft
+import TestTier
 import Testing
+
+@testable import KVStoreHarness
 
 @Suite("Transactions: any interleaving")
 struct TransactionPropertyTests {
     @Test(
         "Every version reflects the commits at or below it, and the history is serializable",
-        arguments: 0..<60
+        arguments: 0..<TestTier.choose(short: 20, long: 60)
     )
     func model(seed: UInt64) throws {
         var world = try TransactionWorld(seed: seed)

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Inserts at keys that a leader has found vacant")
 struct VacantKeysTests {
@@ -60,8 +61,4 @@ struct VacantKeysTests {
         #expect(encoded == (try plain.encoded()) + [1, 2, 0xAC, 2])
         #expect(try Command(encoded: encoded) == command)
     }
-}
-
-extension StateMachine {
-    func vacancy(of draft: TransactionDraft) -> LogIndex? { vacancy(of: DraftParts(draft)) }
 }

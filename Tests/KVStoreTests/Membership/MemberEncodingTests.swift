@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// The formats of membership, on disk and between nodes.
 @Suite struct MemberEncodingTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Runs the placement code against a model of the nodes: leaders follow the records at once, and each sends one
 /// snapshot at a time at the default rate limit.

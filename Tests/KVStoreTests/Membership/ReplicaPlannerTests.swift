@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Placement on more nodes than there are replicas.
 @Suite struct ReplicaPlannerTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// The plan for replicas and votes, with leaders that follow it at once.
 @Suite struct TopologyTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// A store's progress while its log is being synced.
 @Suite struct AdvanceTests {

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// A replica with a damaged log runs only if it has applied all damaged entries.
 @Suite struct DamagedReplicaTests {
     private let node = SimulatedNode(NodeID(1), options: StoreOptions(), seed: 1)

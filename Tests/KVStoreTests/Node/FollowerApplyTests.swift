@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// Followers briefly batch committed entries before applying them.
 @Suite struct FollowerApplyTests {
     private let trio: StoreTrio

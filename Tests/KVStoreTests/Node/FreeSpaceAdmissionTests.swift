@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Admission control while the disk fills up.
 @Suite struct FreeSpaceAdmissionTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Loops whose disks are nearly full, or full.
 @Suite struct FullDiskTests {

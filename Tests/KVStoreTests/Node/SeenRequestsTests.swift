@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// A reference wrapper, so that expectations can mutate the value.
 private final class Seen {

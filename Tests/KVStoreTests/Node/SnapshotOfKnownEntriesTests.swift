@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// A follower that has entries which its leader no longer has, and does not know that they are committed.
 @Suite struct SnapshotOfKnownEntriesTests {
     private let trio: StoreTrio

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Snapshot transfers in which one side restarts.
 @Suite struct SnapshotTransferTests {

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// One node with single-replica groups.
 @Suite struct StoreTests {
     private let alone = Configuration(voters: [NodeID(1)])

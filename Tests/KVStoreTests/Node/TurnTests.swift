@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// A turn also completes requests that became ready while it waited for the disk.
 @Suite struct TurnTests {
     private let trio: StoreTrio

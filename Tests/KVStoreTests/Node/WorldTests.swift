@@ -1,31 +1,35 @@
 import KVStore
 import Raft
+import TestTier
 import Testing
+
+@testable import KVStoreHarness
 
 /// Under any faults, three stores keep acknowledged results and converge.
 @Suite struct StoreWorldTests {
-    @Test("Responses stay valid under message loss, partitions, crashes and power loss", arguments: 0..<10)
+    @Test(
+        "Responses stay valid under message loss, partitions, crashes and power loss",
+        arguments: 4..<TestTier.choose(short: 8, long: 25)
+    )
     func randomRuns(block: UInt64) throws {
-        for seed in block * 25..<(block + 1) * 25 {
-            let world = try World(seed: seed)
-            do {
-                try world.run(steps: 6000)
-                try world.recover()
-            } catch {
-                Issue.record("seed \(seed): \(error)")
-            }
-        }
+        for seed in block * 10..<(block + 1) * 10 { _ = try Self.run(seed) }
     }
 
-    @Test("The runs cover the expected events")
-    func coverage() throws {
-        var totals = World.Totals()
-        for seed: UInt64 in 0..<40 {
-            let world = try World(seed: seed)
+    private static func run(_ seed: UInt64) throws -> World {
+        let world = try World(seed: seed)
+        do {
             try world.run(steps: 6000)
             try world.recover()
-            totals.add(world)
+        } catch {
+            Issue.record("seed \(seed): \(error)")
         }
+        return world
+    }
+
+    @Test("The first runs are valid too, and cover the expected events")
+    func coverage() throws {
+        var totals = World.Totals()
+        for seed: UInt64 in 0..<40 { totals.add(try Self.run(seed)) }
         #expect(totals.crashes > 60)
         #expect(totals.decided > 1000)
         #expect(totals.unknown > 10)

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("State machine: applying")
 struct ApplyTests {
     @Test("Each operation has its documented effect", arguments: EngineKind.allCases)

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Commands: encoding")
 struct CommandEncodingTests {
     static let sample = command(

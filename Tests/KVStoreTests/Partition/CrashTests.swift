@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("State machine: crashes")
 struct CrashTests {
     @Test("Replaying the log after any crash leads to the same state", arguments: 0..<8)

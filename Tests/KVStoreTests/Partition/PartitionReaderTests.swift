@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Partitions: reading")
 struct PartitionReaderTests {
     @Test("A scan comes in pages that join without gap or overlap", arguments: EngineKind.allCases, [1, 2, 3, 7, 100])

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("State machine: a command that is proposed again")
 struct ReproposalTests {
     private let counter = command(99, mintedAt: 0, compare("n", nil, set: "1"), put("log", "first"))

@@ -3,6 +3,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Snapshots: transfer faults")
 struct SnapshotDamageTests {

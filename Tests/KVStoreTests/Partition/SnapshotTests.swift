@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Snapshots: a transfer")
 struct SnapshotTests {
@@ -74,7 +75,7 @@ struct SnapshotTests {
     func largest(kind: EngineKind) throws {
         let source = try open(EngineFixture(kind).engine)
         var random = SplitMix(seed: 3)
-        let value = (0..<CommandLimits.valueBytes).map { _ in UInt8.random(in: 0...255, using: &random) }
+        let value = random.bytes(CommandLimits.valueBytes)
         let key = [UInt8](repeating: 0xFF, count: CommandLimits.keyBytes)
         try source.run(.put(key: key[...], value: value[...]), put("a", "1"))
         let machine = try open(EngineFixture(kind).engine)

@@ -3,6 +3,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Node-level requests")
 struct NodeRequestTests {

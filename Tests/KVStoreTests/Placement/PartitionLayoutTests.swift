@@ -3,6 +3,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("The partitions of a new cluster")
 struct PartitionLayoutTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite struct PlacementByLoadTests {
     /// Lets three nodes transfer leaderships until none wants to, and returns the leaders.

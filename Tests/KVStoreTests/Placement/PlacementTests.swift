@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite("Partition bootstrap")
 struct PlacementTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// The choice of the best survivor, the records after a recovery, and the encodings.
 @Suite struct RecoveryPlanTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 @Suite struct PartitionCutTests {
     private func cut(_ keys: [[UInt8]], _ unit: PartitionCut.Unit, in range: KeyRange = KeySpace.everything) -> [UInt8]?

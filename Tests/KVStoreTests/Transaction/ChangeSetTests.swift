@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Small and large sets have different representations. Both must behave like a dictionary.
 @Test(arguments: [4, ChangeSet.maxSorted, 4 * ChangeSet.maxSorted])

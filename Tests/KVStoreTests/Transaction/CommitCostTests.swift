@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// The log entries and engine rows of transactions in two partitions, on three loops.
 @Suite struct CommitCostTests {

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Reads that exceed the size limit of one response between nodes.
 @Suite struct LargeReadTests {

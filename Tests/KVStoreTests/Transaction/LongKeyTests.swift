@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// The longest user key is stored after a key-space byte. If it can be written, it must be readable.
 @Suite struct LongKeyTests {

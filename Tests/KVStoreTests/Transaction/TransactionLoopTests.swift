@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Transactions through three real loops: partitions, oracle, coordinators and participants as they run on machines.
 @Suite struct TransactionLoopTests {

@@ -1,6 +1,8 @@
 import KVStore
 import Raft
 
+@testable import KVStoreHarness
+
 /// A message of each kind, with its released encoding.
 struct GoldenMessage: CustomStringConvertible, Sendable {
     let message: StoreMessage
@@ -152,8 +154,4 @@ struct GoldenMessage: CustomStringConvertible, Sendable {
         .init(22, [0xAC, 2, 2, 8, 9, 1, 3, 0x72, 0x2D, 0x31], .command(PartitionID(300), [8, 9]), trace: "r-1"),
         .init(25, [0xAC, 2, 0, 1, 2, 0xC3, 0xA4], .request(PartitionID(300), []), trace: "ä"),
     ]
-}
-
-func position(_ term: UInt64, _ index: UInt64) -> LogPosition {
-    LogPosition(term: Term(term), index: LogIndex(index))
 }

@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Handshakes")
 struct HandshakeTests {
     private func hello(

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import KVStoreHarness
 @testable import Simulation
 
 /// A queue, without the hooks that prune the search.
@@ -90,7 +91,7 @@ struct RegisterConflictTests {
 
     @Test("are confirmed by the search, and occur in most invalid histories")
     func agreesWithSearch() {
-        var random = SeededGenerator(seed: 3)
+        var random = SplitMix(seed: 3)
         var counts = (broken: 0, conflicts: 0)
         for round in 0..<2000 {
             let registers = SimulatedRegisters(

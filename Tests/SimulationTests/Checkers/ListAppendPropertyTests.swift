@@ -1,12 +1,14 @@
 import Simulation
 import Testing
 
+@testable import KVStoreHarness
+
 /// Histories that are valid by construction must pass, and those with one significant change must fail.
 @Suite("List-append histories at random")
 struct ListAppendPropertyTests {
     @Test("pass if every transaction takes effect atomically", arguments: 0..<60)
     func right(seed: Int) {
-        var random = SeededGenerator(seed: UInt64(seed))
+        var random = SplitMix(seed: UInt64(seed))
         let lists = SimulatedLists(
             transactionCount: 300,
             keyCount: 1 + seed % 5,
@@ -19,7 +21,7 @@ struct ListAppendPropertyTests {
 
     @Test("fail if one of them does not", arguments: 0..<60)
     func corrupted(seed: Int) throws {
-        var random = SeededGenerator(seed: UInt64(seed) + 1000)
+        var random = SplitMix(seed: UInt64(seed) + 1000)
         let lists = SimulatedLists(
             transactionCount: 300,
             keyCount: 1 + seed % 4,
@@ -31,7 +33,7 @@ struct ListAppendPropertyTests {
 
     @Test("round-trip through JSON Lines")
     func jsonLines() throws {
-        var random = SeededGenerator(seed: 5)
+        var random = SplitMix(seed: 5)
         let history = SimulatedLists(transactionCount: 100, keyCount: 3, clientCount: 5, unknownPercent: 10)
             .history(using: &random)
         let read = try ListAppendHistory(jsonLines: history.jsonLines)
@@ -42,7 +44,7 @@ struct ListAppendPropertyTests {
 
     @Test("are checked at any length, including cycles")
     func long() {
-        var random = SeededGenerator(seed: 6)
+        var random = SplitMix(seed: 6)
         let right = SimulatedLists(transactionCount: 10_000, keyCount: 200, clientCount: 20).history(using: &random)
         #expect(ListAppendSerializability(of: right).isSerializable)
         let wrong = SimulatedLists(transactionCount: 10_000, keyCount: 200, clientCount: 20, corruption: 0)
@@ -69,7 +71,7 @@ private struct SimulatedLists {
         let isUnknown: Bool
     }
 
-    func history(using random: inout SeededGenerator) -> ListAppendHistory {
+    func history(using random: inout SplitMix) -> ListAppendHistory {
         var history = ListAppendHistory()
         var lists = [[Int64]](repeating: [], count: keyCount)
         var running: [Running] = []

@@ -1,11 +1,13 @@
 import Simulation
 import Testing
 
+@testable import KVStoreHarness
+
 @Suite("Linearizability of random register histories")
 struct RegisterLinearizabilityPropertyTests {
     @Test("matches brute force on thousands of small histories")
     func agreesWithBruteForce() {
-        var random = SeededGenerator(seed: 1)
+        var random = SplitMix(seed: 1)
         var counts = (linearizable: 0, broken: 0)
         for round in 0..<20_000 {
             let registers = SimulatedRegisters(
@@ -27,7 +29,7 @@ struct RegisterLinearizabilityPropertyTests {
 
     @Test("matches brute force on random steps")
     func agreesOnNoise() {
-        var random = SeededGenerator(seed: 2)
+        var random = SplitMix(seed: 2)
         var counts = (linearizable: 0, broken: 0)
         for round in 0..<20_000 {
             let entries = (0..<Int.random(in: 2...6, using: &random)).map { _ in noise(using: &random) }
@@ -38,7 +40,7 @@ struct RegisterLinearizabilityPropertyTests {
         #expect(counts.linearizable > 2000 && counts.broken > 2000, "the histories are one-sided: \(counts)")
     }
 
-    private func noise(using random: inout SeededGenerator) -> Entry {
+    private func noise(using random: inout SplitMix) -> Entry {
         let texts: [String?] = [nil, "1", "2"]
         let text = texts[Int.random(in: 0..<3, using: &random)]
         let other = texts[Int.random(in: 0..<3, using: &random)]
@@ -54,7 +56,7 @@ struct RegisterLinearizabilityPropertyTests {
 
     @Test("holds for every atomic register", arguments: [0, 2, 20])
     func holdsForRegisters(unknownPercent: Int) {
-        var random = SeededGenerator(seed: UInt64(unknownPercent))
+        var random = SplitMix(seed: UInt64(unknownPercent))
         for round in 0..<100 {
             let registers = SimulatedRegisters(
                 operationCount: 500,
@@ -68,7 +70,7 @@ struct RegisterLinearizabilityPropertyTests {
 
     @Test("is decided for a busy key of fifty clients")
     func busyKey() {
-        var random = SeededGenerator(seed: 7)
+        var random = SplitMix(seed: 7)
         for unknownPercent in [0, 1, 5] {
             let registers = SimulatedRegisters(operationCount: 1000, clientCount: 50, unknownPercent: unknownPercent)
             let history = registers.history(using: &random)
@@ -79,7 +81,7 @@ struct RegisterLinearizabilityPropertyTests {
 
     @Test("is decided for a hundred thousand operations on a hundred keys")
     func manyKeys() {
-        var random = SeededGenerator(seed: 8)
+        var random = SplitMix(seed: 8)
         let registers = SimulatedRegisters(
             operationCount: 100_000,
             keyCount: 100,

@@ -3,6 +3,7 @@ import Foundation
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestTier
 import Testing
 
 @testable import API
@@ -11,12 +12,7 @@ import Testing
 @testable import DomainDonors
 
 @Suite(.serialized) struct DonorSearchCostTests {
-    // Without optimization, building the larger index takes minutes.
-    #if DEBUG
-    private static let sizes = [ProcessInfo.processInfo.environment["DONORS"].flatMap { Int($0) } ?? 10_000]
-    #else
-    private static let sizes = [10_000, 100_000]
-    #endif
+    private static let sizes = TestTier.choose(short: [10_000], long: [10_000, 100_000])
 
     /// Four letters that no other number has.
     private static func surname(_ number: Int) -> String {

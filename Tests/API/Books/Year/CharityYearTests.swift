@@ -1,12 +1,14 @@
 import Foundation
 import HTTPTypes
+import TestTier
 import Testing
 
 @testable import APITestSupport
 
 @Suite struct CharityYearTests {
     /// `YEAR_SEEDS=50` runs more years.
-    private static let seeds = 1...(ProcessInfo.processInfo.environment["YEAR_SEEDS"].flatMap { UInt64($0) } ?? 2)
+    private static let years = ProcessInfo.processInfo.environment["YEAR_SEEDS"].flatMap { UInt64($0) }
+    private static let seeds = 1...(years ?? TestTier.choose(short: 1, long: 2))
 
     /// Twelve months from March, so that they span two tax years.
     @Test(.serialized, arguments: seeds) func everyFigureAgreesWithTheModel(seed: UInt64) async throws {

@@ -1,4 +1,5 @@
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Blocks the flush thread each time it completes a given step.
 final class FlushGate: @unchecked Sendable {

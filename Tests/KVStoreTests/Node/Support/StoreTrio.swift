@@ -2,6 +2,8 @@ import KVStore
 import Raft
 import Testing
 
+@testable import KVStoreHarness
+
 /// Three stores with instant delivery. Messages are lost only if a test drops them.
 final class StoreTrio {
     let nodes: [SimulatedNode]

@@ -1,5 +1,7 @@
 import Glibc
 
+@testable import KVStoreHarness
+
 /// This process's peak memory use.
 ///
 /// Does not use `getrusage`, whose figure is inherited from the parent process.

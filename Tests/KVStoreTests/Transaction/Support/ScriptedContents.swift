@@ -1,5 +1,7 @@
 import Raft
 
+@testable import KVStoreHarness
+
 @testable public import KVStore
 
 /// The applied state that a participant sees, controlled by the test.

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import KVStore
+@testable import KVStoreHarness
 
 /// Three loops with partitions, leaders and a clock, ready for transactions.
 struct StartedCluster {

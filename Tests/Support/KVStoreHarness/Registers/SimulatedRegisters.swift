@@ -1,22 +1,5 @@
 import Simulation
 
-/// A deterministic generator (SplitMix64).
-struct SeededGenerator: RandomNumberGenerator {
-    private var state: UInt64
-
-    init(seed: UInt64) { state = seed }
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-        return mixed ^ (mixed >> 31)
-    }
-
-    mutating func chance(_ percent: Int) -> Bool { Int.random(in: 0..<100, using: &self) < percent }
-}
-
 /// Registers that are linearizable by construction: each operation takes effect atomically after its call and before
 /// its return, if any. Operations with unknown outcomes take effect in time, late or never.
 struct SimulatedRegisters {
@@ -36,9 +19,9 @@ struct SimulatedRegisters {
         let effectNs: Int64?
     }
 
-    func history(using random: inout SeededGenerator) -> RegisterHistory {
+    func history(using random: inout SplitMix) -> RegisterHistory {
         let plans = plans(using: &random)
-        var entries = [Entry?](repeating: nil, count: plans.count)
+        var entries = [RegisterHistory.Entry?](repeating: nil, count: plans.count)
         var values = [String?](repeating: nil, count: keyCount)
         let order = plans.indices.sorted { (plans[$0].effectNs ?? .max, $0) < (plans[$1].effectNs ?? .max, $1) }
         for index in order {
@@ -47,7 +30,7 @@ struct SimulatedRegisters {
             let action = action(on: values[key], unique: index, using: &random)
             let (response, value) = Self.effect(of: action, on: values[key])
             if plan.effectNs != nil { values[key] = value }
-            entries[index] = Entry(
+            entries[index] = RegisterHistory.Entry(
                 client: plan.client,
                 operation: .init(key: "k\(key)", action: action),
                 callNs: plan.callNs,
@@ -57,7 +40,7 @@ struct SimulatedRegisters {
         return RegisterHistory(entries: entries.compactMap { $0 })
     }
 
-    private func plans(using random: inout SeededGenerator) -> [Plan] {
+    private func plans(using random: inout SplitMix) -> [Plan] {
         var plans: [Plan] = []
         var clients = (0..<clientCount).map { (freeNs: Int64($0), client: $0) }
         while plans.count < operationCount {
@@ -85,7 +68,7 @@ struct SimulatedRegisters {
     private func action(
         on value: String?,
         unique: Int,
-        using random: inout SeededGenerator
+        using random: inout SplitMix
     ) -> RegisterOperation.Action {
         let text = "\(textCount.map { Int.random(in: 0..<$0, using: &random) } ?? unique)"
         let guess = "\(textCount.map { Int.random(in: 0..<$0, using: &random) } ?? max(0, unique - 10))"
@@ -112,7 +95,7 @@ struct SimulatedRegisters {
 
 extension RegisterHistory {
     /// The history with one change: a result, a time, or an omitted operation.
-    func mutated(using random: inout SeededGenerator) -> RegisterHistory {
+    func mutated(using random: inout SplitMix) -> RegisterHistory {
         var entries = entries
         let index = Int.random(in: entries.indices, using: &random)
         let entry = entries[index]
@@ -128,7 +111,10 @@ extension RegisterHistory {
             entries[index] = entry.with(callNs: entry.callNs, .init(response: response, returnNs: completion.returnNs))
         case (1, let completion?):
             let delayNs = Int64.random(in: 1...3000, using: &random)
-            let late = Entry.Completion(response: completion.response, returnNs: completion.returnNs + delayNs)
+            let late = RegisterHistory.Entry.Completion(
+                response: completion.response,
+                returnNs: completion.returnNs + delayNs
+            )
             entries[index] = entry.with(callNs: entry.callNs + delayNs, late)
         default: entries.remove(at: index)
         }
@@ -136,8 +122,8 @@ extension RegisterHistory {
     }
 }
 
-extension Entry {
-    fileprivate func with(callNs: Int64, _ completion: Completion) -> Entry {
-        Entry(client: client, operation: operation, callNs: callNs, completion: completion)
+extension RegisterHistory.Entry {
+    fileprivate func with(callNs: Int64, _ completion: Completion) -> Self {
+        Self(client: client, operation: operation, callNs: callNs, completion: completion)
     }
 }

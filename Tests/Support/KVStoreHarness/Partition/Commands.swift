@@ -69,3 +69,7 @@ let partition = PartitionID(0x0100_00FF)
 func open(_ engine: any Engine, _ id: PartitionID = partition) throws -> StateMachine {
     try StateMachine(id, in: engine, initial: threeVoters)
 }
+
+func position(_ term: UInt64, _ index: UInt64) -> LogPosition {
+    LogPosition(term: Term(term), index: LogIndex(index))
+}

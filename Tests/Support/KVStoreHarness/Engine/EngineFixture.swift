@@ -1,13 +1,10 @@
 import FoundationEssentials
 import KVStore
-import Testing
 
 /// The kinds of engine that must behave alike.
-enum EngineKind: String, CaseIterable, Codable, Sendable, CustomTestStringConvertible {
+enum EngineKind: String, CaseIterable, Codable, Sendable {
     case memory
     case rocks
-
-    var testDescription: String { rawValue }
 }
 
 /// An engine on its own disk, with crash and restart operations.

@@ -1,5 +1,6 @@
-import KVStore
 import Raft
+
+@testable import KVStore
 
 /// Shorthands for building transactions.
 extension TransactionDraft.Change {
@@ -208,4 +209,8 @@ extension StoredEntry {
         case .counter(let sum): "\(sum)@\(version)"
         }
     }
+}
+
+extension StateMachine {
+    func vacancy(of draft: TransactionDraft) -> LogIndex? { vacancy(of: DraftParts(draft)) }
 }

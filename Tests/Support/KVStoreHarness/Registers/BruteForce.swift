@@ -1,7 +1,7 @@
 import Simulation
 
 /// Whether a register's entries are linearizable. Tries every order, so that it is obviously correct.
-func hasOrder(_ entries: [Entry], after value: String? = nil) -> Bool {
+func hasOrder(_ entries: [RegisterHistory.Entry], after value: String? = nil) -> Bool {
     if entries.allSatisfy({ $0.completion == nil }) { return true }
     return entries.indices.contains { index in
         let entry = entries[index]
@@ -12,13 +12,13 @@ func hasOrder(_ entries: [Entry], after value: String? = nil) -> Bool {
     }
 }
 
-private func precedes(_ one: Entry, _ other: Entry) -> Bool {
+private func precedes(_ one: RegisterHistory.Entry, _ other: RegisterHistory.Entry) -> Bool {
     guard let completion = one.completion else { return false }
     return completion.returnNs < other.callNs
 }
 
 /// The register's possible values if `entry` runs next.
-private func outcomes(of entry: Entry, in value: String?) -> [String?] {
+private func outcomes(of entry: RegisterHistory.Entry, in value: String?) -> [String?] {
     switch (entry.operation.action, entry.completion?.response) {
     case (.get, .value(let seen)): seen == value ? [value] : []
     case (.get, _): [value]
