@@ -12,7 +12,7 @@ internal import KVStore
 /// Dashboards and the statistics of events, for their organizers.
 ///
 /// Every method throws ``DomainError`` `not-found` or `forbidden`, or ``TransactionError``.
-package struct Analytics: Sendable {
+package final class Analytics: Sendable {
     /// The number of uncounted entries from which a reader stores an account's counters.
     private static let storeThreshold = 100
 

@@ -11,12 +11,12 @@ internal import KVStore
 package struct Attachments: Sendable {
     private let services: Services
     private let settings: ClusterSettings
-    private let quotas: Quotas
+    @Boxed private var quotas: Quotas
 
     init(_ services: Services, settings: ClusterSettings, quotas: Quotas) {
         self.services = services
         self.settings = settings
-        self.quotas = quotas
+        _quotas = Boxed(wrappedValue: quotas)
     }
 
     /// The maximum size of a new file.

@@ -18,7 +18,7 @@ public import KVStore
 /// donation creates it. If the donor's home is split, that holds only for ``BusyCauses``.
 public struct Donations: Sendable {
     package let services: Services
-    package let payments: Payments?
+    @Boxed package var payments: Payments?
     /// Nil if the service was created without a cluster's settings.
     package var settings: ClusterSettings?
     package var busyCauses = BusyCauses()
@@ -28,7 +28,7 @@ public struct Donations: Sendable {
     /// - Parameter payments: Handles card payments, or nil to allow only wallet donations.
     public init(_ services: Services, payments: Payments? = nil) {
         self.services = services
-        self.payments = payments
+        _payments = Boxed(wrappedValue: payments)
     }
 
     package var cardFee: CardFee {

@@ -6,13 +6,29 @@ internal import DomainNotifications
 internal import KVStore
 
 /// The dependencies and permission checks that the capability's services share.
-struct DonorContext: Sendable {
+final class DonorContext: Sendable {
     let services: Services
     let organizers: any Organizers
     let secrets: any SecretMaker
     let settings: ClusterSettings
     let notifications: NotificationSettings
     let bookObservers: [any DonorBookObserver.Type]
+
+    init(
+        services: Services,
+        organizers: any Organizers,
+        secrets: any SecretMaker,
+        settings: ClusterSettings,
+        notifications: NotificationSettings,
+        bookObservers: [any DonorBookObserver.Type]
+    ) {
+        self.services = services
+        self.organizers = organizers
+        self.secrets = secrets
+        self.settings = settings
+        self.notifications = notifications
+        self.bookObservers = bookObservers
+    }
 
     var database: Database { services.database }
 

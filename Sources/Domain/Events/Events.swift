@@ -7,7 +7,7 @@ public import KVStore
 public struct Events: Sendable {
     let services: Services
     let organizers: any Organizers
-    let quotas: Quotas
+    @Boxed var quotas: Quotas
     let bindingProviders: [any EventBindingProvider.Type]
     private let requests: Requests
     private let observers: [any EventObserver.Type]
@@ -18,7 +18,7 @@ public struct Events: Sendable {
         capabilities: [any Capability.Type],
         quotas: Quotas = Quotas()
     ) {
-        self.quotas = quotas
+        _quotas = Boxed(wrappedValue: quotas)
         self.services = services
         self.organizers = organizers
         requests = Requests(services)

@@ -9,7 +9,7 @@ internal import KVStore
 /// any limit depends on what else the address has done.
 package struct GuestVisits: Sendable {
     package let services: Services
-    let settings: NotificationSettings
+    @Boxed var settings: NotificationSettings
     let secrets: any SecretMaker
 
     var tokens: MailTokens { MailTokens(settings, secrets: secrets) }

@@ -48,7 +48,7 @@ extension Meetings {
             let number = try await run.mint(1)[0]
             return { txn in
                 let old = try await txn.meeting(job.target).record
-                if try await copyPage(job, to: old, number: number, in: txn) { return }
+                if try await self.copyPage(job, to: old, number: number, in: txn) { return }
                 var meeting = old
                 meeting.awaitsAttendees = false
                 try await txn.save(meeting, replacing: old)

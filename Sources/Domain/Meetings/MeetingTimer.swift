@@ -92,7 +92,7 @@ extension Meetings {
     var timerHandler: JobHandler {
         JobHandler.commit(MeetingTimer.self) { job, run in
             let numbers = try await run.mint(Self.remindersPerRun + 1)
-            return { txn in try await fire(job, numbers: numbers, in: txn) }
+            return { txn in try await self.fire(job, numbers: numbers, in: txn) }
         }
     }
 

@@ -8,7 +8,7 @@ internal import DomainNotifications
 package import KVStore
 
 /// Creates, changes, cancels and archives meetings. The other use cases are in the `Meetings+…` files.
-package struct Meetings: Sendable {
+package final class Meetings: Sendable {
     let services: Services
     let organizers: any Organizers
     let organizations: Organizations

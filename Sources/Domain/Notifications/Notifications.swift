@@ -3,23 +3,38 @@ public import DomainCore
 
 /// The notifications capability: the services that the API calls, and the job handlers.
 public struct Notifications: Sendable {
+    private struct Parts {
+        let inbox: Inbox
+        let webhooks: Webhooks
+        let deliveries: Deliveries
+        let bounces: Bounces
+        let handlers: [JobHandler]
+        let links: AccountLinks
+        let phones: AccountPhones
+        let webPush: PushSubscriptions
+        let hasMail: Bool
+        let mailDiagnostics: MailDiagnostics
+        let incidents: Incidents
+    }
+
     /// Users' notifications and preferences.
-    public let inbox: Inbox
+    public var inbox: Inbox { parts.inbox }
     /// The webhooks of organizations.
-    public let webhooks: Webhooks
+    public var webhooks: Webhooks { parts.webhooks }
     /// The delivery log, for administrators.
-    public let deliveries: Deliveries
+    public var deliveries: Deliveries { parts.deliveries }
     /// Bounce processing.
-    public let bounces: Bounces
+    public var bounces: Bounces { parts.bounces }
     /// The job handlers of this capability.
-    public let handlers: [JobHandler]
-    package let links: AccountLinks
-    package let phones: AccountPhones
-    package let webPush: PushSubscriptions
+    public var handlers: [JobHandler] { parts.handlers }
+    package var links: AccountLinks { parts.links }
+    package var phones: AccountPhones { parts.phones }
+    package var webPush: PushSubscriptions { parts.webPush }
     /// Whether a mail server is configured.
-    package let hasMail: Bool
-    package let mailDiagnostics: MailDiagnostics
-    package let incidents: Incidents
+    package var hasMail: Bool { parts.hasMail }
+    package var mailDiagnostics: MailDiagnostics { parts.mailDiagnostics }
+    package var incidents: Incidents { parts.incidents }
+    @Boxed private var parts: Parts
 
     package init(
         _ services: Services,
@@ -32,17 +47,16 @@ public struct Notifications: Sendable {
         printing: MailPrinting = MailPrinting(),
         isTestMode: @escaping @Sendable () async -> Bool = { false }
     ) {
-        hasMail = settings.hasMail
-        incidents = Incidents(services)
-        mailDiagnostics = MailDiagnostics(services: services, settings: settings, outside: outside)
+        let incidents = Incidents(services)
+        let mailDiagnostics = MailDiagnostics(services: services, settings: settings, outside: outside)
         let templates = TemplateCatalog(capabilities)
-        inbox = Inbox(services, settings, secrets: secrets, templates: templates)
-        webhooks = Webhooks(services, settings, organizers: organizers, secrets: secrets, encoder: encoder)
-        deliveries = Deliveries(services)
-        links = AccountLinks(services, settings, secrets: secrets)
-        phones = AccountPhones(services, settings, secrets: secrets)
-        webPush = PushSubscriptions(services, settings, secrets: secrets, outside: outside)
-        bounces = Bounces(services, settings, secrets: secrets, templates: templates)
+        let inbox = Inbox(services, settings, secrets: secrets, templates: templates)
+        let webhooks = Webhooks(services, settings, organizers: organizers, secrets: secrets, encoder: encoder)
+        let deliveries = Deliveries(services)
+        let links = AccountLinks(services, settings, secrets: secrets)
+        let phones = AccountPhones(services, settings, secrets: secrets)
+        let webPush = PushSubscriptions(services, settings, secrets: secrets, outside: outside)
+        let bounces = Bounces(services, settings, secrets: secrets, templates: templates)
         let notifier = Notifier(settings: settings)
         let sending = DeliveryService(
             services: services,
@@ -57,7 +71,7 @@ public struct Notifications: Sendable {
             providers: ProviderMonitor(services, settings, incidents)
         )
         let providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }
-        handlers =
+        let handlers =
             [
                 UserSignedUp.handler(notifier), PasswordWasChanged.handler(notifier), PasswordResetRequested.handler(),
                 PasswordResetGranted.handler(notifier, secrets, services.database), PasswordResetCleanup.handler(),
@@ -69,5 +83,19 @@ public struct Notifications: Sendable {
             ] + notifier.accountSecurityHandlers
             + providers.flatMap { $0.notificationHandlers(notifier, among: capabilities) }
             + sending.handlers
+        let parts = Parts(
+            inbox: inbox,
+            webhooks: webhooks,
+            deliveries: deliveries,
+            bounces: bounces,
+            handlers: handlers,
+            links: links,
+            phones: phones,
+            webPush: webPush,
+            hasMail: settings.hasMail,
+            mailDiagnostics: mailDiagnostics,
+            incidents: incidents
+        )
+        _parts = Boxed(wrappedValue: parts)
     }
 }

@@ -74,7 +74,7 @@ package protocol MailDecorator: Capability {
 }
 
 /// The notification templates of all capabilities, by their stored number.
-package struct TemplateCatalog: Sendable {
+package final class TemplateCatalog: Sendable {
     package let all: [Notice]
     private let byNumber: [UInt64: Notice]
     private let providers: [any NotificationProvider.Type]

@@ -11,7 +11,7 @@ package import KVStore
 /// Any user can enter a stranger's address or number. Until it is confirmed, it gets only a few messages a day, apart
 /// from confirmations, password resets and receipts for money paid. The inbox lists the others all the same.
 /// Mail that its recipient did not ask for also counts against its sender's quota: see ``MailCause``.
-package struct Notifier: Sendable {
+package final class Notifier: Sendable {
     package let settings: NotificationSettings
 
     package init(settings: NotificationSettings) {
@@ -128,7 +128,7 @@ package struct Notifier: Sendable {
         let hasBudgets = settings.usesTwilio && group.database.level >= .realMoney
         return { txn in
             for var notice in notices {
-                if notice.isLimited { try await notice.applyLimits(settings, txn) }
+                if notice.isLimited { try await notice.applyLimits(self.settings, txn) }
                 if hasBudgets { try await notice.applyBudgets(txn) }
                 try await notice.write(in: txn)
             }

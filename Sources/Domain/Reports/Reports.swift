@@ -8,7 +8,7 @@ internal import DomainQueries
 internal import KVStore
 
 /// Requests, lists and deletes reports. The jobs that write their files are in `Files/`.
-package struct Reports: Sendable {
+package final class Reports: Sendable {
     let access: ReportAccess
     let settings: ClusterSettings
     let queries: Queries

@@ -12,7 +12,7 @@ package enum SupportRole: Hashable, Sendable {
 }
 
 /// Opens support cases and adds messages to them. Extensions have the other steps and the queries.
-package struct SupportCases: Sendable {
+package final class SupportCases: Sendable {
     let services: Services
     let settings: ClusterSettings
     let requests: Requests

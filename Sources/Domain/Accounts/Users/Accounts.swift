@@ -7,7 +7,7 @@ public import KVStore
 public struct Accounts: Sendable {
     package let services: Services
     package let secrets: any SecretMaker
-    package let policy: SecurityPolicy
+    @Boxed package var policy: SecurityPolicy
     let observers: [any ProfileObserver.Type]
     private let requests: Requests
 
@@ -20,7 +20,7 @@ public struct Accounts: Sendable {
     ) {
         observers = capabilities.compactMap { $0 as? any ProfileObserver.Type }
         self.services = services
-        self.policy = policy
+        _policy = Boxed(wrappedValue: policy)
         requests = Requests(services)
         self.secrets = secrets
     }

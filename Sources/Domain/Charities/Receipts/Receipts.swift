@@ -13,7 +13,7 @@ package import KVStore
 /// job has not run yet. Below feature level 4, and for a gift without a donor's name, they return a draft.
 package struct Receipts: Sendable {
     let services: Services
-    let notifications: NotificationSettings
+    @Boxed var notifications: NotificationSettings
 
     var database: Database { services.database }
     var hasRegister: Bool { database.level >= .receiptRegister }

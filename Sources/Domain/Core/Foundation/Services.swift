@@ -2,15 +2,25 @@ public import KVStore
 
 /// The dependencies shared by all services.
 public struct Services: Sendable {
-    public let database: Database
-    public let ids: any IdentifierSource
+    /// One reference is cheap to copy, and every service holds a copy.
+    @usableFromInline
+    final class Storage: Sendable {
+        @usableFromInline let database: Database
+        @usableFromInline let ids: any IdentifierSource
+
+        init(database: Database, ids: any IdentifierSource) {
+            self.database = database
+            self.ids = ids
+        }
+    }
+
+    @usableFromInline let storage: Storage
+    @inlinable public var database: Database { storage.database }
+    @inlinable public var ids: any IdentifierSource { storage.ids }
     /// Without one, background work never waits: neither for requests, nor to share a commit with other homes.
     package var pacer: BackgroundPacer?
 
-    public init(database: Database, ids: any IdentifierSource) {
-        self.database = database
-        self.ids = ids
-    }
+    public init(database: Database, ids: any IdentifierSource) { storage = Storage(database: database, ids: ids) }
 }
 
 /// Mints globally unique numbers that increase roughly with time.

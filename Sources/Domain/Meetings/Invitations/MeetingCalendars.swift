@@ -45,13 +45,13 @@ package struct MeetingCalendars: Sendable {
     private static let feedHistory = Duration.seconds(366 * 86_400)
 
     private let meetings: Meetings
-    private let settings: NotificationSettings
+    @Boxed private var settings: NotificationSettings
     private let secrets: any SecretMaker
     private var database: Database { meetings.services.database }
 
     init(_ meetings: Meetings, _ registry: ServiceRegistry) {
         self.meetings = meetings
-        settings = registry[NotificationSettings.self]
+        _settings = Boxed(wrappedValue: registry[NotificationSettings.self])
         secrets = registry[(any SecretMaker).self]
     }
 

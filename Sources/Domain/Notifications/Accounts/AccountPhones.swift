@@ -11,13 +11,13 @@ package struct AccountPhones: Sendable {
     )
 
     private let accounts: Accounts
-    private let settings: NotificationSettings
+    @Boxed private var settings: NotificationSettings
     /// Whether a text message provider is configured.
     package let isAvailable: Bool
 
     init(_ services: Services, _ settings: NotificationSettings, secrets: any SecretMaker) {
         accounts = Accounts(services, secrets: secrets, capabilities: [])
-        self.settings = settings
+        _settings = Boxed(wrappedValue: settings)
         isAvailable = settings.hasTextMessages
     }
 

@@ -49,7 +49,7 @@ extension Notifier {
             guard let user = try await run.snapshot.user(job.user),
                 let message = try await message(user, job.revision, run)
             else { return { _ in } }
-            return try await notify(message, run)
+            return try await self.notify(message, run)
         }
     }
 }

@@ -9,9 +9,9 @@ extension DeliveryService {
         let handler = JobHandler.call(
             AddressMailJob<Lane>.self,
             limit: maxConcurrency(of: lane),
-            isPutOff: { _, now in await circuitBreaker.postpone(destination, now) },
-            { job, run in try await send(job, run, through: destination) },
-            conclude: { job, result, run, txn in try await conclude(job, result, run, txn) }
+            isPutOff: { _, now in await self.circuitBreaker.postpone(destination, now) },
+            { job, run in try await self.send(job, run, through: destination) },
+            conclude: { job, result, run, txn in try await self.conclude(job, result, run, txn) }
         )
         return paced(handler, in: lane)
     }

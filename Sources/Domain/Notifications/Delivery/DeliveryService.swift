@@ -3,7 +3,7 @@ internal import DomainCore
 internal import KVStore
 
 /// Sends deliveries: renders the message, calls the provider, and records the result.
-struct DeliveryService: Sendable {
+final class DeliveryService: Sendable {
     /// How long a delivery is retried before it is given up.
     static let retryPeriod = Duration.seconds(3 * 86_400)
 
@@ -18,6 +18,30 @@ struct DeliveryService: Sendable {
     let organizers: any Organizers
     let providers: ProviderMonitor
     let circuitBreaker = CircuitBreaker()
+
+    init(
+        services: Services,
+        settings: NotificationSettings,
+        outside: any OutboundTransport,
+        secrets: any SecretMaker,
+        encoder: MessageEncoder,
+        templates: TemplateCatalog,
+        printing: MailPrinting,
+        testModeNote: TestModeNote,
+        organizers: any Organizers,
+        providers: ProviderMonitor
+    ) {
+        self.services = services
+        self.settings = settings
+        self.outside = outside
+        self.secrets = secrets
+        self.encoder = encoder
+        self.templates = templates
+        self.printing = printing
+        self.testModeNote = testModeNote
+        self.organizers = organizers
+        self.providers = providers
+    }
 
     var handlers: [JobHandler] {
         [
@@ -34,7 +58,7 @@ struct DeliveryService: Sendable {
         let handler = JobHandler.call(
             DeliveryJob<Lane>.self,
             limit: maxConcurrency(of: lane),
-            isPutOff: { job, now in await circuitBreaker.postpone(job.destination, now) },
+            isPutOff: { job, now in await self.circuitBreaker.postpone(job.destination, now) },
             claimed: { job, txn in
                 guard let old = try await txn.delivery(job.delivery) else { return }
                 var delivery = old
@@ -43,11 +67,11 @@ struct DeliveryService: Sendable {
                 try await txn.save(delivery, replacing: old)
             },
             { job, run in
-                let result = try await send(job.delivery, run)
-                await record(result, from: job.provider, job.destination, run)
+                let result = try await self.send(job.delivery, run)
+                await self.record(result, from: job.provider, job.destination, run)
                 return result.redacted(from: job.provider)
             },
-            conclude: { job, result, run, txn in try await conclude(job.delivery, result, run, txn) }
+            conclude: { job, result, run, txn in try await self.conclude(job.delivery, result, run, txn) }
         )
         return paced(handler, in: lane)
     }

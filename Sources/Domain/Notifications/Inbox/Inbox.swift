@@ -5,7 +5,7 @@ public import KVStore
 /// Users' notifications, notification preferences and devices.
 public struct Inbox: Sendable {
     private let services: Services
-    private let settings: NotificationSettings
+    @Boxed private var settings: NotificationSettings
     private let secrets: any SecretMaker
     private let templates: TemplateCatalog
     /// The maximum number of notifications scanned for one filtered page.
@@ -18,7 +18,7 @@ public struct Inbox: Sendable {
         templates: TemplateCatalog
     ) {
         self.services = services
-        self.settings = settings
+        _settings = Boxed(wrappedValue: settings)
         self.secrets = secrets
         self.templates = templates
     }

@@ -127,7 +127,7 @@ extension Notifier {
         guard settings.hasMail, !mails.isEmpty else { return { _ in } }
         let ids = try await group.mint(mails.count)
         return { txn in
-            for (mail, id) in zip(mails, ids) { try await queue(mail, DeliveryID(id), at: group.now, txn) }
+            for (mail, id) in zip(mails, ids) { try await self.queue(mail, DeliveryID(id), at: group.now, txn) }
         }
     }
 

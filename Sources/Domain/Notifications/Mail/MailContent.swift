@@ -11,7 +11,7 @@ package struct MailContext: Sendable {
     package let address: String
     package let language: Language
     package let snapshot: Snapshot
-    package let settings: NotificationSettings
+    @Boxed package var settings: NotificationSettings
     package let tokens: MailTokens
 
     /// Returns the value of a text argument.

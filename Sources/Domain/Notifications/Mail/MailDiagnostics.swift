@@ -24,7 +24,7 @@ package struct MailTrace: Sendable {
 /// Reports whether mail is being delivered, and why not.
 package struct MailDiagnostics: Sendable {
     let services: Services
-    let settings: NotificationSettings
+    @Boxed var settings: NotificationSettings
     let outside: any OutboundTransport
 
     /// A mail that was last tried longer ago has lost its job to `galactl jobs drop`. Retries are six hours apart.

@@ -4,7 +4,7 @@ package import DomainAccounts
 ///
 /// A token is the ids and an 80-bit MAC in lowercase base 32. It survives mail servers that change the case of an
 /// address, and a token of two ids fits into an address's local part. Guessing needs one request per attempt.
-package struct MailTokens: Sendable {
+package final class MailTokens: Sendable {
     private let keys: [[UInt8]]
     private let sender: String
     private let secrets: any SecretMaker

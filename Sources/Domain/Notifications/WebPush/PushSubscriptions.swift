@@ -10,7 +10,7 @@ package struct PushSubscriptions: Sendable {
     package static let unavailable = DomainError(.conflict, "push-unavailable", "This site sends no Web Push messages.")
 
     private let accounts: Accounts
-    private let settings: NotificationSettings
+    @Boxed private var settings: NotificationSettings
     private let transport: (any WebPushTransport)?
 
     private var database: Database { accounts.services.database }
@@ -22,7 +22,7 @@ package struct PushSubscriptions: Sendable {
         outside: any OutboundTransport
     ) {
         accounts = Accounts(services, secrets: secrets, capabilities: [])
-        self.settings = settings
+        _settings = Boxed(wrappedValue: settings)
         transport = outside as? any WebPushTransport
     }
 

@@ -9,7 +9,7 @@ public struct Webhooks: Sendable {
 
     private let services: Services
     private let organizers: any Organizers
-    private let settings: NotificationSettings
+    @Boxed private var settings: NotificationSettings
     private let secrets: any SecretMaker
     private let encoder: MessageEncoder
 
@@ -21,7 +21,7 @@ public struct Webhooks: Sendable {
         encoder: MessageEncoder
     ) {
         self.services = services
-        self.settings = settings
+        _settings = Boxed(wrappedValue: settings)
         self.organizers = organizers
         self.secrets = secrets
         self.encoder = encoder

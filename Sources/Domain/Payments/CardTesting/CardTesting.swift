@@ -12,7 +12,7 @@ package struct TooManyDeclines: Error, Hashable {
 /// only inserted, so declines do not conflict, and a job deletes them when they leave the window.
 ///
 ///     0x10 │ bucket of the subject │ 0x88 │ kind │ subject │ ~time │ payment     DeclinedCard
-package struct CardTesting: Sendable {
+package final class CardTesting: Sendable {
     package static let window = Duration.seconds(600)
     package static let defaultPerUser = 10
     package static let defaultPerAddress = 50

@@ -21,18 +21,37 @@ public struct Payments: Sendable {
     /// How long before an order's deadline its checkout is polled.
     private static let lastPollLead = Duration.seconds(5)
 
-    package let services: Services
-    package let gateway: (any PaymentGateway)?
+    private final class Storage: Sendable {
+        let services: Services
+        let gateway: (any PaymentGateway)?
+        let purposes: [any PaymentPurpose]
+        let limits: TopUpLimits
+        let monitor = GatewayMonitor()
+        let reads = SessionReads()
+        let creations = SessionCreations()
+
+        init(_ services: Services, gateway: (any PaymentGateway)?, purposes: [any PaymentPurpose], limits: TopUpLimits)
+        {
+            self.services = services
+            self.gateway = gateway
+            self.purposes = purposes
+            self.limits = limits
+        }
+    }
+
+    private let storage: Storage
+    package var services: Services { storage.services }
+    package var gateway: (any PaymentGateway)? { storage.gateway }
     package var ledger: LedgerIdentity
     package var cardTesting: CardTesting
-    private let purposes: [any PaymentPurpose]
-    private let limits: TopUpLimits
+    private var purposes: [any PaymentPurpose] { storage.purposes }
+    private var limits: TopUpLimits { storage.limits }
     /// How long a request waits for the gateway.
     @Adjustable package var answerTime: Duration
     @Adjustable var recipientsBearFees = false
-    package let monitor = GatewayMonitor()
-    let reads = SessionReads()
-    let creations = SessionCreations()
+    package var monitor: GatewayMonitor { storage.monitor }
+    var reads: SessionReads { storage.reads }
+    var creations: SessionCreations { storage.creations }
     package var incidents: Incidents
 
     /// Creates the service.
@@ -49,14 +68,11 @@ public struct Payments: Sendable {
         limits: TopUpLimits = .usual
     ) {
         precondition(Set(purposes.map(\.kind)).count == purposes.count, "each payment kind must have only one purpose")
-        self.services = services
-        self.gateway = gateway
+        storage = Storage(services, gateway: gateway, purposes: purposes, limits: limits)
         ledger = LedgerIdentity(services, gateway: gateway)
         cardTesting = CardTesting(services, mode: ledger.gatewayMode)
         incidents = Incidents(services)
-        self.purposes = purposes
         self.answerTime = answerTime
-        self.limits = limits
     }
 
     package static let missingGateway = "must not be a card: this cluster has no payment gateway"

@@ -7,11 +7,11 @@ package import KVStore
 /// ``Dispute/shares(totalling:of:_:_:hasOthers:)``.
 public struct Disputes: Sendable {
     let services: Services
-    let payments: Payments
+    @Boxed var payments: Payments
 
     public init(_ services: Services, payments: Payments) {
         self.services = services
-        self.payments = payments
+        _payments = Boxed(wrappedValue: payments)
     }
 
     /// Handles a callback about a dispute. The dispute is fetched from the gateway, and each movement is booked once.

@@ -8,7 +8,7 @@ internal import KVStore
 /// Payments, refunds and disputes book each gateway object once, for any caller, as they do for callbacks. Everything
 /// else is posted in the commit that writes the transaction's ``BalanceEntry``. A run can therefore stop at any point,
 /// be repeated, and overlap with runs on other nodes. It only reads from the gateway.
-package struct Reconciliation: Sendable {
+package final class Reconciliation: Sendable {
     package static let interval = Duration.seconds(300)
     /// Between comparisons, a scheduled run that finds no new transaction costs one request. Stripe allows a small
     /// account 10,000 reads a month.
@@ -164,7 +164,7 @@ package struct Reconciliation: Sendable {
 
     /// Tries the waiting entries again, oldest first.
     func retryWaiting(until deadline: Instant) async throws {
-        var waiting = ListCursor(pageSize: Self.batchSize) {
+        var waiting = ListCursor(pageSize: Self.batchSize) { [services] in
             try await services.database.snapshot().records(BalanceEntry.self, under: ReconciliationKeys.waiting, $0)
         }
         while services.now < deadline, let page = try await waiting.nextPage() {

@@ -20,12 +20,12 @@ public struct Refunds: Sendable {
     private static let minPollDelay = Duration.seconds(5)
 
     package let services: Services
-    package let payments: Payments
+    @Boxed package var payments: Payments
     package let organizers: any Organizers
 
     public init(_ services: Services, payments: Payments, organizers: any Organizers) {
         self.services = services
-        self.payments = payments
+        _payments = Boxed(wrappedValue: payments)
         self.organizers = organizers
     }
 

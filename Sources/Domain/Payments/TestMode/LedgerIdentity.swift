@@ -7,7 +7,7 @@ internal import KVStore
 ///
 /// Both are domain data, so a backup keeps them. Each is written once and never changes, so nodes cache them for good.
 /// The mode cannot change because the ledger does not distinguish test money from real money.
-package struct LedgerIdentity: Sendable {
+package final class LedgerIdentity: Sendable {
     private static let idBytes = 12
     static let key = DomainKey(.ledgerIdentity, in: Bucket(0)).appending("identity")
 

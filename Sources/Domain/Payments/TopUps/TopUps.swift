@@ -17,7 +17,7 @@ public struct TopUps: Sendable {
 
     package let services: Services
     package let gateway: any BuiltInGateway
-    package let payments: Payments?
+    @Boxed package var payments: Payments?
     package let limits: TopUpLimits
 
     /// Creates the service.
@@ -33,7 +33,7 @@ public struct TopUps: Sendable {
     ) {
         self.services = services
         self.gateway = gateway
-        self.payments = payments
+        _payments = Boxed(wrappedValue: payments)
         self.limits = limits
     }
 

@@ -28,8 +28,8 @@ extension Reports {
                 try await report.deleteFile(at: now, in: txn)
             }
             (report.finishedAt, report.notified) = (now, notified)
-            report.timer = now.advanced(by: .seconds(86_400 * settings[.reportsKeepDays]))
-            try await dequeue(report, in: txn)
+            report.timer = now.advanced(by: .seconds(86_400 * self.settings[.reportsKeepDays]))
+            try await self.dequeue(report, in: txn)
             try await txn.countForSchedule(report)
             try await notifications(txn)
         }

@@ -9,7 +9,7 @@ internal import KVStore
 ///
 /// The message and its ``InboundReceipt`` are one commit. Files are staged before it, so those of a duplicate that loses
 /// the race are deleted by their timers.
-package struct SupportInbound: Sendable {
+package final class SupportInbound: Sendable {
     /// Where a message is.
     package enum Outcome: Hashable, Sendable {
         case added(to: SupportCaseID)
