@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 internal import NIOConcurrencyHelpers
 
 /// The deadline of a call: 30 s after it was requested, including time spent waiting for a thread.

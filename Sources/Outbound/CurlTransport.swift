@@ -1,5 +1,6 @@
 internal import CCurl
-public import Domain
+public import DomainCore
+package import DomainNotifications
 internal import NIOConcurrencyHelpers
 internal import NIOPosix
 

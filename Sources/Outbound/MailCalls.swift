@@ -1,5 +1,6 @@
 internal import CCurl
-internal import Domain
+internal import DomainCore
+internal import DomainNotifications
 internal import NIOConcurrencyHelpers
 
 /// Sends mail over a pool of reusable connections.

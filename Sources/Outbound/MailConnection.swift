@@ -1,5 +1,5 @@
 internal import CCurl
-internal import Domain
+internal import DomainNotifications
 internal import Glibc
 
 /// An SMTP connection. libcurl handles DNS, TLS, the greeting, `EHLO`, `STARTTLS` and authentication. The commands of

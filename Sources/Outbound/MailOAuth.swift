@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainCore
+internal import DomainNotifications
 internal import FoundationEssentials
 internal import NIOConcurrencyHelpers
 

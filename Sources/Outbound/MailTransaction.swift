@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainCore
+internal import DomainNotifications
 
 /// Sends one mail over an established connection.
 ///

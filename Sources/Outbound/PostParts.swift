@@ -1,5 +1,6 @@
 internal import CCurl
-internal import Domain
+internal import DomainCore
+internal import DomainNotifications
 
 /// The request is invalid and can never be sent.
 struct InvalidRequest: Error {

@@ -1,5 +1,5 @@
 internal import CCurl
-internal import Domain
+internal import DomainNotifications
 internal import Glibc
 
 /// Restricts the addresses that a call may connect to. Checked against the actual address when libcurl opens the

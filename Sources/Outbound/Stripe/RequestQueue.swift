@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainPayments
 internal import NIOConcurrencyHelpers
 
 /// A cluster's rate of requests, and one node's share of it.

@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainCore
 
 /// The part of a card statement's text that follows the account's prefix.
 ///

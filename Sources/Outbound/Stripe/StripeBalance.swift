@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainCore
+internal import DomainPayments
 
 struct StripeBalance: Decodable {
     let livemode: Bool?

@@ -1,5 +1,6 @@
 internal import CCurl
-internal import Domain
+internal import DomainCore
+internal import DomainPayments
 internal import NIOConcurrencyHelpers
 internal import NIOPosix
 

@@ -1,4 +1,4 @@
-internal import Domain
+internal import DomainPayments
 internal import FoundationEssentials
 
 /// A failed request, with the parts of Stripe's error object that only this client needs.

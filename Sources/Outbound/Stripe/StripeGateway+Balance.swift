@@ -1,4 +1,5 @@
-package import Domain
+internal import DomainCore
+package import DomainPayments
 internal import FoundationEssentials
 
 extension StripeGateway {

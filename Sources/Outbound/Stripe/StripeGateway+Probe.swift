@@ -1,4 +1,6 @@
-package import Domain
+internal import DomainCore
+internal import DomainNotifications
+package import DomainPayments
 
 /// Stripe has no request that lists a key's permissions. It checks them before it looks for an object, so a request
 /// about an object that does not exist gets 403 without the permission, and 400 or 404 with it.

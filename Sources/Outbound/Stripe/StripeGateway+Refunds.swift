@@ -1,4 +1,6 @@
-package import Domain
+internal import DomainCore
+internal import DomainNotifications
+package import DomainPayments
 
 extension StripeGateway {
     /// The maximum number of list requests for one list.

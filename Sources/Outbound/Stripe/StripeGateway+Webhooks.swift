@@ -1,4 +1,4 @@
-package import Domain
+package import DomainPayments
 
 /// A URL to which Stripe sends events.
 package struct StripeWebhookEndpoint: Decodable, Identifiable, Sendable {

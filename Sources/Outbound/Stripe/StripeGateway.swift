@@ -1,4 +1,5 @@
-public import Domain
+public import DomainCore
+public import DomainPayments
 internal import FoundationEssentials
 internal import NIOConcurrencyHelpers
 

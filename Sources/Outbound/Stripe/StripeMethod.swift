@@ -1,4 +1,4 @@
-package import Domain
+package import DomainCore
 
 /// A payment method that Stripe confirms while the payer waits. The raw values are Stripe's.
 package enum StripeMethod: String, CaseIterable, Sendable {

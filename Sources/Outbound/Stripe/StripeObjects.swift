@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainCore
+internal import DomainPayments
 
 // The members of Stripe's objects that Gala reads.
 

@@ -1,4 +1,5 @@
-internal import Domain
+internal import DomainCore
+internal import DomainNotifications
 
 /// The Twilio account that sends text messages.
 package struct TwilioAccount: Hashable, Sendable {

@@ -1,4 +1,5 @@
-package import Domain
+package import DomainCore
+package import DomainNotifications
 internal import FoundationEssentials
 
 /// Sorts the responses of Twilio's Messages API into permanent and temporary failures.

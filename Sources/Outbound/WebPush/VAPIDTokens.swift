@@ -1,5 +1,6 @@
 internal import Crypto
-internal import Domain
+internal import DomainCore
+internal import DomainNotifications
 internal import FoundationEssentials
 internal import NIOConcurrencyHelpers
 

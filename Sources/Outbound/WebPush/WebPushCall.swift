@@ -1,5 +1,6 @@
 internal import Crypto
-package import Domain
+package import DomainCore
+package import DomainNotifications
 internal import FoundationEssentials
 
 /// Sends one message to a push service (RFC 8030, section 5).

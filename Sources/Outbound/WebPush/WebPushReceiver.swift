@@ -1,5 +1,6 @@
 internal import Crypto
-package import Domain
+package import DomainCore
+package import DomainNotifications
 
 /// Stands in for a browser and its push service, in the sandbox and in tests. Its keys follow from its name, so they are
 /// not secret.
