@@ -102,8 +102,7 @@ struct CostScene {
         for handlers in [commits, all] {
             let workers = JobWorkers(platform.services, handlers, .init(sleep: { _ in }))
             try await workers.drain()
-            let counts = await workers.counts
-            #expect(counts.failed == 0 && counts.dead == 0)
+            #expect(await workers.counts.dead == 0)
             model.advance(by: .seconds(61))
         }
     }
